@@ -46,7 +46,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
 }
 
 function isOfLostNode(model: FleetModel, entry: ClusterEntry, { node, url }: ClusterEndpoint): boolean {
-  const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
+  const host = url.replace(/^https?:\/\/\[?|\]?(?::\d+)?$/gi, '');
   return [...model.index(entry.id).ids.node].some((id) => {
     const member = model.node(id);
     return (
