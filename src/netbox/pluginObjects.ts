@@ -144,7 +144,7 @@ export class PluginRecords {
         vmid,
         creation_time: timeText(atS),
         size: sizeBytes,
-        format: format ?? 'undefined',
+        format: backupFormats.get(format ?? '') ?? 'undefined',
         subtype: subtype ?? owner.guest.kind,
         notes: notes ?? '',
         verification_state: verification,
@@ -222,12 +222,22 @@ export class PluginRecords {
       whole,
       fields: Object.fromEntries(
         Object.entries(values).flatMap(([field, value]): [string, WantedField][] =>
-          value === undefined ? [] : [[field, fact(value)]],
+          // NetBox keeps no space around a text, and Proxmox ends descriptions with a line break.
+          value === undefined ? [] : [[field, fact(typeof value === 'string' ? value.trim() : value)]],
         ),
       ),
     });
   }
 }
+
+/** The plugin's words for Proxmox's formats of backups. It has none for the others, and refuses a backup with one it does not know. */
+const backupFormats: ReadonlyMap<string, string> = new Map([
+  ...['pbs-vm', 'pbs-ct', 'tar', 'tgz'].map((format) => [format, format] as const),
+  ['vma.zst', 'zst'],
+  ['tar.zst', 'tzst'],
+  ['tar.gz', 'tgz'],
+  ['tar.bz2', 'tbz'],
+]);
 
 function labelOf({ vmid, name }: Guest): string {
   return name ?? String(vmid);

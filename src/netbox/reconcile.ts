@@ -315,11 +315,20 @@ function customFieldsOf(
   };
 }
 
-/** Equal as JSON, whatever the order of keys: NetBox gives them in one of its own. */
+/** Equal as JSON, whatever the order of keys and the zone of times: NetBox has its own of both. */
 function isSame(a: unknown, b: unknown): boolean {
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((value, index) => isSame(value, b[index]));
+  if (isTime(a) && isTime(b)) return Date.parse(a) === Date.parse(b);
   if (!isRecord(a) || !isRecord(b)) return a === b;
   const keys = Object.keys(a);
   return keys.length === Object.keys(b).length && keys.every((key) => isSame(a[key], b[key]));
+}
+
+function isTime(value: unknown): value is string {
+  return (
+    typeof value === 'string' &&
+    /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/.test(value) &&
+    !Number.isNaN(Date.parse(value))
+  );
 }

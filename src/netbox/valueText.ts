@@ -33,5 +33,5 @@ export function valueText(value: unknown, field: string, present: PresentObjects
       ['name', 'model', 'address'].map((name) => textOf(named, name)).find((text) => text !== '') ??
       String(value)
     );
-  return plainText(isRecord(value) ? JSON.stringify(value) : String(value), 120);
+  return plainText(isRecord(value) ? JSON.stringify(value) : String(value).replace(/\s+/g, ' '), 120);
 }

@@ -137,7 +137,7 @@ export class NetBoxTables implements TableView {
       const problem = this.#problemOf(path, facts, body[name], name);
       if (problem !== null) errors[name] = problem;
       else if (name === 'custom_fields') row[name] = { ...(row[name] as Row), ...(body[name] as Row) };
-      else row[name] = body[name];
+      else row[name] = typeof body[name] === 'string' ? asKept(body[name]) : body[name];
     }
     if (!isEmpty(errors)) return errors;
     const before = isNew ? null : (this.get(path, row.id) ?? null);
@@ -250,6 +250,12 @@ export class NetBoxTables implements TableView {
       virtual_machine: { id: owner?.id ?? null, name: owner?.name ?? null },
     };
   }
+}
+
+/** Without space around it, and a time in NetBox's own zone. */
+function asKept(text: string): string {
+  if (!/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/.test(text)) return text.trim();
+  return `${new Date(Date.parse(text) + 3_600_000).toISOString().slice(0, 19)}+01:00`;
 }
 
 function blank(path: string): Row {

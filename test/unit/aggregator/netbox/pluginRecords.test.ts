@@ -33,7 +33,7 @@ const extras: ClusterExtras = {
       vmid: 101,
       atS: 1_790_000_000,
       sizeBytes: 3 * 2 ** 30,
-      format: 'zst',
+      format: 'vma.zst',
       subtype: 'qemu',
       notes: null,
       verification: null,
@@ -66,7 +66,8 @@ const extras: ClusterExtras = {
   ],
   backupJobs: [backupJob],
 };
-const snapshots = [{ name: 'before-upgrade', description: null, atS: 1_790_000_000, parent: null }];
+/** Proxmox ends a description with a line break. */
+const snapshots = [{ name: 'before-upgrade', description: 'kernel 6.8\n', atS: 1_790_000_000, parent: null }];
 
 const host = 'pve1.example.net';
 const withRecords = (more: Partial<ClusterExtras> = {}, parts: object = { snapshots }) => ({
