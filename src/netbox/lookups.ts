@@ -1,6 +1,6 @@
 import { hostOf } from './addressObjects.ts';
 import { linkedId, type NotedKind, ownName } from './identities.ts';
-import type { NetBoxKind } from './kinds.ts';
+import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isSameName } from './matching.ts';
 import { fieldOf, isMarked, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
@@ -70,6 +70,26 @@ export function addressesToLookFor(wanted: WantedObjects, present: PresentObject
   const known = new Set(present.all('ipAddress').map((object) => hostOf(textOf(object, 'address'))));
   const hosts = wanted.ofKind('ipAddress').map((object) => hostOf(String(object.fields.address?.value)));
   return [...new Set(hosts)].filter((host) => !known.has(host));
+}
+
+/** Records of the plugin that are a part of an object of NetBox, by the kind of that. The others belong to a Proxmox endpoint. */
+const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
+  clusterState: 'cluster',
+  pluginStorage: 'cluster',
+  deviceState: 'device',
+  vmState: 'vm',
+  snapshot: 'vm',
+  backup: 'vm',
+  task: 'vm',
+};
+
+/** Kinds of the plugin's records that were not asked for so far, and of which there may be any: none is without its owner. */
+export function recordsToLookFor(wanted: WantedObjects, present: PresentObjects): NetBoxKind[] {
+  if (wanted.ofKind('pluginCluster').length === 0) return [];
+  const hasClusters = clusterIds(wanted, present).length > 0;
+  const mayBeThere = (owner: NotedKind | undefined): boolean =>
+    owner === undefined || hasClusters || (owner !== 'cluster' && present.all(owner).length > 0);
+  return pluginKinds.filter((kind) => !present.wasAsked(kind) && mayBeThere(recordOwners[kind]));
 }
 
 /** What tells how many parts an object has, and by which field they name it. */

@@ -25,6 +25,11 @@ export class PresentObjects {
     }
   }
 
+  /** Whether NetBox was asked for objects of a kind, whatever it answered. */
+  wasAsked(kind: NetBoxKind): boolean {
+    return this.#kinds.has(kind) || this.unread.has(kind);
+  }
+
   get(kind: NetBoxKind, id: number): PresentObject | undefined {
     return this.#kinds.get(kind)?.get(id);
   }

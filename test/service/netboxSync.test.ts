@@ -159,3 +159,26 @@ describe('the command sync', () => {
     assert.match(stderr, /NetBox at 127\.0\.0\.1:1: connect ECONNREFUSED/);
   });
 });
+
+describe('the command sync, for the whole demo and a NetBox with its plugin', () => {
+  it('needs at most 60 requests, and 25 that only read when nothing has changed', async () => {
+    const simulator = await startSimulator({ calm: true });
+    const netbox = await startStandIn({ hasPlugin: true });
+    try {
+      for (const { name, url } of simulator.clusters) {
+        const { hostname: domain, port } = new URL(url);
+        await netbox.put('/plugins/proxbox/endpoints/proxmox/', { name, domain, port: Number(port) });
+      }
+      const update = () => syncOnce(simulator.clusters, { url: netbox.url, token: netbox.token });
+      const first = await update();
+      assert.deepEqual(first.failed, []);
+      assert.equal((await netbox.all('/plugins/proxbox/sync-state/virtual-machines/')).length, 46);
+      assert.ok(first.requests.reads + first.requests.writes <= 60, JSON.stringify(first.requests));
+      const { requests } = await update();
+      assert.ok(requests.reads <= 25 && requests.writes === 0, JSON.stringify(requests));
+    } finally {
+      await netbox.stop();
+      await simulator.close();
+    }
+  });
+});

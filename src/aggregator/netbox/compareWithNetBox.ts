@@ -78,7 +78,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     overwrite: config.overwrite,
     sites: new Map(Object.entries(config.sites)),
     hasVmTypes: release.hasVmTypes,
-    endpoints: registered === null ? null : await endpointsOfClusters(client, registered, records),
+    endpoints: registered === null ? null : await endpointsOfClusters(client, registered, records, present),
   };
   const none = { guests: new Map(), nodes: new Map(), extras: new Map() };
   const readingParts = fleet.readParts(records, registered !== null && registered.size > 0).then((source) => {

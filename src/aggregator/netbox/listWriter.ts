@@ -14,7 +14,7 @@ export interface ListFailure {
 const listSizes = { POST: 100, PATCH: 100, DELETE: 50 } as const;
 
 /** A list is split among the requests that may be under way at once, as far as about so many objects are left for each. */
-const aimedShare = 15;
+const aimedShare = 20;
 
 /** A list is one transaction, and servers in front of NetBox end requests after half a minute, milliseconds. */
 const aimedDurationMs = 10_000;

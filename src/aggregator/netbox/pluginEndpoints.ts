@@ -1,17 +1,14 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import { isRecord } from '../../netbox/present.ts';
+import { fieldOf, isRecord, type PresentObjects, textOf } from '../../netbox/present.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { readClusterRecords } from './readNetBox.ts';
 
 /** Numbers of the Proxmox endpoints that the plugin netbox-proxbox has, by address (`host:port`). */
 export type RegisteredEndpoints = ReadonlyMap<string, ReadonlySet<number>>;
 
 export async function readPluginEndpoints(client: NetBoxClient): Promise<RegisteredEndpoints> {
   const byAddress = new Map<string, Set<number>>();
-  for (const { id, domain, ip_address: ip, port } of await list(
-    client,
-    '/endpoints/proxmox/',
-    'id,domain,ip_address,port',
-  ))
+  for (const { id, domain, ip_address: ip, port } of await listEndpoints(client))
     for (const host of [domain, isRecord(ip) ? ip.address : null])
       if (typeof host === 'string' && host !== '')
         add(byAddress, `${host.split('/', 1)[0]?.toLowerCase()}:${port ?? 8006}`, Number(id));
@@ -26,6 +23,7 @@ export async function endpointsOfClusters(
   client: NetBoxClient,
   registered: RegisteredEndpoints,
   { clusters, nodes }: Pick<FleetRecords, 'clusters' | 'nodes'>,
+  present: PresentObjects,
 ): Promise<ReadonlyMap<string, number>> {
   if (registered.size === 0) return new Map();
   const found = new Map(
@@ -39,8 +37,8 @@ export async function endpointsOfClusters(
   );
   if ([...found.values()].some((ids) => ids.length === 0)) {
     const byName = new Map<string, Set<number>>();
-    for (const { endpoint, name } of await list(client, '/proxmox-clusters/', 'id,endpoint,name'))
-      add(byName, String(name), Number(isRecord(endpoint) ? endpoint.id : endpoint));
+    for (const record of await readClusterRecords(client, present))
+      add(byName, textOf(record, 'name'), Number(fieldOf(record, 'endpoint')));
     for (const { key, name } of clusters)
       if (found.get(key)?.length === 0) found.set(key, [...(byName.get(name) ?? [])]);
   }
@@ -51,14 +49,11 @@ export async function endpointsOfClusters(
   );
 }
 
-/** Records of the plugin; none for a token that may not see them, which keeps the rest of NetBox all the same. */
-async function list(
-  client: NetBoxClient,
-  path: string,
-  fields: string,
-): Promise<Readonly<Record<string, unknown>>[]> {
+/** None for a token that may not see them, which keeps the rest of NetBox all the same. */
+async function listEndpoints(client: NetBoxClient): Promise<Readonly<Record<string, unknown>>[]> {
   try {
-    return (await client.list(`/plugins/proxbox${path}`, [['fields', fields]])).filter(isRecord);
+    const fields = 'id,domain,ip_address,port';
+    return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
     if (error instanceof NetBoxRefusal) return [];
     throw error;

@@ -1,4 +1,4 @@
-import { kindFacts, type NetBoxKind, pluginKinds } from '../../netbox/kinds.ts';
+import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
 import {
   addressesToLookFor,
   clusterIds,
@@ -6,11 +6,12 @@ import {
   namesNewThings,
   namesToLookFor,
   ownersOfUnreadParts,
+  recordsToLookFor,
   wantedIds,
 } from '../../netbox/lookups.ts';
-import { PresentObjects, textOf } from '../../netbox/present.ts';
+import { type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
 import { markSlug, memoryField, SharedObjects, vmidField } from '../../netbox/sharedObjects.ts';
-import { WantedObjects } from '../../netbox/wanted.ts';
+import { type WantedObject, WantedObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
@@ -43,6 +44,43 @@ class Reading {
   async any(kind: NetBoxKind, filter: string, values: readonly (string | number)[]): Promise<void> {
     await Promise.all(queryChunks(filter, values).map((chunk) => this.all(kind, chunk)));
   }
+
+  /** Records of the plugin that may be there, by what is known so far. */
+  async records(wanted: WantedObjects): Promise<void> {
+    await Promise.all(
+      recordsToLookFor(wanted, this.#present).map((kind) =>
+        kind === 'task' ? this.#tasks(wanted.ofKind('task')) : this.all(kind),
+      ),
+    );
+  }
+
+  /**
+   * Old tasks are many, so only the wanted ones are asked for: by their start, of which twice as many fit into a request, and the
+   * rest by UPID, because another backend may have noted another time.
+   */
+  async #tasks(tasks: readonly WantedObject[]): Promise<void> {
+    const valuesOf = (field: string): string[] => [
+      ...new Set(
+        tasks.map(({ fields }) => fields[field]?.value).filter((value) => typeof value === 'string'),
+      ),
+    ];
+    await this.any('task', 'start_time', valuesOf('start_time'));
+    const found = new Set(this.#present.all('task').map((task) => textOf(task, 'upid')));
+    await this.any(
+      'task',
+      'upid',
+      valuesOf('upid').filter((upid) => !found.has(upid)),
+    );
+  }
+}
+
+/** The clusters that the plugin knows; NetBox is asked for them once. */
+export async function readClusterRecords(
+  client: NetBoxClient,
+  present: PresentObjects,
+): Promise<readonly PresentObject[]> {
+  if (!present.wasAsked('pluginCluster')) await new Reading(client, present).all('pluginCluster');
+  return present.all('pluginCluster');
 }
 
 /** Reads the short lists that are wanted whatever the fleet has. */
@@ -78,13 +116,9 @@ export async function readMembers(
   present: PresentObjects,
 ): Promise<void> {
   const read = new Reading(client, present);
-  const records = wanted.ofKind('pluginCluster').length > 0 ? pluginKinds : [];
   // The plugin may have linked a cluster of any name.
-  const first: readonly NetBoxKind[] =
-    namesToLookFor('cluster', wanted, present).length > 0
-      ? records.filter((kind) => kind === 'pluginCluster')
-      : [];
-  for (const kind of first) await read.all(kind);
+  if (wanted.ofKind('pluginCluster').length > 0 && namesToLookFor('cluster', wanted, present).length > 0)
+    await readClusterRecords(client, present);
   const clusters = clusterIds(wanted, present);
   const isMarkKnown = present.all('tag').some((tag) => textOf(tag, 'slug') === markSlug);
   const marked = isMarkKnown ? [markSlug] : [];
@@ -96,8 +130,7 @@ export async function readMembers(
     read.any('disk', 'tag', marked),
     read.any('device', 'cluster_id', clusters),
     read.any('deviceInterface', 'tag', marked),
-    // Old tasks are many, and none of them changes.
-    ...records.filter((kind) => kind !== 'task' && !first.includes(kind)).map((kind) => read.all(kind)),
+    read.records(wanted),
   ]);
 }
 
@@ -142,9 +175,7 @@ export async function lookUpOthers(
   present: PresentObjects,
 ): Promise<void> {
   const read = new Reading(client, present);
-  const tasks = wanted.ofKind('task').map(({ fields }) => String(fields.upid?.value));
   await Promise.all([
-    read.any('task', 'upid', tasks),
     read.any('device', 'name__ie', namesToLookFor('device', wanted, present)),
     read.any(
       'device',
@@ -163,6 +194,7 @@ export async function lookUpOthers(
       : []),
   ]);
   await Promise.all([
+    read.records(wanted),
     read.any('disk', 'virtual_machine_id', ownersOfUnreadParts('disk', wanted, present)),
     read.any('vmInterface', 'virtual_machine_id', ownersOfUnreadParts('vmInterface', wanted, present)),
     read.any('deviceInterface', 'device_id', ownersOfUnreadParts('deviceInterface', wanted, present)),

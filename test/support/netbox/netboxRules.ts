@@ -49,6 +49,8 @@ export function checkRules(path: string, row: Row, before: Row | null, tables: T
       return null;
     case '/extras/custom-fields/':
       return isTwice('name') ? { name: ['custom field with this name already exists.'] } : null;
+    case '/plugins/proxbox/storage/':
+      return isTwice('name', 'cluster') ? all('The fields cluster, name must make a unique set.') : null;
     default:
       if ('slug' in row && isTwice('slug')) return { slug: ['An object with this slug already exists.'] };
       return 'name' in row && isTwice('name') ? { name: ['An object with this name already exists.'] } : null;
