@@ -6,7 +6,7 @@ const { allNeeds, setUp } = await import('./lib/setUp.mjs');
 
 const usage = `Usage: node scripts/setup.mjs [needs…]
 Sets up what is missing. Needs: ${allNeeds.join(', ')}.
-Without any: everything but the oldest editor host.`;
+Without any: everything but the oldest editor host and NetBox.`;
 
 const args = process.argv.slice(2);
 const unknown = args.find((arg) => !allNeeds.includes(arg));

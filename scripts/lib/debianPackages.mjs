@@ -28,6 +28,9 @@ const checks = {
   'libkrb5-dev': () => existsSync('/usr/include/gssapi/gssapi.h'),
   'g++': () => hasCommand('g++'),
   make: () => hasCommand('make'),
+  'libpq-dev': () =>
+    ['/usr/include/postgresql', '/usr/include'].some((folder) => existsSync(`${folder}/libpq-fe.h`)),
+  'redis-tools': () => hasCommand('redis-check-rdb'),
   python3: () => hasCommand('python3'),
 };
 

@@ -7,12 +7,21 @@ const managers = {
       'libkrb5-dev': 'krb5-devel',
       'g++': 'gcc-c++',
       'fonts-dejavu-core': 'dejavu-sans-fonts',
+      'libpq-dev': 'libpq-devel',
+      'redis-tools': 'valkey',
       postgresql: 'postgresql-server',
     },
   },
   pacman: {
     install: 'pacman -S --needed',
-    names: { 'libkrb5-dev': 'krb5', 'g++': 'gcc', python3: 'python', 'fonts-dejavu-core': 'ttf-dejavu' },
+    names: {
+      'libkrb5-dev': 'krb5',
+      'g++': 'gcc',
+      python3: 'python',
+      'fonts-dejavu-core': 'ttf-dejavu',
+      'libpq-dev': 'postgresql-libs',
+      'redis-tools': 'valkey',
+    },
   },
   zypper: {
     install: 'zypper install',
@@ -20,6 +29,8 @@ const managers = {
       'libkrb5-dev': 'krb5-devel',
       'g++': 'gcc-c++',
       'fonts-dejavu-core': 'dejavu-fonts',
+      'libpq-dev': 'postgresql-devel',
+      'redis-tools': 'redis',
       postgresql: 'postgresql-server',
     },
   },
@@ -31,6 +42,8 @@ const plainNames = {
   'fonts-dejavu-core': 'a TrueType font',
   chromium: 'Chromium or Chrome (PROXBOX_CHROMIUM may name the executable)',
   python3: 'Python 3',
+  'libpq-dev': 'the headers of libpq',
+  'redis-tools': 'Redis or Valkey',
   postgresql: 'PostgreSQL (PROXBOX_POSTGRES_BIN may name the folder with initdb and postgres)',
 };
 

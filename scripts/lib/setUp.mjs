@@ -27,6 +27,7 @@ import {
 } from './base.mjs';
 import { setUpPackages } from './debianPackages.mjs';
 import { hasLockedPackages } from './lockedPackages.mjs';
+import { netboxPackages, setUpNetBox } from './netbox.mjs';
 import { findNode, setUpNode } from './node.mjs';
 import { makePartDir, putInPlace } from './partDir.mjs';
 import { setUpPostgres } from './postgres.mjs';
@@ -40,6 +41,7 @@ export const allNeeds = [
   'browser',
   'postgres',
   'proxies',
+  'netbox',
 ];
 
 /** What the native modules of an editor host are built with. */
@@ -258,6 +260,7 @@ const steps = {
   'editor-host-oldest': () => setUpEditorHost(editorHost(hostOf['editor-host-oldest'])),
   postgres: setUpPostgres,
   proxies: setUpProxies,
+  netbox: setUpNetBox,
 };
 
 /**
@@ -269,7 +272,11 @@ function packagesFor(needs) {
     const host = hostOf[need] && editorHost(hostOf[need]);
     return host && editorHostProblem(host.dir, host) !== undefined;
   });
-  return [...(building ? buildPackages : []), ...(needs.includes('browser') ? browserPackages : [])];
+  return [
+    ...(building ? buildPackages : []),
+    ...(needs.includes('browser') ? browserPackages : []),
+    ...(needs.includes('netbox') ? netboxPackages() : []),
+  ];
 }
 
 /** Sets up the named needs; `dependencies` always belongs to them. Quietly: only what it installs is reported. */

@@ -10,13 +10,10 @@ export const suiteNeeds = {
   host: ['editor-host', 'browser'],
   oldest: ['editor-host-oldest', 'browser'],
   e2e: ['editor-host', 'browser'],
-  netbox: ['postgres'],
+  netbox: process.env.PROXBOX_TEST_NETBOX ? [] : ['postgres', 'netbox'],
 };
 
 export const suiteNames = Object.keys(suiteNeeds);
 
-/** What `all` names: a real NetBox is tried by itself, because its first set-up takes ten minutes. */
-export const allSuiteNames = suiteNames.filter((name) => name !== 'netbox');
-
-/** Suites that run when none is named: the oldest editor host takes minutes to set up. */
-export const usualSuiteNames = allSuiteNames.filter((name) => name !== 'oldest');
+/** Suites that run when none is named: the oldest editor host and a real NetBox take minutes to set up. */
+export const usualSuiteNames = suiteNames.filter((name) => name !== 'oldest' && name !== 'netbox');

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { startOwned } from '../../scripts/lib/processes.ts';
-import { missingForNetBox, startNetBox } from '../support/netbox/netboxServer.ts';
+import { startNetBox } from '../support/netbox/netboxServer.ts';
 import { realNetBox } from '../support/netbox/netboxUnderTest.ts';
 
 /*
@@ -9,16 +9,11 @@ import { realNetBox } from '../support/netbox/netboxUnderTest.ts';
  * of its own.
  */
 
-const files = ['update', 'pluginRecords'].map((name) => `test/unit/aggregator/netbox/${name}.test.ts`);
+const files = ['update', 'identities', 'pluginRecords'].map(
+  (name) => `test/unit/aggregator/netbox/${name}.test.ts`,
+);
 
 async function main(): Promise<number | null> {
-  const missing = realNetBox() === null ? missingForNetBox() : null;
-  if (missing !== null) {
-    process.stderr.write(
-      `No real NetBox can run on this machine. Missing: ${missing}. Install that, or name a NetBox that may be emptied: PROXBOX_TEST_NETBOX="http://127.0.0.1:8000 nbt_…"\n`,
-    );
-    return 1;
-  }
   const say = (text: string): void => void process.stdout.write(`  ${text} …\n`);
   const own = realNetBox() === null ? await startNetBox(say) : null;
   try {

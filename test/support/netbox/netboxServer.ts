@@ -1,22 +1,33 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { cacheDir } from '../../../scripts/lib/base.mjs';
+import { rootDir } from '../../../scripts/lib/base.mjs';
+import {
+  findNetBox,
+  findRedis,
+  netboxDir,
+  netboxVersion,
+  pluginVersion,
+} from '../../../scripts/lib/netbox.mjs';
 import { findPostgres } from '../../../scripts/lib/postgres.mjs';
 import { type OwnedProcess, startOwned, waitUntil } from '../../../scripts/lib/processes.ts';
 import { startPostgres } from '../postgresServer.ts';
 
-/** Versions that fit together. */
-const packages = ['netbox==4.7.3', 'netbox-proxbox==0.0.29.post6', 'gunicorn'];
-
-const folder = path.join(cacheDir, 'netbox');
-const programs = path.join(folder, 'venv', 'bin');
 /** An empty NetBox with all tables. Making them takes NetBox ten minutes, so they are kept. */
-const ownDump = path.join(folder, 'tables.dump');
+const ownDump = path.join(netboxDir, 'tables.dump');
+/** The same where it lies beside the project. */
+const sharedDump = path.join(
+  rootDir,
+  '..',
+  'shared',
+  'netbox',
+  'dumps',
+  `netbox-${netboxVersion}-proxbox-${pluginVersion}.dump`,
+);
 
 export interface RealNetBox {
   readonly url: string;
@@ -26,28 +37,13 @@ export interface RealNetBox {
   stop(): Promise<void>;
 }
 
-/** What this machine lacks for a NetBox of its own, in words; `null` when nothing is missing. */
-export function missingForNetBox(): string | null {
-  const missing = [
-    ...(findPython() === null ? ['Python 3.12 or later'] : []),
-    ...(findRedis() === null ? ['Redis (redis-server)'] : []),
-    ...(findPostgres() === undefined ? ['PostgreSQL 15 or later'] : []),
-  ];
-  return missing.length === 0 ? null : missing.join(', ');
-}
-
-/** Starts a real NetBox with the plugin netbox-proxbox on this machine; the first time it is installed for that. */
+/** Starts a real NetBox with the plugin netbox-proxbox on this machine. */
 export async function startNetBox(say: (text: string) => void): Promise<RealNetBox> {
-  const python = findPython();
+  const programs = findNetBox();
   const redis = findRedis();
-  if (python === null || redis === null) throw new Error(`missing: ${missingForNetBox()}`);
+  if (programs === undefined || redis === undefined)
+    throw new Error('NetBox is not set up. Run: npm run setup -- postgres netbox');
   const run = promisify(execFile);
-  mkdirSync(folder, { recursive: true });
-  if (!existsSync(path.join(programs, 'gunicorn'))) {
-    say('installing NetBox with its plugin');
-    await run(python, ['-m', 'venv', path.join(folder, 'venv')]);
-    await run(path.join(programs, 'pip'), ['install', '-q', ...packages]);
-  }
   const home = mkdtempSync(path.join(tmpdir(), 'proxbox-netbox-'));
   const owned: { stop(): Promise<void> }[] = [];
   const stop = async (): Promise<void> => {
@@ -103,8 +99,10 @@ async function makeTables(
 ): Promise<void> {
   const run = promisify(execFile);
   const program = (name: string): string => path.join(findPostgres() ?? '', name);
-  const dump = process.env.PROXBOX_NETBOX_DUMP ?? ownDump;
-  if (existsSync(dump)) {
+  const dump = [process.env.PROXBOX_NETBOX_DUMP, ownDump, sharedDump].find(
+    (file) => file && existsSync(file),
+  );
+  if (dump !== undefined) {
     await run(program('pg_restore'), ['--no-owner', '-d', database.href, dump]).catch((error: unknown) => {
       // It complains of what a plain role may not do, and goes on.
       if (!/errors ignored on restore/.test(String(error))) throw error;
@@ -125,6 +123,7 @@ REDIS = {name: {'HOST': '127.0.0.1', 'PORT': ${redisPort}, 'DATABASE': number, '
   for number, name in enumerate(('tasks', 'caching'))}
 SECRET_KEY = '${randomBytes(32).toString('hex')}'
 API_TOKEN_PEPPERS = {1: '${randomBytes(32).toString('hex')}'}
+TIME_ZONE = 'Europe/Berlin'
 PLUGINS = ['netbox_proxbox']
 `;
 }
@@ -137,25 +136,6 @@ token = Token(user=user, description='tests')
 token.save()
 print('token nbt_' + token.key + '.' + token.token)
 `;
-
-/** A Python that NetBox runs on. */
-function findPython(): string | null {
-  const { stdout } = spawnSync('pyenv', ['root'], { encoding: 'utf8' });
-  const versions = path.join((stdout ?? '').trim(), 'versions');
-  const managed =
-    stdout && existsSync(versions)
-      ? readdirSync(versions).map((name) => path.join(versions, name, 'bin', 'python'))
-      : [];
-  const isNewEnough = (command: string): boolean =>
-    spawnSync(command, ['-c', 'import sys; sys.exit(sys.version_info < (3, 12))']).status === 0;
-  return ['python3', 'python3.14', 'python3.13', 'python3.12', ...managed].find(isNewEnough) ?? null;
-}
-
-function findRedis(): string | null {
-  return (
-    ['redis-server', 'valkey-server'].find((name) => spawnSync(name, ['--version']).status === 0) ?? null
-  );
-}
 
 async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(

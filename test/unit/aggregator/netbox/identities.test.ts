@@ -101,7 +101,12 @@ for (const [place, start] of placesWithPlugin())
         device_type: await netbox.put('/dcim/device-types/', { model: 'R650', slug: 'r650', manufacturer }),
         role: await netbox.put('/dcim/device-roles/', { name: 'Server', slug: 'server' }),
       });
-      await netbox.put(`${own}/proxmox-clusters/`, { endpoint, name: 'prod', netbox_cluster: cluster });
+      await netbox.put(`${own}/proxmox-clusters/`, {
+        endpoint,
+        name: 'prod',
+        mode: 'cluster',
+        netbox_cluster: cluster,
+      });
       await netbox.put(`${own}/proxmox-nodes/`, {
         endpoint,
         name: 'pve1',
