@@ -1,48 +1,106 @@
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
+import { type BackupLog, readBackupLog } from '../../pve/backupLog.ts';
 import type { SeenTask } from '../history/historyStore.ts';
+
+export interface BackupResultsOptions {
+  /** `data` of a GET; its failure says nothing about the endpoint. */
+  readonly get: (path: string) => Promise<unknown>;
+  /** Whether the cluster has a guest of this number. */
+  readonly hasGuest: (vmid: number) => boolean;
+}
+
+type EndedBackup = Pick<FailedBackup, 'upid' | 'node' | 'vmid' | 'endMs'> & { readonly status: string };
+
+/** With how many lists of tasks the log of a job is asked for before it is given up. */
+const logTries = 3;
 
 /**
  * How backups ended that nobody has repeated with success since. Proxmox forgets tasks after a while; what failed is
- * remembered until it works.
+ * remembered until it works. A node may have several jobs, so a good one makes up only for the guests that its log names.
  */
 export class BackupResults {
-  readonly #open = new Map<string, FailedBackup>();
-  readonly #newest = new Map<string, number>();
-  #isRead = false;
+  readonly #options: BackupResultsOptions;
+  readonly #failures = new Map<string, FailedBackup>();
+  /** When the last backup of each guest ended, and the last job of each node, however that was. */
+  readonly #guestEndMs = new Map<number, number>();
+  readonly #jobEndMs = new Map<string, number>();
+  /** Jobs whose logs were not read yet, with the tries that are left. */
+  readonly #unread = new Map<EndedBackup, number>();
+  /** UPIDs of the last list; `null` before the first. */
+  #listed: ReadonlySet<string> | null = null;
+  #reading: Promise<void> = Promise.resolve();
+
+  constructor(options: BackupResultsOptions) {
+    this.#options = options;
+  }
 
   /** `null` before any list of tasks was read. */
   get failed(): readonly FailedBackup[] | null {
-    return this.#isRead ? [...this.#open.values()] : null;
+    if (this.#listed === null) return null;
+    return [...this.#failures.values()].flatMap((failure) => this.#restOf(failure) ?? []);
   }
 
-  take(tasks: readonly SeenTask[]): void {
-    this.#isRead = true;
-    const ended = tasks.flatMap((task) =>
-      task.type === 'vzdump' && task.endMs !== null && task.node !== null
-        ? [
-            {
-              upid: task.upid,
-              node: task.node,
-              vmid: task.vmid,
-              endMs: task.endMs,
-              status: task.status ?? '',
-            },
-          ]
+  /** Takes a list of tasks at once; resolves when the logs that it calls for were asked for. Never rejects. */
+  take(tasks: readonly SeenTask[]): Promise<void> {
+    const ended = tasks.flatMap(({ type, upid, node, vmid, endMs, status }): EndedBackup[] =>
+      type === 'vzdump' && endMs !== null && node !== null
+        ? [{ upid, node, vmid, endMs, status: status ?? '' }]
         : [],
     );
-    for (const backup of ended.sort((a, b) => a.endMs - b.endMs)) this.#note(backup);
+    for (const backup of ended.sort((a, b) => a.endMs - b.endMs))
+      if (this.#listed?.has(backup.upid) !== true) this.#note(backup);
+    this.#listed = new Set(ended.map(({ upid }) => upid));
+    this.#reading = this.#reading.then(() => this.#readLogs());
+    return this.#reading;
   }
 
-  #note(backup: Omit<FailedBackup, 'hasFailed'> & { readonly status: string }): void {
-    // A guest may have moved since.
-    const key = backup.vmid === null ? `node ${backup.node}` : `guest ${backup.vmid}`;
-    if ((this.#newest.get(key) ?? 0) >= backup.endMs) return;
-    this.#newest.set(key, backup.endMs);
-    if (backup.status === 'OK') {
-      this.#open.delete(key);
-      // A job over the whole node makes up for what failed there guest by guest.
-      if (backup.vmid === null)
-        for (const [other, { node }] of this.#open) if (node === backup.node) this.#open.delete(other);
-    } else this.#open.set(key, { ...backup, hasFailed: !backup.status.startsWith('WARNINGS') });
+  #note(backup: EndedBackup): void {
+    const { upid, node, vmid, endMs, status } = backup;
+    if (status !== 'OK' && !this.#failures.has(upid))
+      this.#failures.set(upid, { ...backup, hasFailed: !status.startsWith('WARNINGS'), guests: null });
+    if (vmid !== null) noteLatest(this.#guestEndMs, vmid, endMs);
+    else {
+      noteLatest(this.#jobEndMs, node, endMs);
+      if (this.#failures.size > 0) this.#unread.set(backup, logTries);
+    }
   }
+
+  async #readLogs(): Promise<void> {
+    const logs = new Map<EndedBackup, BackupLog>();
+    for (const [job, tries] of this.#unread) {
+      const log = await readBackupLog(this.#options.get, job).catch(() => null);
+      if (log !== null) logs.set(job, log);
+      if (log !== null || tries === 1) this.#unread.delete(job);
+      else this.#unread.set(job, tries - 1);
+    }
+    // All at once: one log alone would bring back a failure that the next one makes up for.
+    for (const [job, log] of logs) this.#takeLog(job, log);
+    if (this.#unread.size > 0) return;
+    for (const [upid, failure] of this.#failures)
+      if (this.#restOf(failure) === null) this.#failures.delete(upid);
+  }
+
+  #takeLog({ upid, endMs, status }: EndedBackup, log: BackupLog): void {
+    for (const vmid of log.keys()) noteLatest(this.#guestEndMs, vmid, endMs);
+    const failure = this.#failures.get(upid);
+    const guests = [...log].flatMap(([vmid, reason]) => (reason === null ? [] : [{ vmid, reason }]));
+    // A job that ended otherwise was cut short, and its log does not name the guests that were still to come.
+    if (failure !== undefined && status === 'job errors' && guests.length > 0)
+      this.#failures.set(upid, { ...failure, guests });
+  }
+
+  /** What is left of a failure after the backups that followed it; `null` when nothing is. */
+  #restOf(failure: FailedBackup): FailedBackup | null {
+    const isLastJob = (this.#jobEndMs.get(failure.node) ?? 0) <= failure.endMs;
+    const isOpen = (vmid: number): boolean =>
+      (this.#guestEndMs.get(vmid) ?? 0) <= failure.endMs && (isLastJob || this.#options.hasGuest(vmid));
+    if (failure.vmid !== null) return isOpen(failure.vmid) ? failure : null;
+    if (failure.guests === null) return isLastJob ? failure : null;
+    const guests = failure.guests.filter(({ vmid }) => isOpen(vmid));
+    return guests.length === 0 ? null : { ...failure, guests };
+  }
+}
+
+function noteLatest<Key>(times: Map<Key, number>, key: Key, atMs: number): void {
+  times.set(key, Math.max(times.get(key) ?? 0, atMs));
 }

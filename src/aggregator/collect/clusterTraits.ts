@@ -9,7 +9,7 @@ import { parsePermissions } from '../../pve/permissions.ts';
 import type { SeenTask } from '../history/historyStore.ts';
 import type { KnownTraits } from '../model/buildContext.ts';
 import { missingRights } from '../model/missingRights.ts';
-import { BackupResults } from './backupResults.ts';
+import { BackupResults, type BackupResultsOptions } from './backupResults.ts';
 import { RareReading } from './rareReading.ts';
 import { UnaskedStops } from './unaskedStops.ts';
 
@@ -21,9 +21,7 @@ const certificatesEveryMs = 30 * 60_000;
 const endingEveryMs = 60_000;
 const soonMs = 14 * 24 * 3_600_000;
 
-export interface ClusterTraitsOptions {
-  /** `data` of a GET; its failure says nothing about the endpoint. */
-  readonly get: (path: string) => Promise<unknown>;
+export interface ClusterTraitsOptions extends BackupResultsOptions {
   readonly clock: Clock;
   /** Node that answers; `null` while it is not known. */
   readonly localNode: () => string | null;
@@ -35,13 +33,14 @@ export interface ClusterTraitsOptions {
  */
 export class ClusterTraits {
   readonly stops = new UnaskedStops();
-  readonly #backups = new BackupResults();
+  readonly #backups: BackupResults;
   readonly #rights: RareReading<NonNullable<KnownTraits['missingRights']>>;
   readonly #certificates: RareReading<NonNullable<KnownTraits['certificates']>>;
 
   readonly #localNode: ClusterTraitsOptions['localNode'];
 
-  constructor({ get, clock, localNode }: ClusterTraitsOptions) {
+  constructor({ get, clock, localNode, hasGuest }: ClusterTraitsOptions) {
+    this.#backups = new BackupResults({ get, hasGuest });
     this.#localNode = localNode;
     this.#rights = new RareReading<NonNullable<KnownTraits['missingRights']>>({
       clock,
@@ -93,7 +92,7 @@ export class ClusterTraits {
    */
   noteTasks(tasks: readonly SeenTask[], nowMs: number): void {
     if (this.#rights.value?.some(({ part }) => part === 'tasks') === true) return;
-    this.#backups.take(tasks);
+    void this.#backups.take(tasks);
     this.stops.judge(tasks, nowMs);
   }
 

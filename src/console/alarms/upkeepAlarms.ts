@@ -1,5 +1,6 @@
 import { clockText } from '../../base/clockText.ts';
 import { formatAge, plural } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import { verbButton } from '../operate/verbButton.ts';
@@ -15,7 +16,8 @@ export function backupAlarms(scene: ClusterScene): Alarm[] {
   const { source, entry } = scene;
   return (entry.record.failedBackups ?? []).map((backup) => {
     const { node, vmid, endMs, status, hasFailed, upid } = backup;
-    const guests = guestsOf(scene, backup);
+    const guests =
+      backup.guests?.flatMap((failed) => guestsOf(scene, { ...failed, node })) ?? guestsOf(scene, backup);
     const [guest] = guests;
     const what = vmid === null ? `backup on ${nameText(node)}` : `backup of ${guest?.label ?? vmid}`;
     return clusterAlarm(entry, {
@@ -26,18 +28,36 @@ export function backupAlarms(scene: ClusterScene): Alarm[] {
       about: source.nodeId(entry.id, node),
       subject: what,
       what: hasFailed ? 'failed' : 'ended with warnings',
-      cost:
-        vmid !== null || guests.length === 0 ? null : `up to ${plural(guests.length, 'guest')} not backed up`,
-      meaning: `It ended at ${clockText(source.toConsoleTime(entry.connection.id, endMs))} with "${nameText(status ?? '')}". ${hasFailed ? 'What it should have saved is not saved.' : 'Some of it may not be saved.'}`,
+      cost: backupCost(backup, guests.length),
+      meaning: `It ended at ${clockText(source.toConsoleTime(entry.connection.id, endMs))} with "${plainText(backup.guests?.[0]?.reason ?? status ?? '', 120)}". ${whatIsUnsaved(backup, guests.length)}`,
       nextStep: 'Read the log of the task, then repeat the backup.',
       guests: hasFailed ? guests : [],
       actions: [
         { label: 'Open Log', action: { kind: 'taskLog', id: entry.id, upid } },
         { label: 'Timeline', action: { kind: 'timeline', id: entry.id } },
-        ...(vmid === null || guest === undefined ? [] : [verbButton('backup', [guest.id])]),
+        ...((vmid === null && backup.guests === null) || guest === undefined
+          ? []
+          : [
+              verbButton(
+                'backup',
+                guests.slice(0, 100).map(({ id }) => id),
+              ),
+            ]),
       ],
     });
   });
+}
+
+function backupCost({ vmid, hasFailed, guests }: FailedBackup, count: number): string | null {
+  if (vmid !== null || !hasFailed || count === 0) return null;
+  return `${guests === null ? 'up to ' : ''}${plural(count, 'guest')} not backed up`;
+}
+
+function whatIsUnsaved({ vmid, hasFailed, guests }: FailedBackup, count: number): string {
+  if (!hasFailed) return 'Some data may be missing from it.';
+  if (vmid === null && guests === null) return 'Any guest of that node may be without a new backup.';
+  if (count === 0) return 'It was for a guest that is not listed.';
+  return `${plural(count, 'guest has', 'guests have')} no new backup.`;
 }
 
 /** Replications that fail, one alarm for each node that lacks the copies. To a node that is lost nothing can be copied. */
@@ -100,7 +120,7 @@ export function certificateAlarms({ source, entry, nowMs }: ClusterScene): Alarm
       subject: `certificate of ${nameText(node ?? 'a node')}`,
       what: isOver ? `expired ${formatAge(-leftMs)} ago` : `expires in ${formatAge(leftMs)}`,
       cost: isOver ? 'clients refuse it' : null,
-      meaning: 'Browsers, backup servers and other clusters refuse a node whose certificate has run out.',
+      meaning: `Guests keep running. Browsers and API clients that check the certificate ${isOver ? 'refuse' : 'will refuse'} to connect to this node.`,
       nextStep:
         'Renew it: "pvecm updatecerts --force" on the node, or order a new one where it comes from ACME.',
     }),

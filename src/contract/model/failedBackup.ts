@@ -12,5 +12,11 @@ export const failedBackupSchema = z.object({
   status: lenientText,
   /** False when it ended with warnings. */
   hasFailed: z.boolean().catch(true),
+  /** Additive, of a job: the guests that it failed for and that have no backup since, with Proxmox's reason; `null` when not known. */
+  guests: z
+    .array(z.object({ vmid: z.number(), reason: z.string() }))
+    .nullable()
+    .catch(null)
+    .default(null),
 });
 export type FailedBackup = z.infer<typeof failedBackupSchema>;

@@ -12,7 +12,15 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { openAlarms } from './support.ts';
 
-const backup = { upid: 'U', node: 'pve1', vmid: null, endMs: 0, status: 'job errors', hasFailed: true };
+const backup = {
+  upid: 'U',
+  node: 'pve1',
+  vmid: null,
+  endMs: 0,
+  status: 'job errors',
+  guests: null,
+  hasFailed: true,
+};
 
 describe('the alarms of a cluster', () => {
   it('stand in one order, what is lost now before what only may go wrong', async () => {

@@ -15,11 +15,21 @@ describe('alarms of upkeep', () => {
       endMs: bench.clock.now(),
       status: 'job errors',
       hasFailed: true,
+      guests: null,
     };
     await bench.change({ failedBackups: [failed] });
     assert.deepEqual(bench.news(), ['backup on pve3 failed · up to 3 guests not backed up']);
     const [alarm] = bench.alarms();
     assert.deepEqual(alarm?.actions[0]?.action, { kind: 'taskLog', id: alarm?.clusterId, upid: failed.upid });
+    await bench.change({
+      failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'VM is locked (snapshot)' }] }],
+    });
+    assert.deepEqual(bench.news(), ['backup on pve3 failed · 1 guest not backed up']);
+    assert.deepEqual(
+      bench.alarms()[0]?.guests.map(({ label }) => label),
+      ['102 cad-licence'],
+    );
+    assert.match(bench.alarms()[0]?.meaning ?? '', /"VM is locked \(snapshot\)"/);
     await bench.change({ failedBackups: [{ ...failed, vmid: 105 }] });
     assert.deepEqual(bench.news(), ['backup of 105 ci-runner failed']);
     assert.deepEqual(bench.alarms()[0]?.actions.at(-1)?.action, {
