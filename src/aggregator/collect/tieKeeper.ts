@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
+import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { type ConfiguredTies, configuredTies } from '../../pve/guestTies.ts';
 import type { KnownTies } from '../model/tieRecords.ts';
@@ -25,7 +26,10 @@ export interface TieKeeperOptions {
 /** A configuration is read anew after about this long, milliseconds. */
 const rereadMs = 30 * 60_000;
 
-/** Knows what ties HA-managed guests to their nodes, from their configurations and the replication jobs. */
+/**
+ * Knows what ties HA-managed guests to their nodes, from their configurations and the replication jobs. Other guests are read while
+ * a storage may stop them, so that its alarm names them too.
+ */
 export class TieKeeper implements Disposable {
   readonly #configs: GuestReader<ConfiguredTies>;
   readonly #replicas: ReplicaKeeper;
@@ -76,13 +80,17 @@ export class TieKeeper implements Disposable {
   }
 
   /** Takes a new picture of the cluster. */
-  note({ clusters, nodes, guests }: FleetRecords): void {
+  note({ clusters, nodes, guests, storages }: FleetRecords): void {
     const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
     // While the cluster itself cannot be read, neither can this.
     const isReadable = clusters[0]?.freshness.error === null && online.size > 0;
     this.#picture = { guests, online };
     this.#replicas.setReadable(isReadable);
-    this.#configs.note(guests.filter(isOfInterest), { online, isReadable });
+    const atRisk = new Set(storages.flatMap(nodesAtRisk));
+    this.#configs.note(
+      guests.filter((guest) => isOfInterest(guest, atRisk)),
+      { online, isReadable },
+    );
   }
 
   /** A task that may have changed the configuration has ended. */
@@ -117,6 +125,12 @@ export class TieKeeper implements Disposable {
   }
 }
 
-function isOfInterest(guest: Guest): guest is Guest & PlacedGuest {
-  return guest.haManaged === 'managed' && guest.kind !== 'unknown' && guest.node !== null;
+/** @param atRisk nodes with a storage in trouble */
+function isOfInterest(guest: Guest, atRisk: ReadonlySet<string>): guest is Guest & PlacedGuest {
+  if (guest.kind === 'unknown' || guest.node === null) return false;
+  return (
+    guest.haManaged === 'managed' ||
+    guest.status === 'io-error' ||
+    (guest.status === 'running' && atRisk.has(guest.node))
+  );
 }

@@ -1,13 +1,15 @@
 import { plural } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { isRunningFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { drainButton, verbButton } from '../operate/verbButton.ts';
+import { standstillOf } from '../states/guestStates.ts';
 import { exhaustedRatio, isNodeLost } from '../states/nodeStates.ts';
-import { storageWarnRatio } from '../states/storageStates.ts';
 import { nameText, storageLabel } from '../tree/rowWords.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
+import { diskStorages } from './guestStorages.ts';
 
 /** Storages that run full or cannot be reached: guests stop when they write there. */
 export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
@@ -17,8 +19,8 @@ export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
     const storage = source.storage(id);
     const state = source.judgement(id)?.state;
     if (storage === undefined || state === undefined) return [];
-    const guests = guestsOn({ source, entry }, storage);
-    const isFull = (storage.usedRatio ?? 0) >= storageWarnRatio;
+    const { guests, unread } = guestsOn({ source, entry }, storage);
+    const isFull = isRunningFull(storage);
     return [
       clusterAlarm(entry, {
         kind: isFull ? 'storageFull' : 'storageAway',
@@ -26,10 +28,8 @@ export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
         about: id,
         subject: `storage ${storageLabel(storage)}`,
         what: state.label,
-        cost:
-          guests.length === 0
-            ? 'writes fail'
-            : `${plural(guests.length, 'guest')} ${isFull ? 'about to stop' : 'may stand still'}`,
+        cost: storageCost(storage, state.tone === 'fail', guests.length, unread),
+        meaning: [usersText(guests.length, unread), state.explanation].join(' ').trim(),
         guests,
         actions: [
           ...(isFull && guests.length > 0
@@ -47,20 +47,37 @@ function idsOf(guests: readonly AlarmGuest[]): string[] {
   return guests.slice(0, 100).map(({ id }) => id);
 }
 
-/** Guests whose disks lie there, as far as their configuration was read. */
+/** @param unread running guests of which it is not known yet where their disks lie */
+function storageCost(storage: ClusterStorage, isImminent: boolean, count: number, unread: number): string {
+  if (count + unread === 0) return storage.content.includes('backup') ? 'backups at risk' : 'writes at risk';
+  const fate = !isRunningFull(storage) ? 'may stand still' : isImminent ? 'about to stop' : 'at risk';
+  return `${unread === 0 ? '' : 'up to '}${plural(count + unread, 'guest')} ${fate}`;
+}
+
+function usersText(count: number, unread: number): string {
+  return [
+    ...(count === 0 ? [] : [`${plural(count, 'guest still runs', 'guests still run')} on it.`]),
+    ...(unread === 0
+      ? []
+      : [`The disks of ${plural(unread, count === 0 ? 'guest' : 'more guest')} were not read yet.`]),
+  ].join(' ');
+}
+
+/** Running guests with disks on a storage where it is in trouble, and how many more may have some. */
 function guestsOn(
   { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
   storage: ClusterStorage,
-): AlarmGuest[] {
-  const index = source.index(entry.id);
-  const ids = storage.node === null ? index.ids.guest : index.guestsOn(storage.node);
-  const found = [...ids].flatMap((id) => {
-    const guest = source.guest(id);
-    const hasDisk =
-      guest?.ties?.storages.some(({ name, use }) => name === storage.name && use === 'disk') === true;
-    return guest === undefined || !hasDisk ? [] : [{ id, label: namesOf(guest).label }];
-  });
-  return found.sort(byNumber);
+): { readonly guests: readonly AlarmGuest[]; readonly unread: number } {
+  const guests: AlarmGuest[] = [];
+  let unread = 0;
+  for (const node of nodesAtRisk(storage).filter((name) => !source.isLost(entry.id, name)))
+    for (const id of source.index(entry.id).guestsOn(node)) {
+      const guest = source.guest(id);
+      if (guest === undefined || guest.template || standstillOf(guest) !== null) continue;
+      if (guest.ties === null) unread += 1;
+      else if (diskStorages(guest).includes(storage.name)) guests.push({ id, label: namesOf(guest).label });
+    }
+  return { guests: guests.sort(byNumber), unread };
 }
 
 /** Nodes without memory or processor time to spare. */

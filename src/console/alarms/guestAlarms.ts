@@ -1,4 +1,4 @@
-import { plural } from '../../base/format.ts';
+import { firstNames, plural } from '../../base/format.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { recoverButton, verbButton } from '../operate/verbButton.ts';
@@ -7,6 +7,7 @@ import { nameText, resourceLabel } from '../tree/rowWords.ts';
 import { type Alarm, type AlarmGuest, type AlarmKind, clusterAlarm } from './alarm.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
+import { storagesText } from './guestStorages.ts';
 
 /** How guests that share one kind of trouble are worded. */
 interface GuestTrouble {
@@ -126,11 +127,19 @@ function loosening({ source, entry }: ClusterScene, guestIds: readonly string[])
   return resources.some(({ group }) => group !== null) ? [verbButton('change_ha_resource', guestIds)] : [];
 }
 
+function storageErrorText(scene: ClusterScene, affected: readonly Affected[]): string {
+  const storages = storagesText(
+    scene,
+    affected.map(({ id }) => id),
+  );
+  const [they, their] = affected.length === 1 ? ['It stays', 'Its'] : ['They stay', 'Their'];
+  const place = storages === null ? '' : ` ${their} disks are on ${storages}.`;
+  return `A disk gave an I/O error.${place} ${they} paused until resumed; HA does not step in.`;
+}
+
 function groupAlarm(scene: ClusterScene, trouble: GuestTrouble, affected: readonly Affected[]): Alarm {
   const { entry } = scene;
-  const [first, second] = affected;
-  const more = affected.length - 2;
-  const names = [first?.name, second?.name].filter((name) => name !== undefined).join(', ');
+  const [first] = affected;
   const since = affected.flatMap(({ state }) => state.sinceMs ?? []);
   const isOne = affected.length === 1;
   return clusterAlarm(entry, {
@@ -139,11 +148,14 @@ function groupAlarm(scene: ClusterScene, trouble: GuestTrouble, affected: readon
     icon: first?.state.icon ?? 'error',
     id: `${trouble.kind} ${entry.id} ${trouble.what}`,
     about: isOne ? (first?.id ?? entry.id) : entry.id,
-    subject: `${names}${more > 0 ? ` and ${more} more` : ''}`,
+    subject: firstNames(
+      affected.map(({ name }) => name),
+      2,
+    ),
     what: trouble.what,
     sinceMs: since.length === 0 ? null : Math.min(...since),
     cost: trouble.cost === 'down' ? `${plural(affected.length, 'guest')} down` : trouble.cost,
-    meaning: first?.state.explanation ?? '',
+    meaning: trouble === storageError ? storageErrorText(scene, affected) : (first?.state.explanation ?? ''),
     nextStep: first?.state.nextStep ?? '',
     guests: affected.map(({ id, label }) => ({ id, label })),
     actions: [

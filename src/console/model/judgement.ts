@@ -3,6 +3,7 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { isRunningFull } from '../../contract/model/storageRisk.ts';
 import { type StateView, type Tone, toneRank, tones } from '../../contract/stateView.ts';
 import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
 import { type GuestFacts, guestBucket, guestState, lockState } from '../states/guestStates.ts';
@@ -16,7 +17,7 @@ import { type LrmFacts, lrmState } from '../states/haStackStates.ts';
 import { isNodeLost, isUnseenByHa, nodeState, withoutFigures } from '../states/nodeStates.ts';
 import { groupState, type PlacedMember, ruleState, ruleViolations } from '../states/placementStates.ts';
 import { isProblemTone, stateView, worstState } from '../states/states.ts';
-import { type StorageFacts, storageState, storageWarnRatio } from '../states/storageStates.ts';
+import { type StorageFacts, storageState } from '../states/storageStates.ts';
 
 /** Kinds of records that belong to a cluster. */
 export type MemberKind = 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';
@@ -110,7 +111,7 @@ export function judgeGroup(group: HaGroup, movedToRule: boolean): Judgement {
 
 export function judgeStorage(storage: ClusterStorage, facts: StorageFacts): Judgement {
   const state = storageState(storage, facts);
-  const isFull = (storage.usedRatio ?? 0) >= storageWarnRatio;
+  const isFull = isRunningFull(storage);
   const words = { fail: 'full', warn: isFull ? 'full' : 'not available', unknown: 'not reported' };
   const bucket = Object.entries(words).find(([tone]) => tone === state.tone)?.[1] ?? null;
   // A node that has just started is waited for.

@@ -1,4 +1,4 @@
-import { formatAge, formatDuration, plural } from '../../base/format.ts';
+import { firstNames, formatAge, formatDuration, plural } from '../../base/format.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { steadyNews } from '../alarms/alarmText.ts';
@@ -43,7 +43,14 @@ function sentencesOf(edge: EdgeName, subject: NoticeSubject): string {
   if (guests.length > 0) return `${name}: ${guestsText(guests, alarm)}`;
   if (rest.length === 0)
     return `${name}: ${steadyNews(alarm).replace(' · ', ', ')}. ${alarm.meaning} ${alarm.nextStep}`;
-  const down = edges.reduce((sum, one) => sum + one.alarm.guests.length, 0);
+  // Guests of storages and backups are not down, and may be the same ones.
+  if (alarm.kind !== 'nodeLost' && alarm.subject !== null) {
+    const news = edges.map(
+      ({ alarm: { subject: about, what, cost } }) => `${about} ${what}${cost === null ? '' : ` (${cost})`}`,
+    );
+    return `${name}: ${listText(news)}. ${alarm.nextStep}`;
+  }
+  const down = alarm.kind !== 'nodeLost' ? 0 : edges.reduce((sum, one) => sum + one.alarm.guests.length, 0);
   const subjects = edges.flatMap((one) => one.alarm.subject ?? []);
   const who = subjects.length === 0 ? '' : `${listText(subjects)} `;
   return `${name}: ${who}${alarm.what}${down === 0 ? '' : `, ${plural(down, 'guest')} down`}. ${meaningOf(edges)} ${alarm.nextStep}`;
@@ -82,8 +89,7 @@ export function linkFree(text: string): string {
 }
 
 function listText(names: readonly string[]): string {
-  const more = names.length - namedAtMost;
-  return `${names.slice(0, namedAtMost).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return firstNames(names, namedAtMost);
 }
 
 /** The page of the cluster, and what helps with one alarm; the button that mutes the kind is added by whoever shows them. */

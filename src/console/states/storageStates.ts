@@ -1,11 +1,11 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { mayHoldDisks, storageWarnRatio } from '../../contract/model/storageRisk.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from './states.ts';
 
-/** From here on a storage is about to stop guests, and from there on it does so any moment. */
-export const storageWarnRatio = 0.9;
+/** From this share on a storage may stop guests at any moment. */
 const storageFailRatio = 0.95;
 
 export interface StorageFacts {
@@ -25,7 +25,7 @@ export function storageState(storage: ClusterStorage, { lostNodes, newNodes }: S
       `${formatPercent(usedRatio)} full`,
       usedRatio >= storageFailRatio ? 'fail' : 'warn',
       'database',
-      'When nothing is left, guests with disks on it are paused with a storage error, and backups and downloads to it fail.',
+      `${usedRatio >= 1 ? 'With nothing free' : 'Once nothing is free'}, ${mayHoldDisks(storage) ? 'VMs on it freeze at their next write and containers get write errors' : 'backups and uploads to it fail'}.`,
       'Free space or extend it: remove old snapshots, backups and unused disks.',
     );
   const silent = silentNodes.filter((node) => !lostNodes.has(node));

@@ -29,7 +29,7 @@ export const guestSchema = z.object({
   memoryBytes: lenientNumber,
   maxMemoryBytes: lenientNumber,
   maxDiskBytes: lenientNumber,
-  /** What ties it to its node, read for guests that HA manages only; `null` while its configuration was not read. */
+  /** What ties it to its node, read for guests that HA manages or a storage may stop; `null` while that was not read. */
   ties: guestTiesSchema.nullable().catch(null).default(null),
 });
 export type Guest = z.infer<typeof guestSchema>;

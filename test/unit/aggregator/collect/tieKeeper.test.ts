@@ -5,7 +5,13 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
-import { buildCluster, buildError, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
+import {
+  buildCluster,
+  buildError,
+  buildGuest,
+  buildNode,
+  buildStorage,
+} from '../../../support/fleetBuilders.ts';
 import { failure, never } from './harness.ts';
 
 const minute = 60_000;
@@ -96,6 +102,22 @@ describe('reading what ties guests to nodes', () => {
     k.keeper.setOn(true);
     assert.deepEqual(await k.readIn(minute), ['/nodes/pve1/qemu/101/config', '/nodes/pve2/lxc/102/config']);
     assert.deepEqual(k.known, [101, 102]);
+  });
+
+  it('takes guests without HA too while a storage may stop them, or has done so', async () => {
+    const guests = [
+      buildGuest(101, { haManaged: 'notManaged' }),
+      buildGuest(102, { haManaged: 'notManaged', status: 'stopped' }),
+      buildGuest(103, { haManaged: 'notManaged', node: 'pve2' }),
+      buildGuest(104, { haManaged: 'notManaged', node: 'pve2', status: 'io-error' }),
+    ];
+    const backups = buildStorage('pbs', { node: null, content: ['backup'], usedRatio: 1 });
+    k.keeper.setOn(true);
+    k.keeper.note(picture(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
+    await k.readIn(minute);
+    assert.deepEqual(k.known, [101, 104]);
+    k.keeper.note(picture(guests, { storages: [backups, buildStorage('local-lvm')] }));
+    assert.deepEqual(k.known, [104]);
   });
 
   it('goes a few at a time and not faster than its pace', async () => {

@@ -16,7 +16,7 @@ describe('alarms of what runs full', () => {
     await bench.change({}, { storages, guests });
     assert.deepEqual(bench.news(), [
       'storage local-zfs on pve3 99 % full · 2 guests about to stop',
-      'storage ceph 91 % full · writes fail',
+      'storage ceph 91 % full · writes at risk',
     ]);
     assert.deepEqual(
       bench.alarms().map(({ tone }) => tone),
@@ -25,6 +25,49 @@ describe('alarms of what runs full', () => {
     assert.deepEqual(
       bench.alarms().map(({ actions }) => actions.map(({ label }) => label)),
       [['Move a Disk…', 'Open Storage'], ['Open Storage']],
+    );
+    bench.close();
+  });
+
+  it('count the running guests of a storage, also those whose disks are not known yet', async () => {
+    const bench = await openAlarms();
+    const guest = (vmid: number, over: object) => buildGuest(vmid, { node: 'pve3', ties: onLocal, ...over });
+    await bench.change(
+      {},
+      {
+        storages: [buildStorage('local-zfs', { node: 'pve3', usedRatio: 0.91 })],
+        guests: [guest(102, {}), guest(103, { template: true, status: null }), guest(105, { ties: null })],
+      },
+    );
+    assert.equal(bench.news()[0], 'storage local-zfs on pve3 91 % full · up to 2 guests at risk');
+    assert.match(
+      bench.alarms()[0]?.meaning ?? '',
+      /^1 guest still runs on it\. The disks of 1 more guest were not read yet\./,
+    );
+    await bench.change({}, { guests: [guest(105, {})] });
+    assert.equal(bench.news()[0], 'storage local-zfs on pve3 91 % full · 2 guests at risk');
+    await bench.change({}, { guests: [guest(105, { status: 'stopped', haManaged: 'notManaged' })] });
+    assert.equal(bench.news()[0], 'storage local-zfs on pve3 91 % full · 1 guest at risk');
+    bench.close();
+  });
+
+  it('name the storages of a guest that an I/O error has paused, the worst first', async () => {
+    const bench = await openAlarms();
+    const ties = buildTies({ storages: [{ name: 'ceph', shared: true, use: 'disk' }, ...onLocal.storages] });
+    await bench.change(
+      {},
+      {
+        storages: [
+          buildStorage('ceph', { node: null }),
+          buildStorage('local-zfs'),
+          buildStorage('local-zfs', { node: 'pve3', usedRatio: 1 }),
+        ],
+        guests: [buildGuest(102, { node: 'pve3', status: 'io-error', ties })],
+      },
+    );
+    assert.match(
+      bench.alarms()[0]?.meaning ?? '',
+      /Its disks are on local-zfs on pve3 \(100 % full\), ceph \(40 % used\)\./,
     );
     bench.close();
   });
@@ -47,7 +90,7 @@ describe('alarms of what runs full', () => {
     assert.doesNotMatch(bench.news().join(), /nas/);
     await bench.change({}, { nodes: [node('pve2', { uptimeS: 700 })] });
     await bench.clock.advance(5_000);
-    assert.match(bench.news().join('\n'), /^storage nas not available on pve2 · writes fail$/m);
+    assert.match(bench.news().join('\n'), /^storage nas not available on pve2 · writes at risk$/m);
     assert.equal(bench.alarms().find(({ about }) => about.endsWith('/nas'))?.kind, 'storageAway');
     bench.close();
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { buildStorage } from '../../../support/fleetBuilders.ts';
+import { buildGuest, buildStorage, buildTies } from '../../../support/fleetBuilders.ts';
 import { openNotices } from './support.ts';
 
 const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
@@ -9,7 +9,11 @@ describe('notices of what fails overnight', () => {
     const bench = await openNotices();
     const endMs = bench.clock.now();
     bench.change(
-      { failedBackups: [{ upid, node: 'pve1', vmid: 101, endMs, status: 'job errors', hasFailed: true }] },
+      {
+        failedBackups: [
+          { upid, node: 'pve1', vmid: 101, endMs, status: 'job errors', hasFailed: true, guests: null },
+        ],
+      },
       { storages: [buildStorage('local-lvm', { usedRatio: 0.97 })] },
     );
     await bench.pass(30_000);
@@ -22,6 +26,24 @@ describe('notices of what fails overnight', () => {
         ['Open Log', { connectionId: 'c0', cluster: 'prod', upid }],
         ['Open Storage', 'storage:c0.prod/local-lvm@pve1'],
       ],
+    );
+    bench.close();
+  });
+
+  it('give each of two full storages its own figure, and call none of their guests down', async () => {
+    const bench = await openNotices();
+    const ties = buildTies({ storages: [{ name: 'fast', shared: false, use: 'disk' }] });
+    bench.change(
+      {},
+      {
+        storages: [buildStorage('fast', { usedRatio: 0.97 }), buildStorage('slow', { usedRatio: 0.91 })],
+        guests: [buildGuest(101, { ties })],
+      },
+    );
+    await bench.pass(30_000);
+    assert.match(
+      bench.texts()[0] ?? '',
+      /^prod: storage fast on pve1 97 % full \(1 guest about to stop\), storage slow on pve1 91 % full /,
     );
     bench.close();
   });

@@ -1,0 +1,35 @@
+import { firstNames } from '../../base/format.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import { toneRank } from '../../contract/stateView.ts';
+import { storageLabel } from '../tree/rowWords.ts';
+import type { ClusterScene } from './clusterScene.ts';
+
+/** Names of the storages that hold the disks of a guest; none while its configuration was not read. */
+export function diskStorages({ ties }: Guest): string[] {
+  return (ties?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name);
+}
+
+/**
+ * "ceph-vm (100 % full), nas (41 % used)": where the disks of these guests lie, the worst storage first. Proxmox does not report
+ * which disk failed. `null` when none is known.
+ */
+export function storagesText({ source, entry }: ClusterScene, guestIds: readonly string[]): string | null {
+  const guests = guestIds.flatMap((id) => source.guest(id) ?? []);
+  const places = new Set(
+    guests.flatMap((guest) => diskStorages(guest).map((name) => `${name}@${guest.node}`)),
+  );
+  const used = [...source.index(entry.id).ids.storage].flatMap((id) => {
+    const storage = source.storage(id);
+    const state = source.judgement(id)?.state;
+    return state !== undefined && storage?.nodes.some((node) => places.has(`${storage.name}@${node}`))
+      ? [{ rank: toneRank[state.tone], text: `${storageLabel(storage)} (${state.label})` }]
+      : [];
+  });
+  used.sort((a, b) => b.rank - a.rank);
+  return used.length === 0
+    ? null
+    : firstNames(
+        used.map(({ text }) => text),
+        3,
+      );
+}
