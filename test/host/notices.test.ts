@@ -53,7 +53,7 @@ describe('notices in a real extension host', () => {
     assert.equal(asked.length, 1);
     assert.match(
       asked[0] ?? '',
-      /^lab: no quorum 1\/3, \d+ HA guests may stop\. .*\[Open HA Status\]\(command:proxbox\.cluster\.openHaStatus\?\S+\) · \[Settings\]\(command:/,
+      /^lab: no quorum 1\/3, \d+ guests at risk\. .*\[Open HA Status\]\(command:proxbox\.cluster\.openHaStatus\?\S+\) · \[Settings\]\(command:/,
     );
   });
 });

@@ -1,5 +1,5 @@
 import { clockText } from '../../base/clockText.ts';
-import { plural } from '../../base/format.ts';
+import { firstNames, plural } from '../../base/format.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
 import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
 import { unreadParts } from '../model/unreadParts.ts';
@@ -56,9 +56,13 @@ function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alar
 /** An alarm with its guests by name, the next step and what helps. */
 export function alarmBanner(model: FleetModel, alarm: Alarm): Banner {
   const { id, tone, icon, sinceMs, meaning, nextStep, guests, actions, acknowledged } = alarm;
-  const names = guests.slice(0, namedAtMost).map(({ label }) => label);
-  const more = guests.length - names.length;
-  const list = guests.length < 2 ? '' : ` Guests: ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}.`;
+  const list =
+    guests.length < 2
+      ? ''
+      : ` Guests: ${firstNames(
+          guests.map(({ label }) => label),
+          namedAtMost,
+        )}.`;
   const by =
     acknowledged === null ? '' : ` Acknowledged by ${acknowledged.by} at ${clockText(acknowledged.atMs)}.`;
   const acknowledge = { label: 'Acknowledge', action: { kind: 'acknowledge', id } } as const;

@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../base/format.ts';
+import { firstNames, formatDuration, plural } from '../../base/format.ts';
 import type { Alarm } from './alarm.ts';
 
 const hourMs = 3_600_000;
@@ -8,7 +8,9 @@ const namedAtMost = 3;
 /** "px-04 lost 28 s · 11 guests down": what a row, a headline and the status bar begin with. */
 export function newsText(alarm: Alarm, nowMs: number): string {
   if (alarm.sinceMs === null) return steadyNews(alarm);
-  return join(alarm, `${alarm.what} ${formatDuration(nowMs - alarm.sinceMs)}`);
+  // "2/5 3 s" would read as one figure.
+  const what = /\d$/.test(alarm.what) ? `${alarm.what} for` : alarm.what;
+  return join(alarm, `${what} ${formatDuration(nowMs - alarm.sinceMs)}`);
 }
 
 /**
@@ -29,13 +31,12 @@ export function joinedNews(
   );
   if (same.length < 2) return { alarm: first, count: 1 };
   const names = same.flatMap(({ subject }) => subject ?? []);
-  const more = names.length - namedAtMost;
   const since = same.flatMap(({ sinceMs }) => sinceMs ?? []);
   const guests = same.flatMap((alarm) => alarm.guests);
   return {
     alarm: {
       ...first,
-      subject: `${names.slice(0, namedAtMost).join(', ')}${more > 0 ? ` and ${more} more` : ''}`,
+      subject: firstNames(names, namedAtMost),
       what: 'lost',
       sinceMs: since.length === 0 ? null : Math.min(...since),
       cost: guests.length === 0 ? first.cost : `${plural(guests.length, 'guest')} down`,

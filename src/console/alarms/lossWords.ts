@@ -47,10 +47,12 @@ function haParts({ fates, managed, recoveryAtMs }: LossFacts, nowMs: number): st
     return [`what HA does about ${plural(managed, 'guest')} is being calculated`].map(capital);
   const recovering = fates.filter(({ fate }) => fate === 'recovers');
   const others = fates.filter(({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver');
+  const unwanted = fates.length - recovering.length - others.length;
   return [
     ...(recovering.length === 0 ? [] : [restartWords(recovering.length, recoveryAtMs, nowMs)]),
     ...others.slice(0, namedAtMost).map(strandedWords),
     ...(others.length > namedAtMost ? [`${others.length - namedAtMost} more cannot`] : []),
+    ...(unwanted === 0 ? [] : [`HA leaves ${plural(unwanted, 'guest')} off`]),
   ];
 }
 

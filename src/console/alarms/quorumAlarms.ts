@@ -1,56 +1,107 @@
-import { plural } from '../../base/format.ts';
+import { firstNames, plural } from '../../base/format.ts';
+import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { verbButton } from '../operate/verbButton.ts';
 import { restartsElsewhere } from '../states/haResourceStates.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
 import { marginText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { nameText, resourceLabel } from '../tree/rowWords.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
 import type { ClusterScene } from './clusterScene.ts';
+import { byNumber, namesOf } from './guestNames.ts';
 
 /** Quorum that is lost, or seen differently from different nodes. It is reported however old the rest of the picture is. */
-export function quorumAlarms({ source, entry, context }: ClusterScene): Alarm[] {
-  if (!context.badQuorumIsCurrent) return [];
-  const { quorum } = entry.record;
-  if (quorum.state === 'split') {
-    const views = quorum.views.map(({ node, endpoint, quorate }) => {
-      const word = quorate === null ? 'not reported' : quorate ? 'has quorum' : 'has none';
-      return `${nameText(node ?? endpoint)} ${word}`;
-    });
-    return [
-      clusterAlarm(entry, {
-        ...saidBy(context.quorum),
-        kind: 'splitView',
-        what: 'network split',
-        cost: views.length === 0 ? null : views.join(', '),
-      }),
-    ];
-  }
-  const guests = haGuests(source, entry.id);
-  const lost = [...source.index(entry.id).ids.node].flatMap((id) => {
-    const node = source.node(id);
-    return node !== undefined && isNodeLost(node) === true ? [{ id, name: nameText(node.name) }] : [];
-  });
-  const unseen = lost.map(({ name }) => name);
-  const seen =
-    unseen.length === 0
-      ? ''
-      : ` Out of sight: ${unseen.slice(0, 6).join(', ')}${unseen.length > 6 ? ` and ${unseen.length - 6} more` : ''}.`;
-  const refused = refusedSides(quorum);
-  return [
-    clusterAlarm(entry, {
-      ...saidBy(context.quorum),
-      ...(refused === null ? {} : { nextStep: refused.nextStep }),
-      kind: 'quorumLost',
-      what: context.quorum.label,
-      cost: guests.length === 0 ? 'no changes possible' : `${plural(guests.length, 'HA guest')} may stop`,
-      meaning: `${nameText(quorum.answeringNode ?? 'The answering node')} sees no majority: nothing can be changed or started, and nodes with HA guests reset themselves after about 60 s.${seen}${refused?.doubt ?? ''}`,
-      guests,
-      actions: lost.length === 0 ? [] : [wakeButton(lost.map(({ id }) => id))],
-    }),
+export function quorumAlarms(scene: ClusterScene): Alarm[] {
+  if (!scene.context.badQuorumIsCurrent) return [];
+  return [scene.entry.record.quorum.state === 'split' ? splitAlarm(scene) : lossAlarm(scene)];
+}
+
+function splitAlarm(scene: ClusterScene): Alarm {
+  const { entry, context } = scene;
+  const side = (isQuorate: boolean): string[] => [
+    ...new Set(
+      entry.record.quorum.views
+        .filter(({ quorate }) => quorate === isQuorate)
+        .map(({ node, endpoint }) => node ?? endpoint),
+    ),
   ];
+  const [minority, majority] = [side(false), side(true)];
+  const guests = guestsOn(scene, minority);
+  const common = { ...saidBy(context.quorum), kind: 'splitView', what: 'network split' } as const;
+  if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
+  return clusterAlarm(entry, {
+    ...common,
+    cost: `${guests.length === 0 ? nodesText(minority) : plural(guests.length, 'guest')} cut off`,
+    meaning: `${nodesText(minority)} ${minority.length === 1 ? 'is' : 'are'} up without quorum; the side of ${nodesText(majority)} has it.${resetText(scene, minority)}`,
+    guests,
+  });
+}
+
+function lossAlarm(scene: ClusterScene): Alarm {
+  const { source, entry, context } = scene;
+  const { quorum } = entry.record;
+  const lost = source.lostNodes(entry.id);
+  const present = [...source.index(entry.id).ids.node]
+    .flatMap((id) => source.node(id)?.name ?? [])
+    .filter((name) => !lost.includes(name));
+  const atRisk = [
+    ...haGuests(source, entry.id),
+    ...guestsOn(scene, [...lost, ...guardedNodes(scene, present)]),
+  ];
+  const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byNumber);
+  const unseenGuests = guestsOn(scene, lost).length;
+  const unseen =
+    lost.length === 0
+      ? ''
+      : ` Out of sight: ${nodesText(lost)}${unseenGuests === 0 ? '' : `, with ${plural(unseenGuests, 'guest')} that may be down already`}.`;
+  const refused = refusedSides(quorum);
+  return clusterAlarm(entry, {
+    ...saidBy(context.quorum),
+    ...(refused === null ? {} : { nextStep: refused.nextStep }),
+    kind: 'quorumLost',
+    what: context.quorum.label,
+    cost: guests.length === 0 ? 'no changes possible' : `${plural(guests.length, 'guest')} at risk`,
+    meaning: `${nameText(quorum.answeringNode ?? 'The answering node')} sees no majority: nothing can be changed or started.${unseen}${resetText(scene, present)}${refused?.doubt ?? ''}`,
+    guests,
+    actions: lost.length === 0 ? [] : [wakeButton(lost.map((name) => source.nodeId(entry.id, name)))],
+  });
+}
+
+function nodesText(names: readonly string[]): string {
+  return firstNames(
+    [...names].sort(compareNatural).map((name) => nameText(name)),
+    6,
+  );
+}
+
+/** Guests on these nodes, unless they are known to be off. */
+function guestsOn({ source, entry }: ClusterScene, nodes: readonly string[]): AlarmGuest[] {
+  const ids = nodes.flatMap((node) => [...source.index(entry.id).guestsOn(node)]);
+  return ids
+    .flatMap((id) => {
+      const guest = source.guest(id);
+      return guest === undefined || guest.template || guest.status === 'stopped'
+        ? []
+        : [{ id, label: namesOf(guest).label }];
+    })
+    .sort(byNumber);
+}
+
+/** Those of the nodes that a watchdog resets without quorum. */
+function guardedNodes({ source, entry }: ClusterScene, nodes: readonly string[]): string[] {
+  if (entry.record.fencing.state === 'disarmed') return [];
+  return nodes.filter((node) => source.index(entry.id).resourcesOn(node).size > 0);
+}
+
+/** What becomes of these nodes without quorum. A reset stops the guests without HA too. */
+function resetText(scene: ClusterScene, nodes: readonly string[]): string {
+  if (scene.entry.record.fencing.state === 'disarmed') return '';
+  const guarded = guardedNodes(scene, nodes);
+  const count = guestsOn(scene, guarded).length;
+  return count === 0
+    ? ' Nodes with HA guests reset themselves after about 60 s without quorum.'
+    : ` After about 60 s without quorum the watchdog resets ${nodesText(guarded)}, which stops ${plural(count, 'guest')}.`;
 }
 
 const refusedCertificate: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFingerprintMismatch']);
@@ -60,12 +111,12 @@ const refusedCertificate: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFin
  * the node that was asked. `null` when there are none.
  */
 function refusedSides({ views }: Quorum): { readonly doubt: string; readonly nextStep: string } | null {
-  const namesOf = (isSo: (code: string) => boolean): string[] =>
+  const nodesWhere = (isSo: (code: string) => boolean): string[] =>
     views.flatMap(({ node, endpoint, quorate, error }) =>
       quorate === null && error !== null && isSo(error.code) ? [nameText(node ?? endpoint)] : [],
     );
-  const byUs = namesOf((code) => refusedCertificate.has(code));
-  const byThem = namesOf((code) => code === 'unauthorized');
+  const byUs = nodesWhere((code) => refusedCertificate.has(code));
+  const byThem = nodesWhere((code) => code === 'unauthorized');
   if (byUs.length + byThem.length === 0) return null;
   const names = [...byUs, ...byThem].join(', ');
   return {

@@ -45,7 +45,7 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
   const { entry, context, nowMs } = scene;
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
-  const shown = readAtMs === null ? '' : `Shown is what was read at ${clockText(readAtMs)}.`;
+  const shown = readAtMs === null ? '' : `The data shown is from ${clockText(readAtMs)}.`;
   const common = { cost: unseenGuests(scene) ?? wasWords[record.quorum.state] };
   if (error === null)
     return clusterAlarm(entry, {
@@ -55,7 +55,7 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
       icon: freshness.icon,
       what: 'no data',
       sinceMs: readAtMs ?? failedSinceMs(scene),
-      meaning: `What is shown is old; reality may differ. ${shown}`.trimEnd(),
+      meaning: `No new data arrives. ${shown}`.trimEnd(),
       nextStep: freshness.nextStep ?? '',
       actions: [testButton(connection)],
     });
@@ -69,10 +69,18 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
     icon,
     what: isRefused ? label : 'no answer',
     sinceMs: isRefused ? null : (readAtMs ?? failedSinceMs(scene)),
-    meaning: [capitalized(what), why ?? '', shown].filter((part) => part !== '').join(' '),
+    meaning: [isServers || isRefused ? '' : silenceText(record), capitalized(what), why ?? '', shown]
+      .filter((part) => part !== '')
+      .join(' '),
     nextStep: next,
     actions: buttons,
   });
+}
+
+/** One error names one address, which alone would read like the loss of one node. */
+function silenceText({ endpoints }: ClusterScene['entry']['record']): string {
+  const isAll = endpoints.length > 1 && endpoints.every(({ state }) => state === 'failing');
+  return isAll ? `All ${endpoints.length} addresses fail; whether guests run is not known.` : '';
 }
 
 function quorumUnknown(scene: ClusterScene): Alarm {

@@ -18,6 +18,9 @@ export function stackAlarms({ source, entry, context }: ClusterScene): Alarm[] {
       clusterAlarm(entry, {
         ...saidBy(fencing),
         kind: 'haOff',
+        ...(isDisarmed(entry)
+          ? { meaning: 'Guests keep running, but HA restarts none that crashes or whose node fails.' }
+          : {}),
         what: `HA ${fencing.label.split(' · ')[0] ?? ''}`,
         sinceMs: fencing.sinceMs,
         cost: resources === 0 ? null : `no failover for ${plural(resources, 'guest')}`,

@@ -90,11 +90,20 @@ function leadingClusters(model: FleetModel): readonly ClusterEntry[] {
     : model.clusters().filter(({ connection }) => connection.kind !== 'demo');
 }
 
-const redKinds: ReadonlySet<AlarmKind> = new Set(['quorumLost', 'splitView', 'nodeLost']);
+const redKinds: ReadonlySet<AlarmKind> = new Set(['quorumLost', 'splitView', 'nodeLost', 'unreachable']);
 /** Nothing fails yet, but somebody has to act before it does. */
-const yellowKinds: ReadonlySet<AlarmKind> = new Set(['haOff', 'deviceLost', 'marginGone', 'connection']);
+const yellowKinds: ReadonlySet<AlarmKind> = new Set([
+  'storageFull',
+  'storageAway',
+  'backupFailed',
+  'replicationFailed',
+  'haOff',
+  'deviceLost',
+  'marginGone',
+  'connection',
+]);
 
-/** Red for what is lost now, yellow for what fails or is about to, nothing for what was acknowledged. */
+/** Red for what is lost or out of sight, yellow for what fails or is about to, nothing for what was acknowledged. */
 function backgroundOf({ tone, kind, acknowledged }: Alarm): QuorumSummary['background'] {
   if (acknowledged !== null) return 'none';
   if (redKinds.has(kind)) return 'error';

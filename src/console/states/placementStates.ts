@@ -14,8 +14,8 @@ export function ruleState(rule: HaRule, violations: readonly string[] = []): Sta
       'infeasible, not applied',
       'warn',
       'warning',
-      `The rules contradict each other or the cluster, so HA leaves this one out.${text === '' ? '' : ` Proxmox says: "${plainText(text, 300)}"`}`,
-      'Read the conflict text.',
+      `HA ignores this rule when it places guests; they keep running.${text === '' ? '' : ` Proxmox says: "${plainText(text, 300)}".`}`,
+      'Change or remove the rule.',
     );
   }
   if (rule.disabled === null) {

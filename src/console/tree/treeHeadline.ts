@@ -1,4 +1,5 @@
 import { plural } from '../../base/format.ts';
+import { alarmBrief } from '../alarms/alarmBrief.ts';
 import { steadyNews } from '../alarms/alarmText.ts';
 import { placedNews } from '../alarms/placedNews.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
@@ -6,7 +7,7 @@ import { memberKinds } from '../model/judgement.ts';
 import { filterMessage } from './treeFilter.ts';
 import type { TreeMatches } from './treeMatches.ts';
 
-/** Text above the tree: what is not live, and what the filter leaves. */
+/** Text above the tree, the only one of the side bar that wraps: what is not live, what the filter leaves, what the alarm means. */
 export function treeMessage(model: FleetModel, matches: TreeMatches): string {
   const clusters = model.clusters();
   const live = clusters.filter(({ id }) => {
@@ -24,7 +25,7 @@ export function treeMessage(model: FleetModel, matches: TreeMatches): string {
     );
     parts.push(filterMessage(matches.filter, matches.count, total));
   }
-  return parts.join(' ');
+  return [...parts, alarmBrief(model)].join(' ').trim();
 }
 
 const namedAtMost = 4;

@@ -1,4 +1,4 @@
-import { isStanding } from '../alarms/alarm.ts';
+import { type AlarmKind, isRisk, isStanding } from '../alarms/alarm.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../model/judgement.ts';
 import { inOrder } from '../model/memberOrder.ts';
@@ -9,6 +9,15 @@ import type { TreeMatches } from './treeMatches.ts';
 
 /** What runs comes before what is configured, whose faults hurt only when something else fails. */
 const attentionKinds = ['node', 'ha', 'guest', 'storage', 'rule', 'group'] as const satisfies MemberKind[];
+
+/** Alarms that are about each of their guests. */
+const guestKinds: ReadonlySet<AlarmKind> = new Set([
+  'resourceError',
+  'resourceStuck',
+  'guestHalted',
+  'guestOff',
+  'guestPaused',
+]);
 
 /** The shown records of each cluster in their fixed order. Lists are remembered until a record comes, goes or moves. */
 export class TreeMembers {
@@ -44,19 +53,33 @@ export class TreeMembers {
     return list;
   }
 
-  /** Shown records that need attention, kind by kind: what is not well itself, and what an alarm is about. */
+  /** Shown records that need attention, in the order of their alarms: what is not well itself, and what an alarm is about. */
   attention(clusterId: string): readonly string[] {
-    const alarms = this.#model.alarms
-      .of(clusterId)
-      .filter((alarm) => !isStanding(alarm) && this.#model.state(alarm.about) !== undefined);
-    const all = new Set([...this.#model.index(clusterId).problems, ...alarms.map(({ about }) => about)]);
-    const problems = [...all].filter((id) => this.#matches.isShown(id));
-    return attentionKinds.flatMap((kind) =>
-      inOrder(
-        problems.filter((id) => id.startsWith(`${kind}:`)),
-        kind,
-      ),
+    const model = this.#model;
+    const alarms = model.alarms.of(clusterId);
+    const subjects = alarms
+      .filter((alarm) => !isStanding(alarm) && model.state(alarm.about) !== undefined)
+      .map(({ about }) => about);
+    const shown = new Set(
+      [...model.index(clusterId).problems, ...subjects].filter((id) => this.#matches.isShown(id)),
     );
+    // A guest and its HA resource are one row.
+    const problems = [...shown].filter((id) => !shown.has(model.resourceIdOf(id) ?? ''));
+    const ranks = new Map<string, number>();
+    for (const [rank, { about, kind, guests }] of alarms.entries())
+      for (const id of guestKinds.has(kind) ? guests.map((guest) => guest.id) : [about])
+        for (const row of [id, model.resourceIdOf(id) ?? id]) if (!ranks.has(row)) ranks.set(row, rank);
+    // What suffers from the alarm of something else stands between what fails and what only may.
+    const between = alarms.filter((alarm) => !isRisk(alarm)).length - 0.5;
+    const rankOf = (id: string): number => ranks.get(id) ?? between;
+    return attentionKinds
+      .flatMap((kind) =>
+        inOrder(
+          problems.filter((id) => id.startsWith(`${kind}:`)),
+          kind,
+        ),
+      )
+      .sort((a, b) => rankOf(a) - rankOf(b));
   }
 
   /** Forgets every list, because other records are shown now. */

@@ -406,7 +406,7 @@ describe('banners of the HA status page', () => {
       'haOff',
     );
     assert.deepEqual([shown.sinceMs, shown.tone], [sinceMs, 'warn']);
-    assert.match(words(shown), /Nothing is fenced or recovered/);
+    assert.match(words(shown), /Guests keep running, but HA restarts none/);
   });
 
   it('says why the move of groups to rules is stuck', () => {
@@ -427,7 +427,7 @@ describe('banners of the HA status page', () => {
       { endpoint: 'b', node: 'pve5', quorate: false, atMs: null, error: null },
     ];
     const model = page(buildFleet('prod', { quorum: { state: 'split', views } }));
-    assert.match(words(banner(model, 'splitView')), /pve1 has quorum, pve5 has none/);
+    assert.match(words(banner(model, 'splitView')), /pve5 is up without quorum; the side of pve1 has it/);
   });
 
   it('tells old data, duplicates, rows left out and parts that fail', () => {

@@ -32,7 +32,7 @@ describe('notices of quorum', () => {
     assert.deepEqual(none, []);
     assert.equal(
       lost?.text,
-      'prod: no quorum 2/5, 9 HA guests may stop. pve1 sees no majority: nothing can be changed or started, and nodes with HA guests reset themselves after about 60 s. Restore network or power to a majority.',
+      'prod: no quorum 2/5, 11 guests at risk. pve1 sees no majority: nothing can be changed or started. After about 60 s without quorum the watchdog resets pve4, which stops 11 guests. Restore network or power to a majority.',
     );
     assert.deepEqual([lost.kind, lost.holds()], ['quorum', true]);
     assert.deepEqual(
@@ -105,7 +105,7 @@ describe('notices of quorum', () => {
     assert.deepEqual(none, []);
     assert.match(
       only?.text ?? '',
-      /^prod: no answer, state of 11 guests unknown\. .*Shown is what was read at \d\d:\d\d\. /,
+      /^prod: no answer, state of 11 guests unknown\. .*The data shown is from \d\d:\d\d\. /,
     );
     assert.deepEqual(
       only?.buttons.map(({ label, argument }) => [label, argument]),
@@ -484,7 +484,7 @@ describe('notices of the HA stack', () => {
     bench.change(disarmed());
     await bench.pass(20 * minute);
     assert.deepEqual(bench.texts(), [
-      'prod: HA disarmed, no failover for 9 guests. Nothing is fenced or recovered. Guests stay as they are. Arm HA when the work is done.',
+      'prod: HA disarmed, no failover for 9 guests. Guests keep running, but HA restarts none that crashes or whose node fails. Arm HA when the work is done.',
     ]);
     await bench.pass(20 * minute);
     assert.deepEqual(bench.texts(), [

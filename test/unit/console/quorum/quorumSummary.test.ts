@@ -124,7 +124,7 @@ describe('quorum in the status bar', () => {
     [
       'no quorum',
       () => summarize(fleets(['prod', noQuorum], ['lab', marginGone], ['edge'])),
-      '$(error) prod no quorum 2/5 · 2 HA guests may stop · 1 more alarm',
+      '$(error) prod no quorum 2/5 · 3 guests at risk · 1 more alarm',
       'error',
     ],
     [
@@ -137,7 +137,7 @@ describe('quorum in the status bar', () => {
       'unknown',
       () => summarize(fleets(['prod', { quorum: { state: 'unknown' } }], ['lab'])),
       '$(question) prod quorum unknown · state of 3 guests unknown',
-      'warning',
+      'error',
     ],
     [
       'unknown for long',
@@ -149,19 +149,19 @@ describe('quorum in the status bar', () => {
           }),
         ),
       '$(question) prod quorum unknown 1 min 1 s · state of 3 guests unknown',
-      'warning',
+      'error',
     ],
     [
       'stale',
       () => summarize(buildFleet(), { atMs: 134_000 }),
       '$(history) prod no data 2 min 14 s · state of 3 guests unknown',
-      'warning',
+      'error',
     ],
     [
       'a server without answer',
       () => summarize(buildFleet(), { state: waiting(), atMs: 134_000 }),
       '$(debug-disconnect) prod no answer 2 min 14 s · state of 3 guests unknown',
-      'warning',
+      'error',
     ],
     [
       'a server that never answered',
@@ -356,7 +356,7 @@ describe('quorum in the status bar', () => {
     const summary = summarizeQuorum(bench.model, builtAtMs);
     assert.deepEqual(
       [summary.text, summary.background],
-      ['$(debug-disconnect) prod no answer 2 min · state of 3 guests unknown', 'warning'],
+      ['$(debug-disconnect) prod no answer 2 min · state of 3 guests unknown', 'error'],
     );
   });
 

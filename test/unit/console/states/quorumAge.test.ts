@@ -31,11 +31,11 @@ describe('the age of quorum', () => {
       quorum: lost,
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.equal(bar.text, '$(error) prod no quorum 1/3 · 2 HA guests may stop: guest-101, guest-102');
+    assert.equal(bar.text, '$(error) prod no quorum 1/3 · 3 guests at risk: guest-101, guest-102, …');
     assert.equal(bar.background, 'error');
     assert.equal(context?.lastKnown, 'noQuorum');
     assert.equal(context?.quorum.label, 'no quorum 1/3');
-    assert.ok(banners.includes('prod no quorum 1/3 · 2 HA guests may stop.'), banners.join());
+    assert.ok(banners.includes('prod no quorum 1/3 · 3 guests at risk.'), banners.join());
   });
 
   it('lets a split view outrank another list that fails, and still calls the rows old', () => {

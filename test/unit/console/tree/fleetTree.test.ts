@@ -259,7 +259,7 @@ describe('clusters tree', () => {
     const [cluster, ...rows] = unfold(tree);
     assert.deepEqual(
       [cluster?.description, cluster?.edge],
-      ['no quorum 1/3 · 2 HA guests may stop · seen by pve1', 'E'],
+      ['no quorum 1/3 · 3 guests at risk · seen by pve1', 'E'],
     );
     assert.deepEqual([...new Set(rows.map(({ tone }) => tone))], ['unknown']);
     assert.ok(rows.every(({ description }) => /last known|^was /.test(description)));
@@ -274,7 +274,7 @@ describe('clusters tree', () => {
     assert.equal(cluster?.description, 'no data 2 min 10 s · state of 3 guests unknown · was quorate 3/3');
     assert.equal(cluster?.edge, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
-    assert.equal(bench.tree.message, '0 of 1 cluster live.');
+    assert.match(bench.tree.message, /^0 of 1 cluster live\. prod: No new data arrives\./);
     assert.deepEqual(bench.tree.badge, { count: 1, tooltip: 'prod no data · state of 3 guests unknown' });
   });
 
@@ -675,9 +675,9 @@ describe('filter of the tree', () => {
   it('tells itself above the tree', async () => {
     const { tree } = await openTree({ demo: fleet() });
     tree.filter = { ...emptyFilter, problemsOnly: true };
-    assert.equal(tree.message, 'Filter: problems only, 1 of 11 rows shown.');
+    assert.match(tree.message, /^Filter: problems only, 1 of 11 rows shown\./);
     tree.filter = emptyFilter;
-    assert.equal(tree.message, '');
+    assert.doesNotMatch(tree.message, /Filter/);
   });
 
   it('narrows to problems, to HA, and leaves out templates', async () => {

@@ -1,0 +1,46 @@
+import { firstNames } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { FleetModel } from '../model/fleetModel.ts';
+import { type Alarm, isRisk, isStanding } from './alarm.ts';
+import { steadyNews } from './alarmText.ts';
+import { nameIn } from './guestNames.ts';
+import { placedNews, placeName } from './placedNews.ts';
+
+/** About eight lines of a narrow side bar. */
+const meaningLength = 260;
+const namedAtMost = 4;
+
+/**
+ * What the loudest alarm means and for whom, and what else fails beside it: what status bar and rows have no room for. Nothing in it
+ * ticks. Empty while there is no news, and once all were acknowledged.
+ */
+export function alarmBrief(model: FleetModel): string {
+  const [first, ...others] = model.alarms
+    .leading()
+    .filter((alarm) => alarm.acknowledged === null && !isStanding(alarm));
+  if (first === undefined) return '';
+  const isSameOutage = ({ kind, clusterId }: Alarm): boolean =>
+    kind === 'nodeLost' && clusterId === first.clusterId;
+  const beside = others.filter((alarm) => !isRisk(alarm) && !isSameOutage(alarm));
+  // The status bar names nodes that are lost together.
+  const fellow = first.kind === 'nodeLost' ? others.find(isSameOutage) : undefined;
+  const brief = `${meaningOf(model, first)}${fellow === undefined ? guestsOf(first) : ` ${meaningOf(model, fellow)}`}`;
+  const news = beside.map((alarm) =>
+    alarm.clusterId === first.clusterId ? steadyNews(alarm) : placedNews(model, alarm, steadyNews(alarm)),
+  );
+  return news.length === 0 ? brief : `${brief} Also: ${firstNames(news, 2)}.`;
+}
+
+function meaningOf(model: FleetModel, alarm: Alarm): string {
+  const { subject, meaning } = alarm;
+  const place = placeName(model, alarm);
+  const about = subject === null ? place : model.clusters().length > 1 ? `${subject} in ${place}` : subject;
+  return `${about}: ${plainText(meaning, meaningLength)}`;
+}
+
+/** Those that suffer, unless the alarm has named them. */
+function guestsOf({ subject, meaning, guests }: Alarm): string {
+  const names = guests.map(({ label }) => nameIn(label));
+  const said = new Set(`${subject} ${meaning}`.split(/[\s,:;()]+/));
+  return names.every((name) => said.has(name)) ? '' : ` Affected: ${firstNames(names, namedAtMost)}.`;
+}

@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { alarmBrief } from '../../../../src/console/alarms/alarmBrief.ts';
+import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
+import {
+  buildGuest,
+  buildLostNode,
+  buildNode,
+  buildResource,
+  buildStorage,
+} from '../../../support/fleetBuilders.ts';
+import { openAlarms } from './support.ts';
+
+describe('alarms in the side bar', () => {
+  let bench: Awaited<ReturnType<typeof openAlarms>>;
+  beforeEach(async () => {
+    bench = await openAlarms();
+  });
+  afterEach(() => bench.close());
+  const full = buildStorage('ceph', { node: null, usedRatio: 1 });
+  const lost = (...names: string[]) => names.map((name) => buildLostNode(name, bench.clock.now()));
+
+  it('say what the loudest one means and what else fails, in words that stand still, until it is over', async () => {
+    assert.equal(alarmBrief(bench.model), '');
+    await bench.change({}, { nodes: lost('pve3'), storages: [full] });
+    const brief = alarmBrief(bench.model);
+    assert.match(
+      brief,
+      /^pve3: 2 guests restart from about .* Affected: cad-licence, web-1, ci-runner\. Also: storage ceph 100 % full/,
+    );
+    await bench.change({});
+    assert.equal(alarmBrief(bench.model), brief);
+    await bench.change({}, { nodes: [buildNode('pve3')] }, [full.id]);
+    assert.equal(alarmBrief(bench.model), '');
+  });
+
+  it('account for every guest that is down, also for one that HA is not asked to start', async () => {
+    await bench.change(
+      {},
+      {
+        nodes: lost('pve3'),
+        resources: [buildResource(103, { node: 'pve3', state: 'stopped', requestState: 'stopped' })],
+      },
+    );
+    assert.match(bench.news()[0] ?? '', /3 guests down/);
+    assert.match(alarmBrief(bench.model), /1 guest restarts .*; HA leaves 1 guest off; 1 guest without HA/);
+  });
+
+  it('say at a loss of quorum which guests may be down already, and which will stop', async () => {
+    await bench.change(
+      { quorum: { state: 'notQuorate', votes: 1, margin: -1 } },
+      { nodes: lost('pve2', 'pve3') },
+    );
+    assert.match(bench.news()[0] ?? '', /^no quorum 1\/3.* · 5 guests at risk$/);
+    assert.match(
+      alarmBrief(bench.model),
+      /pve2, pve3, with 4 guests that may be down already\. .* resets pve1, which stops 1 guest\./,
+    );
+  });
+
+  it('put what needs attention in their order, a guest with HA once', async () => {
+    await bench.change(
+      {},
+      {
+        storages: [full],
+        guests: [
+          buildGuest(101, { status: 'io-error' }),
+          buildGuest(105, { node: 'pve3', status: 'paused', haManaged: 'notManaged' }),
+        ],
+      },
+    );
+    const tree = createFleetTree(bench.model, bench.clock);
+    assert.deepEqual(
+      tree.children('cat:c0.prod/attention').map((id) => id.replace('attention:c0.prod/', '')),
+      ['ha/vm:101', 'storage/ceph', 'guest/105'],
+    );
+    tree.dispose();
+  });
+});
