@@ -3,6 +3,7 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { measureActivation } from './activationBench.ts';
 import { measureAggregator } from './aggregatorBench.ts';
+import { measureAlarms } from './alarmBench.ts';
 import { measureConnections } from './connectionBench.ts';
 import { measureConsole } from './consoleBench.ts';
 import { measureFailover } from './failoverBench.ts';
@@ -29,6 +30,7 @@ const measures = {
   foresight: measureForesight,
   findings: measureFindings,
   console: measureConsole,
+  alarms: measureAlarms,
   page: measurePage,
   activation: measureActivation,
   fleet: measureFleetSize,
