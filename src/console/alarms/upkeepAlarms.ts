@@ -4,9 +4,10 @@ import { plainText } from '../../base/text.ts';
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import { verbButton } from '../operate/verbButton.ts';
-import { guestLabel, nameText } from '../tree/rowWords.ts';
+import { nameText } from '../tree/rowWords.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { ClusterScene } from './clusterScene.ts';
+import { namesOf } from './guestNames.ts';
 
 /** A certificate that runs out sooner is to be renewed now. */
 const renewBeforeMs = 14 * 24 * 3_600_000;
@@ -16,8 +17,7 @@ export function backupAlarms(scene: ClusterScene): Alarm[] {
   const { source, entry } = scene;
   return (entry.record.failedBackups ?? []).map((backup) => {
     const { node, vmid, endMs, status, hasFailed, upid } = backup;
-    const guests =
-      backup.guests?.flatMap((failed) => guestsOf(scene, { ...failed, node })) ?? guestsOf(scene, backup);
+    const guests = unsavedGuests(scene, backup);
     const [guest] = guests;
     const what = vmid === null ? `backup on ${nameText(node)}` : `backup of ${guest?.label ?? vmid}`;
     return clusterAlarm(entry, {
@@ -48,8 +48,14 @@ export function backupAlarms(scene: ClusterScene): Alarm[] {
   });
 }
 
-function backupCost({ vmid, hasFailed, guests }: FailedBackup, count: number): string | null {
-  if (vmid !== null || !hasFailed || count === 0) return null;
+/** A job that ended with warnings has saved all of them. */
+function unsavedGuests(scene: ClusterScene, { node, vmid, hasFailed, guests }: FailedBackup): AlarmGuest[] {
+  if (vmid === null && !hasFailed) return [];
+  return (guests ?? [{ vmid }]).flatMap((failed) => guestsOf(scene, { vmid: failed.vmid, node }));
+}
+
+function backupCost({ vmid, guests }: FailedBackup, count: number): string | null {
+  if (vmid !== null || count === 0) return null;
   return `${guests === null ? 'up to ' : ''}${plural(count, 'guest')} not backed up`;
 }
 
@@ -99,7 +105,7 @@ function guestsOf(
   const ids = vmid === null ? [...source.index(entry.id).guestsOn(node)] : [source.guestId(entry.id, vmid)];
   return ids.flatMap((id) => {
     const guest = source.guest(id);
-    return guest === undefined || guest.template ? [] : [{ id, label: guestLabel(guest) }];
+    return guest === undefined || guest.template ? [] : [{ id, label: namesOf(guest).label }];
   });
 }
 

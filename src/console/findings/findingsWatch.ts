@@ -8,7 +8,7 @@ import type { FindingsInput } from '../../ha/findings/finding.ts';
 import { disarmedDueMs } from '../../ha/findings/stack.ts';
 import { pictureOf } from '../foresight/pictureOf.ts';
 import type { FleetModel, ModelChange } from '../model/fleetModel.ts';
-import { memberKinds } from '../model/judgement.ts';
+import { SeenRecords } from '../model/seenRecords.ts';
 import { relevantFields } from './relevantFields.ts';
 
 /** How long news are gathered before a cluster is looked at, milliseconds. */
@@ -22,8 +22,6 @@ interface Memory {
   /** Runs out when time alone makes a finding of what is there. */
   again: Disposable | null;
   seenAs: ReturnType<FleetModel['lastKnown']>;
-  /** Its records were noted, so that news can be told from what was there. */
-  isNoted: boolean;
 }
 
 /** Looks for faults in every cluster: soon after something changed on which they depend, and when time makes one. */
@@ -32,7 +30,7 @@ export class FindingsWatch implements Disposable {
   readonly #clock: Clock;
   readonly #disarmedLimitMs: () => number;
   readonly #memories = new Map<string, Memory>();
-  readonly #seen = new Map<string, { readonly clusterId: string; readonly fields: string }>();
+  readonly #records: SeenRecords;
   readonly #looked = new Emitter<string>();
   readonly #subscription: Disposable;
 
@@ -44,6 +42,7 @@ export class FindingsWatch implements Disposable {
     this.#model = model;
     this.#clock = clock;
     this.#disarmedLimitMs = disarmedLimitMs;
+    this.#records = new SeenRecords(model, relevantFields);
     this.#subscription = model.onDidChange((change) => this.#take(change));
     this.lookAtAll();
   }
@@ -59,34 +58,13 @@ export class FindingsWatch implements Disposable {
     this.#looked.dispose();
   }
 
-  #take({ changed, removed }: ModelChange): void {
-    const clusters = new Set<string>();
-    for (const id of removed) {
-      const seen = this.#seen.get(id);
-      if (seen === undefined) continue;
-      this.#seen.delete(id);
-      clusters.add(seen.clusterId);
-    }
-    for (const id of changed) {
-      const clusterId = this.#model.clusterIdOf(id);
-      if (clusterId === undefined) continue;
-      // The first look takes note of everything there is.
-      const isNoted = this.#memories.get(clusterId)?.isNoted === true;
-      if (!isNoted || this.#note(id, clusterId)) clusters.add(clusterId);
-    }
+  #take(change: ModelChange): void {
+    const clusters = this.#records.touched(change);
     // What was a fact a moment ago is a memory now, or the other way round: that is reported at once.
     for (const { id } of this.#model.clusters())
       if (this.#memories.has(id) && this.#memories.get(id)?.seenAs !== this.#model.lastKnown(id))
         this.#settle(id, 0);
     for (const id of clusters) this.#settle(id, settleMs);
-  }
-
-  /** Whether a record reads differently from when it was last noted. */
-  #note(id: string, clusterId: string): boolean {
-    const fields = relevantFields(this.#model, id);
-    if (fields === null || this.#seen.get(id)?.fields === fields) return false;
-    this.#seen.set(id, { clusterId, fields });
-    return true;
   }
 
   #settle(clusterId: string, delayMs: number): void {
@@ -99,7 +77,6 @@ export class FindingsWatch implements Disposable {
       due: null,
       again: null,
       seenAs: null,
-      isNoted: false,
     };
     this.#memories.set(clusterId, memory);
     if (memory.due !== null && delayMs > 0) return;
@@ -118,12 +95,7 @@ export class FindingsWatch implements Disposable {
       this.#forget(clusterId);
       return;
     }
-    if (!memory.isNoted) {
-      memory.isNoted = true;
-      const { ids } = this.#model.index(clusterId);
-      for (const id of [clusterId, ...memberKinds.flatMap((kind) => [...ids[kind]])])
-        this.#note(id, clusterId);
-    }
+    this.#records.note(clusterId);
     const notCurrent = this.#model.lastKnown(clusterId);
     const nowMs = this.#clock.now();
     const offsetMs = this.#model.clockOffsetMs(entry.connection.id);
@@ -158,6 +130,5 @@ export class FindingsWatch implements Disposable {
     memory?.due?.dispose();
     memory?.again?.dispose();
     this.#memories.delete(clusterId);
-    for (const [id, seen] of [...this.#seen]) if (seen.clusterId === clusterId) this.#seen.delete(id);
   }
 }

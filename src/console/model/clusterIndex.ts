@@ -1,3 +1,4 @@
+import { deepEqual } from '../../base/deepEqual.ts';
 import type { Standstill } from '../states/guestStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { type GuestGroupKind, guestGroupKinds } from '../tree/guestGrouping.ts';
@@ -112,6 +113,8 @@ export class ClusterIndex {
   }
 
   put(id: string, link: IndexLink): void {
+    // Mostly nothing but its load has changed.
+    if (deepEqual(this.#links.get(id), link)) return;
     this.#unlink(id);
     this.#links.set(id, link);
     this.ids[link.kind].add(id);

@@ -42,6 +42,8 @@ export interface OpenedConnection {
 /** The records of all connections under ids that carry the connection. They stay in their stores; nothing is copied. */
 export class ConnectedRecords {
   protected readonly opened = new Map<string, OpenedConnection>();
+  /** By console id: taking an id apart costs several times what finding it here does. */
+  protected readonly byId = new Map<string, FleetRecord>();
   #order: readonly ClusterEntry[] | null = null;
 
   get connections(): readonly ModelConnection[] {
@@ -101,6 +103,8 @@ export class ConnectedRecords {
 
   /** Any record by console id. */
   record(id: string): FleetRecord | undefined {
+    const known = this.byId.get(id);
+    if (known !== undefined) return known;
     const parsed = parseConsoleId(id);
     const list = parsed === null ? undefined : listOfKind[parsed.kind];
     if (parsed === null || list === undefined) return undefined;
@@ -134,6 +138,8 @@ export class ConnectedRecords {
     kind: RecordKind,
     list: List,
   ): FleetRecords[List][number] | undefined {
+    const known = this.byId.get(id);
+    if (known !== undefined) return id.startsWith(kind) ? (known as FleetRecords[List][number]) : undefined;
     const parsed = parseConsoleId(id);
     if (parsed === null || parsed.kind !== kind) return undefined;
     return this.opened.get(parsed.connectionId)?.entry.connection.store.list(list).get(parsed.recordId);

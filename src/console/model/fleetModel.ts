@@ -95,6 +95,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     this.background.dispose();
     for (const { subscriptions } of this.opened.values()) subscriptions.dispose();
     this.opened.clear();
+    this.byId.clear();
     this.#events.dispose();
   }
 
@@ -342,6 +343,8 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     this.opened.delete(entry.id);
     this.#notes.forget(entry.id);
     change.connections.add(entry.id);
+    for (const id of this.byId.keys())
+      if (id.startsWith(`${entry.id}.`, id.indexOf(':') + 1)) this.byId.delete(id);
     const prefix = `cluster:${entry.id}.`;
     for (const [id, clusterId] of [...this.#clusterOf]) {
       if (!clusterId.startsWith(prefix)) continue;
@@ -386,13 +389,21 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   #apply(opened: OpenedConnection, step: StoreChange, change: MutableChange): void {
     const connectionId = opened.entry.id;
     const touched = new Touched();
-    for (const recordId of step.removed) {
+    // All of them first, because a record is joined to others of the same step.
+    const take = (recordId: string): string => {
       const id = toConsoleId(connectionId, recordId);
+      const record = opened.entry.connection.store.get(recordId);
+      if (record === undefined) this.byId.delete(id);
+      else this.byId.set(id, record);
+      return id;
+    };
+    const removed = [...step.removed].map(take);
+    const changed = [...step.changed].map(take);
+    for (const id of removed) {
       change.removed.add(id);
       this.#unlink(id, touched);
     }
-    for (const recordId of step.changed) {
-      const id = toConsoleId(connectionId, recordId);
+    for (const id of changed) {
       change.changed.add(id);
       this.#link(id, touched);
     }
@@ -412,7 +423,8 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     if (record === undefined || !('cluster' in record)) return;
     const parsed = parseConsoleId(id);
     if (parsed === null) return;
-    const clusterId = toConsoleId(parsed.connectionId, `cluster:${record.cluster}`);
+    const clusterId =
+      this.#clusterOf.get(id) ?? toConsoleId(parsed.connectionId, `cluster:${record.cluster}`);
     const index = this.#indexes.get(clusterId) ?? new ClusterIndex();
     this.#indexes.set(clusterId, index);
     const before = index.link(id);
