@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { makersOf } from '../../src/aggregator/identity/keyMakers.ts';
 import { KeysUsageError, readKeysCommand } from '../../src/aggregator/identity/keysCommand.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { asked, request } from './support/deletionRecords.ts';
@@ -117,6 +118,23 @@ describeOnEngines('identity', (stores) => {
     const rotated = await ask(tomKey, 'POST', `/auth/keys/${id}/rotate`);
     assert.equal(rotated.body.rotated_by, 'tom');
     assert.equal((await ring?.verify(rotated.body.raw_key as string, true))?.madeBy, 'tom');
+  });
+
+  it('remembers who had a key in hand, when it rotates itself and when the clock goes back', async () => {
+    const { opened } = await start(await stores.next());
+    const { keys } = opened.writeSide!.store;
+    const as = (actor: string) => ({ actor, keyId: null });
+    const make = async (actor: string, by: string) =>
+      (await keys.create({ actor, label: null, permissions: ['admin'], expiresAtMs: null }, as(by))).stored;
+    const zed = await make('zed', 'root');
+    for (const by of ['max', 'zed', 'zed']) {
+      await stores.clock.advance(1_000);
+      await keys.rotate(zed.id, as(by));
+    }
+    stores.clock.set(-3_600_000);
+    const bob = await make('bob', 'zed');
+    stores.clock.set(3_600_000);
+    assert.deepEqual(makersOf(bob, await keys.list()), ['zed', 'max']);
   });
 
   it('ends when its time is over', async () => {

@@ -1,5 +1,5 @@
 import { personOf } from '../intent/intentActor.ts';
-import type { StoredKey } from './keyRepository.ts';
+import { type Handover, rotationsOf, type StoredKey } from './keyRepository.ts';
 
 /** Who was shown the present secret of a key. */
 export function makerOf({ rotatedBy, createdBy }: StoredKey): string {
@@ -20,21 +20,24 @@ export function makersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
   const makers = new Map<string, string>();
   /** People to look behind, with the time until which they can have made what is in question. */
   const left = [{ name: makerOf(key), untilMs: key.rotatedAtMs ?? key.createdAtMs }];
-  const seenUntil = new Map<string, number>();
+  const seen = new Set<string>();
   for (let next = left.pop(); next !== undefined; next = left.pop()) {
     const { name, untilMs } = next;
     const person = personOf(name);
     if (!makers.has(person)) makers.set(person, name);
-    if ((seenUntil.get(person) ?? Number.NEGATIVE_INFINITY) >= untilMs) continue;
-    seenUntil.set(person, untilMs);
-    for (const used of managers.get(person) ?? []) {
-      if (used.createdAtMs > untilMs) continue;
-      const wasRotated = used.rotatedAtMs !== null && used.rotatedAtMs <= untilMs;
-      left.push({
-        name: wasRotated ? makerOf(used) : used.createdBy,
-        untilMs: wasRotated && used.rotatedAtMs !== null ? used.rotatedAtMs : used.createdAtMs,
-      });
-    }
+    // At another moment others had the keys of the same person.
+    if (seen.has(`${untilMs} ${person}`)) continue;
+    seen.add(`${untilMs} ${person}`);
+    for (const used of managers.get(person) ?? [])
+      for (const { to, atMs } of holdersAt(used, untilMs)) left.push({ name: to, untilMs: atMs });
   }
   return [...makers.values()];
+}
+
+/** Who had the secret of a key at a moment. In the moment of a rotation both count: the key may have rotated itself. */
+function holdersAt(key: StoredKey, momentMs: number): Handover[] {
+  const handovers = [{ to: key.createdBy, atMs: key.createdAtMs }, ...rotationsOf(key)];
+  return handovers.filter(
+    ({ atMs }, index) => atMs <= momentMs && (handovers[index + 1]?.atMs ?? momentMs) >= momentMs,
+  );
 }

@@ -1,4 +1,5 @@
 import { type Kysely, sql, type Transaction } from 'kysely';
+import * as z from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import { type Permission, permissionSchema } from '../../contract/intent/permissions.ts';
 import { parseRows } from '../../contract/lenient.ts';
@@ -7,6 +8,11 @@ import { RefusedChange } from '../audit/refusedChange.ts';
 import type { Dialect } from '../store/dialect.ts';
 import type { KeyRow, StoreSchema } from '../store/schema.ts';
 import { digestOf, keyIdOf, mintKey } from './keyFormat.ts';
+
+const handoverSchema = z.object({ to: z.string(), atMs: z.number() });
+
+/** Somebody was shown a secret of a key. */
+export type Handover = z.infer<typeof handoverSchema>;
 
 /** A stored key without what could be used as one. */
 export interface StoredKey {
@@ -19,6 +25,8 @@ export interface StoredKey {
   readonly createdBy: string;
   readonly rotatedAtMs: number | null;
   readonly rotatedBy: string | null;
+  /** Rotations before the last one, oldest first. */
+  readonly earlierRotations: readonly Handover[];
   readonly lastUsedAtMs: number | null;
   readonly expiresAtMs: number | null;
   readonly revokedAtMs: number | null;
@@ -131,11 +139,17 @@ export class KeyRepository {
   async rotate(id: string, by: KeyChanger): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const action = { ...by, action: 'key_rotate', target: `key:${id}` };
     return this.#options.audit.change(action, async (db) => {
-      requireActive(await find(db, id));
+      await this.#lockKeys(db);
+      const before = toStoredKey(requireActive(await find(db, id)));
       const { key } = mintKey(id);
       const row = await db
         .updateTable('keys')
-        .set({ digest: digestOf(key), rotated_at_ms: this.#options.clock.now(), rotated_by: by.actor })
+        .set({
+          digest: digestOf(key),
+          rotated_at_ms: await this.#momentOfChange(db),
+          rotated_by: by.actor,
+          earlier_rotations_json: JSON.stringify(rotationsOf(before)),
+        })
         .where('id', '=', id)
         .where('revoked_at_ms', 'is', null)
         .returningAll()
@@ -197,13 +211,22 @@ export class KeyRepository {
         label: wanted.label,
         permissions_json: JSON.stringify(wanted.permissions),
         digest: digestOf(key),
-        created_at_ms: this.#options.clock.now(),
+        created_at_ms: await this.#momentOfChange(db),
         created_by: by.actor,
         expires_at_ms: wanted.expiresAtMs,
       })
       .returningAll()
       .executeTakeFirstOrThrow();
     return toStoredKey(row);
+  }
+
+  /** Never before the last one, whatever the clock says: who made which key with which follows from their order. */
+  async #momentOfChange(db: Transaction<StoreSchema>): Promise<number> {
+    const last = await db
+      .selectFrom('keys')
+      .select(({ fn }) => [fn.max('created_at_ms').as('created'), fn.max('rotated_at_ms').as('rotated')])
+      .executeTakeFirstOrThrow();
+    return Math.max(this.#options.clock.now(), Number(last.created), Number(last.rotated));
   }
 
   async #hasOtherAdmin(db: Transaction<StoreSchema>, id: string): Promise<boolean> {
@@ -221,6 +244,11 @@ export class KeyRepository {
 /** Whether a key opens anything at that time. */
 export function isUsable(key: StoredKey, nowMs: number): boolean {
   return key.revokedAtMs === null && (key.expiresAtMs === null || key.expiresAtMs > nowMs);
+}
+
+/** Every rotation of a key, oldest first. */
+export function rotationsOf({ earlierRotations, rotatedAtMs, rotatedBy, createdBy }: StoredKey): Handover[] {
+  return rotatedAtMs === null ? [] : [...earlierRotations, { to: rotatedBy ?? createdBy, atMs: rotatedAtMs }];
 }
 
 function isAdmin(key: StoredKey): boolean {
@@ -262,6 +290,7 @@ function toStoredKey(row: KeyRow): StoredKey {
     createdBy: row.created_by,
     rotatedAtMs: row.rotated_at_ms,
     rotatedBy: row.rotated_by,
+    earlierRotations: parseRows(handoverSchema, parseList(row.earlier_rotations_json ?? '[]')).rows,
     lastUsedAtMs: row.last_used_at_ms,
     expiresAtMs: row.expires_at_ms,
     revokedAtMs: row.revoked_at_ms,

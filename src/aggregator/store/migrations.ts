@@ -13,6 +13,7 @@ import { requestActions } from './migrations/009RequestActions.ts';
 import { verbOptions } from './migrations/010VerbOptions.ts';
 import { acknowledgementTable } from './migrations/011Acknowledgements.ts';
 import { runningBefore } from './migrations/012RunningBefore.ts';
+import { earlierRotations } from './migrations/013EarlierRotations.ts';
 import type { StoreSchema } from './schema.ts';
 import { StoreError } from './storeError.ts';
 
@@ -31,6 +32,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '010VerbOptions': { up: verbOptions },
     '011Acknowledgements': { up: acknowledgementTable },
     '012RunningBefore': { up: runningBefore },
+    '013EarlierRotations': { up: earlierRotations },
   };
 }
 

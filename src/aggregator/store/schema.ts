@@ -32,6 +32,7 @@ export interface KeysTable {
   /** When the secret was last replaced. */
   rotated_at_ms: number | null;
   rotated_by: string | null;
+  earlier_rotations_json: string | null;
   /** Coarse: written at most every few minutes. */
   last_used_at_ms: number | null;
   expires_at_ms: number | null;

@@ -6,6 +6,7 @@ export async function undoSteps({ db }: Store, from: '004' | '006'): Promise<voi
   for (const table of ['audit_open', 'plugin_endpoints', 'acknowledgements'])
     await db.schema.dropTable(table).execute();
   const later = {
+    keys: ['earlier_rotations_json'],
     intent_runs: ['is_paused'],
     intent_run_items: ['outcome', 'options_json'],
     deletion_requests: ['outcome', 'warning', 'action', 'target_json', 'was_running'],

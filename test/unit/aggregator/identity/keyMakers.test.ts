@@ -19,6 +19,7 @@ function key(
     createdBy,
     rotatedAtMs: null,
     rotatedBy: null,
+    earlierRotations: [],
     lastUsedAtMs: null,
     expiresAtMs: null,
     revokedAtMs: null,
@@ -42,7 +43,7 @@ describe('who could have a key', () => {
     const later = key('una', 'eve', 5);
     const weak = key('una', 'eve', 3, { permissions: ['view'] });
     assert.ok(!makersOf(bob, [bob, una, zed, max, later, weak]).includes('eve'));
-    const rotated = { ...una, rotatedAtMs: 4, rotatedBy: 'root on the machine' };
+    const rotated = { ...una, rotatedAtMs: 3.5, rotatedBy: 'root on the machine' };
     assert.deepEqual(makersOf(bob, [bob, rotated, zed, max]), ['una', 'root on the machine']);
     const after = { ...una, rotatedAtMs: 9, rotatedBy: 'root on the machine' };
     assert.ok(makersOf(bob, [bob, after, zed, max]).includes('Max'));

@@ -16,6 +16,7 @@ function storedOf({ id, key }: MintedKey): StoredKey {
     createdBy: 'root',
     rotatedAtMs: null,
     rotatedBy: null,
+    earlierRotations: [],
     lastUsedAtMs: null,
     expiresAtMs: null,
     revokedAtMs: null,
