@@ -53,12 +53,16 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
     assert.deepEqual(await seen(), [[], []]);
   });
 
-  it('is forgotten after a month', async () => {
+  it('counts for a month, and is deleted only behind a thousand newer ones: the clock may be wrong', async () => {
     const kept = servers[0]?.opened.writeSide?.store.acknowledgements;
     const old = { alarm, by: 'mira', atMs: stores.clock.now() - 31 * dayMs, guests: [] };
     await kept?.save('lab', old);
     assert.deepEqual(await seen(), [[], []]);
     await ask(tomKey, 'POST', place, { alarm: 'storageFull storage:lab/ceph', guests: [] });
+    assert.equal((await kept?.list(0))?.get('lab')?.length, 2);
+    for (let more = 1; more < 1_000; more += 1)
+      await kept?.save('edge', { ...old, alarm: `${more}`, atMs: old.atMs + more });
+    await kept?.forgetBefore(stores.clock.now());
     assert.equal((await kept?.list(0))?.get('lab')?.length, 1);
   });
 

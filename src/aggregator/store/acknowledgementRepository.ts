@@ -9,9 +9,11 @@ export interface AcknowledgementRepository {
   save(cluster: string, acknowledgement: SharedAcknowledgement): Promise<void>;
   /** Forgets one, unless somebody has acknowledged the alarm again since. Tells whether it was there. */
   end(cluster: string, alarm: string, atMs: number): Promise<boolean>;
-  /** Forgets those from before that moment. */
+  /** Forgets those from before that moment, but never the newest thousand: the clock may be wrong. */
   forgetBefore(ms: number): Promise<void>;
 }
+
+const alwaysKept = 1_000;
 
 export function acknowledgementRepository(db: Kysely<StoreSchema>): AcknowledgementRepository {
   return {
@@ -48,7 +50,17 @@ export function acknowledgementRepository(db: Kysely<StoreSchema>): Acknowledgem
       return numDeletedRows > 0n;
     },
     async forgetBefore(ms) {
-      await db.deleteFrom('acknowledgements').where('at_ms', '<', ms).execute();
+      const oldestKept = db
+        .selectFrom('acknowledgements')
+        .select('at_ms')
+        .orderBy('at_ms', 'desc')
+        .limit(1)
+        .offset(alwaysKept - 1);
+      await db
+        .deleteFrom('acknowledgements')
+        .where('at_ms', '<', ms)
+        .where('at_ms', '<', oldestKept)
+        .execute();
     },
   };
 }
