@@ -40,7 +40,7 @@ export function wantedObjects(source: FleetSource, settings: NetBoxSettings): Wa
 /** Why a cluster cannot be compared with NetBox, for people; `null` when its members and guests were read. */
 export function whyNotRead(cluster: Cluster): string | null {
   const { freshness, sections, duplicateOf } = cluster;
-  if (duplicateOf !== null) return `is the same Proxmox cluster as ${duplicateOf}`;
+  if (duplicateOf !== null) return `looks like the same Proxmox cluster as ${duplicateOf}`;
   const error = freshness.error ?? sections.status.error ?? sections.resources.error;
   if (error !== null) return error.message;
   return freshness.lastSuccessMs === null ||

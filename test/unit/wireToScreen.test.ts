@@ -342,6 +342,8 @@ describe('two sites made from one image', () => {
   it('are two by their guests even where the image held the certificates', async () => {
     const copied = { certificates: 'image', authority: 'image' };
     assert.equal(await judge(site('north', copied), site('south', copied)), false);
+    const empty = site('south', copied).then((records) => ({ ...records, guests: [] }));
+    assert.equal(await judge(site('north', copied), empty), false);
   });
 
   it('are one where certificates, nodes and guests are equal', async () => {

@@ -141,12 +141,14 @@ export class PluginEndpoints {
     if (named !== undefined) return toRecord(named.key);
     if (own !== null && known !== null && placeOf(known.fields) === placeOf(fields)) return null;
     await collector.ensureFresh(freshMs, waitMs);
-    const member = others.find(
+    // Sites that were set up alike have the same private addresses.
+    const [member, twin] = others.filter(
       ({ key, addresses }) =>
+        this.#originalOf(key) === null &&
         addresses.some(({ port }) => port === fields.port) &&
         collector.records(key)?.nodes.some(({ ip }) => ip === host) === true,
     );
-    return member === undefined ? null : toRecord(member.key);
+    return member === undefined || twin !== undefined ? null : toRecord(member.key);
   }
 
   /** The record of an endpoint whose cluster is read for it alone. */

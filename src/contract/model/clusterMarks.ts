@@ -39,6 +39,8 @@ export function looksLikeOne(one: ClusterMarks, other: ClusterMarks): boolean {
   });
   // One certificate may have been renewed between the two readings.
   if (compared.length > 0 ? !compared.includes(true) : !authorities) return false;
+  // A site that has just been made from the image has no guests yet.
+  if ((one.guests.length === 0) !== (other.guests.length === 0)) return false;
   return haveSameGuests(one.guests, other.guests);
 }
 
