@@ -299,7 +299,7 @@ function errorText(reply: RawReply, body: unknown): string {
   const text = message !== '' ? message : reply.statusText.trim();
   const parts = [text === '' ? `HTTP ${reply.status}` : text, ...fieldErrors(fields.errors)];
   // Proxmox's texts may have several lines.
-  return plainText(redactText(parts.join(' ')).replace(/\s*[\r\n\t]+\s*/g, ' '));
+  return plainText(redactText(parts.join(' ')).replace(/\s+/g, ' '));
 }
 
 /** `field: reason` for every field that Proxmox found wrong. */

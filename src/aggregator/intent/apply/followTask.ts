@@ -88,7 +88,7 @@ async function withReason(api: ClusterApi, path: string, end: TaskEnd): Promise<
   const line = (/check log$/.test(lines[at] ?? '') ? lines[at - 1] : lines[at]) ?? '';
   const reason = line
     .replace(/^ERROR: (?:migration [a-z ]+\(duration [\d:]+\):? ?)?/, '')
-    .replace(/[.!]+$/, '');
+    .replace(/(?<![.!])[.!]+$/, '');
   return reason === '' ? end : { ...end, message: `${end.message}: ${plainText(reason, 300)}` };
 }
 

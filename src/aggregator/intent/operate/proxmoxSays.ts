@@ -9,7 +9,7 @@ const nextSteps: readonly (readonly [RegExp, string])[] = [
 
 /** An error as Proxmox words it, with the next step where one is known: "Proxmox: got timeout." */
 export function proxmoxSays(error: string): string {
-  const said = `Proxmox: ${error.replace(/[.!\s]+$/, '')}.`;
+  const said = `Proxmox: ${error.replace(/(?<![.!\s])[.!\s]+$/, '')}.`;
   const step = nextSteps.find(([form]) => form.test(error))?.[1];
   return step === undefined ? said : `${said} ${step}`;
 }
