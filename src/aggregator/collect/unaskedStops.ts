@@ -9,9 +9,16 @@ const longMs = 10 * 60_000;
 /** How many tasks of a node the list of its cluster holds, the newest. */
 const listedPerNode = 25;
 
+/** How long after a backup its guest may still be reported off, and how far clocks may differ, milliseconds. */
+const backupMarginMs = 60_000;
+
 interface Stop extends UnaskedStop {
   readonly node: string | null;
   readonly afterMs: number | null;
+  /** When it was first seen running. */
+  readonly ranSinceMs: number;
+  /** Since when it is off without the lock of a backup; `null` while it has that. */
+  freeSinceMs: number | null;
   isJudged: boolean;
 }
 
@@ -22,6 +29,7 @@ interface Stop extends UnaskedStop {
 export class UnaskedStops {
   /** Guests that ran when their node last reported them, by VMID: when that was if it is silent since, else `null`. */
   readonly #running = new Map<number, number | null>();
+  readonly #runningSince = new Map<number, number>();
   readonly #stops = new Map<number, Stop>();
   #seen: readonly Guest[] = [];
   /** When the list of guests was last read, and the time before that. */
@@ -56,9 +64,16 @@ export class UnaskedStops {
   judge(tasks: readonly SeenTask[], nowMs: number): void {
     for (const stop of this.#stops.values()) {
       const seen = { ...stop, atMs: stop.sinceMs };
-      const isAsked = tasks.some((task) => asksForStop(task, seen, nowMs));
+      const asking = tasks.filter((task) => asksForStop(task, seen, nowMs));
+      // A backup leaves a guest as it found it. It runs a machine that was off for as long as it reads its disks.
+      const isAsked = asking.some(
+        ({ type, startMs }) =>
+          type !== 'vzdump' || (stop.ranSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs),
+      );
+      const dueMs =
+        asking.length === 0 ? stop.sinceMs + listedWithinMs : (stop.freeSinceMs ?? nowMs) + backupMarginMs;
       if (isAsked || (!stop.isJudged && mayBeForgotten(tasks, stop))) this.#stops.delete(stop.vmid);
-      else if (nowMs - stop.sinceMs >= listedWithinMs) stop.isJudged = true;
+      else if (nowMs >= dueMs) stop.isJudged = true;
     }
   }
 
@@ -67,20 +82,41 @@ export class UnaskedStops {
     const move = moveBy(byMs);
     for (const [vmid, lastMs] of this.#running) this.#running.set(vmid, move(lastMs));
     for (const [vmid, stop] of this.#stops)
-      this.#stops.set(vmid, { ...stop, sinceMs: stop.sinceMs + byMs, afterMs: move(stop.afterMs) });
+      this.#stops.set(vmid, {
+        ...stop,
+        sinceMs: stop.sinceMs + byMs,
+        afterMs: move(stop.afterMs),
+        ranSinceMs: stop.ranSinceMs + byMs,
+        freeSinceMs: move(stop.freeSinceMs),
+      });
+    for (const [vmid, sinceMs] of this.#runningSince) this.#runningSince.set(vmid, sinceMs + byMs);
     this.#readAtMs = move(this.#readAtMs);
     this.#readBeforeMs = move(this.#readBeforeMs);
   }
 
   /** A silent node's guests keep what they were known as. */
-  #lookAt({ vmid, status, node }: Guest, nowMs: number): void {
+  #lookAt({ vmid, status, node, lock }: Guest, nowMs: number): void {
     const lastMs = this.#running.get(vmid);
     if (status === 'stopped') {
+      const known = this.#stops.get(vmid);
+      const freeSinceMs = lock === 'backup' ? null : (known?.freeSinceMs ?? nowMs);
+      if (known !== undefined) known.freeSinceMs = freeSinceMs;
       if (lastMs === undefined) return;
+      const ranSinceMs = this.#runningSince.get(vmid) ?? nowMs;
+      this.#runningSince.delete(vmid);
       this.#running.delete(vmid);
       const afterMs = lastMs ?? this.#readBeforeMs;
-      this.#stops.set(vmid, { vmid, node, sinceMs: nowMs, afterMs, isJudged: false });
+      this.#stops.set(vmid, {
+        vmid,
+        node,
+        sinceMs: nowMs,
+        afterMs,
+        ranSinceMs,
+        freeSinceMs,
+        isJudged: false,
+      });
     } else if (status !== null && status !== 'unknown') {
+      if (lastMs === undefined) this.#runningSince.set(vmid, nowMs);
       this.#running.set(vmid, null);
       this.#stops.delete(vmid);
     } else if (lastMs === null) this.#running.set(vmid, this.#readBeforeMs);

@@ -73,6 +73,47 @@ describe('guests that went off by themselves', () => {
     assert.deepEqual(stops.list, []);
   });
 
+  describe('during a backup job of their node', () => {
+    const job = task('vzdump', null, { startMs: stopMs - 3_600_000, endMs: null });
+    let stops: UnaskedStops;
+    beforeEach(() => {
+      stops = new UnaskedStops();
+    });
+    const see = (afterS: number, status: string, lock: string | null = null): number => {
+      const nowMs = stopMs + afterS * 1_000;
+      stops.look([buildGuest(101, { status, lock })], nowMs, nowMs);
+      stops.judge([job], nowMs);
+      return stops.list.length;
+    };
+
+    it('are known after a minute, while the job goes on', () => {
+      assert.deepEqual(
+        [see(-7_200, 'running'), see(0, 'stopped'), see(59, 'stopped'), see(60, 'stopped')],
+        [0, 0, 0, 1],
+      );
+    });
+
+    it('are none that it holds, until it has let go of one without starting it', () => {
+      see(-7_200, 'running');
+      assert.deepEqual(
+        [
+          see(0, 'stopped', 'backup'),
+          see(900, 'stopped', 'backup'),
+          see(905, 'stopped'),
+          see(965, 'stopped'),
+        ],
+        [0, 0, 0, 1],
+      );
+    });
+
+    it('are none that ran only to be read', () => {
+      assert.deepEqual(
+        [see(-7_200, 'stopped'), see(-100, 'running'), see(0, 'stopped'), see(900, 'stopped')],
+        [0, 0, 0, 0],
+      );
+    });
+  });
+
   describe('while nobody looked', () => {
     const hourMs = 3_600_000;
     const night = (...tasks: SeenTask[]) => {
