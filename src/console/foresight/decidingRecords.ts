@@ -81,11 +81,11 @@ export class DecidingRecords {
     for (const id of change.changed) {
       const before = this.#memoryShares.get(id);
       if (before === undefined) continue;
-      const share = memoryShareOf(this.#model.node(id));
-      if (isAlike(before, share)) continue;
-      this.#memoryShares.set(id, share);
       const clusterId = this.#model.clusterIdOf(id);
-      if (clusterId !== undefined) clusters.add(clusterId);
+      const share = memoryShareOf(this.#model.node(id));
+      if (clusterId === undefined || (isAlike(before, share) && !clusters.has(clusterId))) continue;
+      this.#memoryShares.set(id, share);
+      clusters.add(clusterId);
     }
     return clusters;
   }
