@@ -112,11 +112,14 @@ export function saidBy({
   };
 }
 
+/** These begin as a warning. Their failure is another alarm, so that it is news to whoever acknowledged the warning. */
+const worsening: ReadonlySet<AlarmKind> = new Set(['storageFull', 'nodeExhausted', 'certificateEnds']);
+
 /** An alarm of a cluster; without a record of its own it is about the cluster as a whole. */
 export function clusterAlarm(entry: ClusterEntry, particulars: Particulars): Alarm {
   const about = particulars.about ?? entry.id;
   return {
-    id: `${particulars.kind} ${about}`,
+    id: `${particulars.kind} ${about}${particulars.tone === 'fail' && worsening.has(particulars.kind) ? ' critical' : ''}`,
     connectionId: entry.connection.id,
     clusterId: entry.id,
     about,

@@ -134,11 +134,11 @@ function asItIsNow(model: FleetModel, button: ActionButton): ActionButton {
 
 const mends: ReadonlySet<PageAction['kind']> = new Set(['operate', 'recover', 'drain']);
 
-/** At most two, and one more for what mends it: nobody shall have to choose between that and peace. */
+/** Two beside the one that acknowledges; what mends it takes the place of another. */
 function buttonsOf(actions: readonly ActionButton[], acknowledge: readonly ActionButton[]): ActionButton[] {
   const mending = actions.filter(({ action: { kind } }) => mends.has(kind));
   const others = actions.filter((button) => !mending.includes(button));
   return mending.length === 0
-    ? [...others, ...acknowledge].slice(0, 2)
+    ? [...others.slice(0, 2), ...acknowledge]
     : [...others.slice(0, 1), ...acknowledge, ...mending.slice(0, others.length === 0 ? 2 : 1)];
 }

@@ -32,10 +32,10 @@ export function alarmBrief(model: FleetModel): string {
 }
 
 function meaningOf(model: FleetModel, alarm: Alarm): string {
-  const { subject, meaning } = alarm;
+  const { subject, what, meaning } = alarm;
   const place = placeName(model, alarm);
-  const about = subject === null ? place : model.clusters().length > 1 ? `${subject} in ${place}` : subject;
-  return `${about}: ${plainText(meaning, meaningLength)}`;
+  const where = subject !== null && model.clusters().length > 1 ? ` in ${place}` : '';
+  return `${subject ?? place} ${what.replace(/ at least$/, '')}${where}: ${plainText(meaning, meaningLength)}`;
 }
 
 /** Those that suffer, unless the alarm has named them. */

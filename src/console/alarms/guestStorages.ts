@@ -1,6 +1,6 @@
 import { firstNames } from '../../base/format.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { toneRank } from '../../contract/stateView.ts';
+import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { storageLabel } from '../tree/rowWords.ts';
 import type { ClusterScene } from './clusterScene.ts';
 
@@ -12,8 +12,14 @@ export function diskStorages({ ties }: Guest): string[] {
 /**
  * "ceph-vm (100 % full), nas (41 % used)": where the disks of these guests lie, the worst storage first. Proxmox does not report
  * which disk failed. `null` when none is known.
+ *
+ * @param tone only storages in such a state
  */
-export function storagesText({ source, entry }: ClusterScene, guestIds: readonly string[]): string | null {
+export function storagesText(
+  { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
+  guestIds: readonly string[],
+  tone?: Tone,
+): string | null {
   const guests = guestIds.flatMap((id) => source.guest(id) ?? []);
   const places = new Set(
     guests.flatMap((guest) => diskStorages(guest).map((name) => `${name}@${guest.node}`)),
@@ -21,7 +27,9 @@ export function storagesText({ source, entry }: ClusterScene, guestIds: readonly
   const used = [...source.index(entry.id).ids.storage].flatMap((id) => {
     const storage = source.storage(id);
     const state = source.judgement(id)?.state;
-    return state !== undefined && storage?.nodes.some((node) => places.has(`${storage.name}@${node}`))
+    return state !== undefined &&
+      state.tone === (tone ?? state.tone) &&
+      storage?.nodes.some((node) => places.has(`${storage.name}@${node}`))
       ? [{ rank: toneRank[state.tone], text: `${storageLabel(storage)} (${state.label})` }]
       : [];
   });

@@ -1,5 +1,5 @@
 import { clockText } from '../../base/clockText.ts';
-import { plural } from '../../base/format.ts';
+import { firstNames, plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FatedResource } from '../../contract/model/whatIf.ts';
 
@@ -7,8 +7,10 @@ import type { FatedResource } from '../../contract/model/whatIf.ts';
 export interface LossFacts {
   /** HA resources on it that are to run, as What If foresees them; `null` before that was worked out. */
   readonly fates: readonly FatedResource[] | null;
-  /** How many HA resources on it are to run. */
-  readonly managed: number;
+  /** Names of the HA resources on it that ran or are to run, by their id. */
+  readonly managed: ReadonlyMap<string, string>;
+  /** Storages in trouble that hold disks of them, with their state; `null` without any. */
+  readonly failingStorages: string | null;
   /** Names of guests without HA that ran on it. */
   readonly unmanaged: readonly string[];
   /** How many guests that ran on it were taken to other nodes, and how many of them run there or are about to. */
@@ -41,18 +43,20 @@ function movedParts({ moved: { all, running, starting } }: LossFacts): string[] 
   ];
 }
 
-function haParts({ fates, managed, recoveryAtMs }: LossFacts, nowMs: number): string[] {
-  if (managed === 0) return [];
+function haParts({ fates, managed, recoveryAtMs, failingStorages }: LossFacts, nowMs: number): string[] {
+  if (managed.size === 0) return [];
   if (fates === null)
-    return [`what HA does about ${plural(managed, 'guest')} is being calculated`].map(capital);
+    return [`what HA does about ${plural(managed.size, 'guest')} is being calculated`].map(capital);
   const recovering = fates.filter(({ fate }) => fate === 'recovers');
   const others = fates.filter(({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver');
-  const unwanted = fates.length - recovering.length - others.length;
+  const tried = new Set([...recovering, ...others].map(({ sid }) => sid));
+  const untried = [...managed].flatMap(([sid, name]) => (tried.has(sid) ? [] : [name]));
+  const doubt = failingStorages === null ? '' : `, unless storage ${failingStorages} stops them`;
   return [
-    ...(recovering.length === 0 ? [] : [restartWords(recovering.length, recoveryAtMs, nowMs)]),
+    ...(recovering.length === 0 ? [] : [`${restartWords(recovering.length, recoveryAtMs, nowMs)}${doubt}`]),
     ...others.slice(0, namedAtMost).map(strandedWords),
     ...(others.length > namedAtMost ? [`${others.length - namedAtMost} more cannot`] : []),
-    ...(unwanted === 0 ? [] : [`HA leaves ${plural(unwanted, 'guest')} off`]),
+    ...(untried.length === 0 ? [] : [`HA does not start ${firstNames(untried, namedAtMost)}`]),
   ];
 }
 

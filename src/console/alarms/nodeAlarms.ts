@@ -12,6 +12,7 @@ import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
+import { storagesText } from './guestStorages.ts';
 import { lossSentence } from './lossWords.ts';
 
 /** A planned restart that takes longer than this is a loss after all, milliseconds. */
@@ -53,7 +54,7 @@ function lostNode(
     return resource !== undefined && (ran || restartsElsewhere(resource)) ? [resource] : [];
   });
   const { down: left, unsure } = guestsOn(source, entry, node, loss, resources);
-  const managed = new Set(resources.map(({ sid }) => sid));
+  const managed = new Map(resources.map(({ sid, name }) => [sid, nameText(name ?? sid)]));
   const reported = source.lossFates(entry.id);
   const { starting, ...moved } = movedFrom(source, node, loss);
   const down = [...left, ...starting].sort(byNumber);
@@ -62,7 +63,12 @@ function lostNode(
     {
       fates:
         reported === undefined ? null : [...reported.fates.values()].filter(({ sid }) => managed.has(sid)),
-      managed: managed.size,
+      managed,
+      failingStorages: storagesText(
+        { source, entry },
+        left.filter(({ isManaged }) => isManaged).map((guest) => guest.id),
+        'fail',
+      ),
       unmanaged: down.filter(({ isManaged }) => !isManaged).map(({ name: guest }) => guest),
       unsure,
       moved: { ...moved, starting: starting.length },

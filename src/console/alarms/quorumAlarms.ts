@@ -88,10 +88,15 @@ function guestsOn({ source, entry }: ClusterScene, nodes: readonly string[]): Al
     .sort(byNumber);
 }
 
-/** Those of the nodes that a watchdog resets without quorum. */
+/** Those of the nodes that a watchdog resets without quorum: where the manager or an LRM is at work. */
 function guardedNodes({ source, entry }: ClusterScene, nodes: readonly string[]): string[] {
   if (entry.record.fencing.state === 'disarmed') return [];
-  return nodes.filter((node) => source.index(entry.id).resourcesOn(node).size > 0);
+  const { master } = entry.record;
+  return nodes.filter((node) => {
+    const lrm = source.node(source.nodeId(entry.id, node))?.lrm;
+    if (master.node === node && master.state === 'active') return true;
+    return lrm?.watchdog === 'active' || lrm?.state === 'active' || source.index(entry.id).busyOn(node) !== 0;
+  });
 }
 
 /** What becomes of these nodes without quorum. A reset stops the guests without HA too. */

@@ -19,7 +19,7 @@ export function stackAlarms({ source, entry, context }: ClusterScene): Alarm[] {
         ...saidBy(fencing),
         kind: 'haOff',
         ...(isDisarmed(entry)
-          ? { meaning: 'Guests keep running, but HA restarts none that crashes or whose node fails.' }
+          ? { meaning: 'Guests keep running. If one crashes or its node fails, HA does not restart it.' }
           : {}),
         what: `HA ${fencing.label.split(' · ')[0] ?? ''}`,
         sinceMs: fencing.sinceMs,

@@ -25,9 +25,9 @@ export function drainSentence(drain: DrainProgress, node: string): string | null
 export function drainFigures({ left, moved, underway, stuck }: DrainProgress): string {
   const first =
     left === null
-      ? 'how many are left is not known'
+      ? 'how many are still on it is not known'
       : moved === null
-        ? `${left} left`
+        ? `${left} still on it`
         : `${moved} of ${moved + left} moved`;
   return [
     first,

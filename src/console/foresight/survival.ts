@@ -16,7 +16,7 @@ export function nodesToLose({ nodes }: ClusterPicture): string[] {
 
 /** Whether any one node may fail, with the few words of it that fit on the cluster's row. */
 export interface Survival extends StateView {
-  /** "survives any one node", "2 guests down if pve3 fails", "no failover", "N-1 unknown". */
+  /** "survives any one node", "2 guests down if pve3 fails", "no failover", "failover unknown". */
   readonly badge: string;
   /** What would stay down and why, or get short of memory; a sentence each, the first few. */
   readonly stranded: readonly string[];
@@ -25,7 +25,7 @@ export interface Survival extends StateView {
 const strandedShown = 3;
 
 /** Badge of everything that cannot be foreseen, or not any more. */
-export const unknownSurvivalBadge = 'N-1 unknown';
+export const unknownSurvivalBadge = 'failover unknown';
 
 const disarmed: Survival = {
   ...stateView(

@@ -1,6 +1,6 @@
 import { formatAge, plural } from '../../base/format.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import { type Alarm, type AlarmKind, isStanding } from '../alarms/alarm.ts';
+import { type Alarm, type AlarmKind, isRisk, isStanding } from '../alarms/alarm.ts';
 import { joinedNews, newsText, steadyNews, tickOf } from '../alarms/alarmText.ts';
 import { nameIn } from '../alarms/guestNames.ts';
 import { placedNews } from '../alarms/placedNews.ts';
@@ -90,7 +90,6 @@ function leadingClusters(model: FleetModel): readonly ClusterEntry[] {
     : model.clusters().filter(({ connection }) => connection.kind !== 'demo');
 }
 
-const redKinds: ReadonlySet<AlarmKind> = new Set(['quorumLost', 'splitView', 'nodeLost', 'unreachable']);
 /** Nothing fails yet, but somebody has to act before it does. */
 const yellowKinds: ReadonlySet<AlarmKind> = new Set([
   'storageFull',
@@ -103,10 +102,10 @@ const yellowKinds: ReadonlySet<AlarmKind> = new Set([
   'connection',
 ]);
 
-/** Red for what is lost or out of sight, yellow for what fails or is about to, nothing for what was acknowledged. */
+/** Red for what fails now or is out of sight, yellow for what is about to, nothing for what was acknowledged. */
 function backgroundOf({ tone, kind, acknowledged }: Alarm): QuorumSummary['background'] {
   if (acknowledged !== null) return 'none';
-  if (redKinds.has(kind)) return 'error';
+  if (tone === 'fail' && !isRisk({ kind })) return 'error';
   return tone === 'fail' || yellowKinds.has(kind) ? 'warning' : 'none';
 }
 

@@ -123,31 +123,31 @@ const nextAtServer: Readonly<Partial<Record<FleetErrorCode, string>>> = {
 const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
   timeout: (error, context) => ({
     what: `no answer in time${at(error)}.`,
-    why: others(context),
+    why: null,
     next: lastData(context) ?? 'Check that the server runs and can be reached from here.',
     verbs: [testVerb],
   }),
-  connectionRefused: (error, context) => ({
+  connectionRefused: (error) => ({
     what: `nothing listens${at(error)}.`,
-    why: others(context),
+    why: null,
     next: 'Check the port and that the service runs.',
     verbs: [testVerb, editVerb],
   }),
   connectionReset: (error, context) => ({
     what: `the connection${at(error)} was cut off.`,
-    why: others(context),
+    why: null,
     next: lastData(context) ?? 'Test the connection; a proxy or firewall may cut it.',
     verbs: [testVerb],
   }),
-  hostNotFound: (error, context) => ({
+  hostNotFound: (error) => ({
     what: `the host name${error.endpoint === null ? '' : ` in ${plainText(error.endpoint, 80)}`} was not found.`,
-    why: others(context),
+    why: null,
     next: 'Check the spelling and the name server.',
     verbs: [editVerb, testVerb],
   }),
-  unreachable: (error, context) => ({
+  unreachable: (error) => ({
     what: `no way to the server${at(error)}.`,
-    why: others(context),
+    why: null,
     next: 'Check network, VPN and firewall.',
     verbs: [testVerb],
   }),
@@ -340,12 +340,6 @@ function at(error: FleetError): string {
 function port(error: FleetError): string {
   const number = /:(\d+)$/.exec(error.endpoint ?? '')?.[1];
   return number === undefined ? 'the port' : `port ${number}`;
-}
-
-function others(context: ErrorContext): string {
-  return context.clusterName === undefined
-    ? 'Other connections are not affected.'
-    : 'Other clusters are not affected.';
 }
 
 function lastData(context: ErrorContext): string | null {

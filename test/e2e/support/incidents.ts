@@ -92,7 +92,7 @@ export const standingIncident: Incident = {
   title: 'a rule cannot be held',
   begin: both(),
   news: /rule lonely infeasible · HA places erp-report without it/,
-  meaning: /rule lonely: HA ignores this rule .* Affected: erp-report\./,
+  meaning: /rule lonely infeasible: HA ignores this rule .* Affected: erp-report\./,
   end: both(),
 };
 
@@ -102,21 +102,21 @@ export const incidents: readonly Incident[] = [
     title: 'a certificate has expired',
     begin: certify(-0.5),
     news: /certificate of px-02 expired 12 h ago · clients refuse it/,
-    meaning: /certificate of px-02: Guests keep running\./,
+    meaning: /certificate of px-02 expired .*: Guests keep running\./,
     end: certify(700),
   },
   {
     title: 'a guest is paused by an I/O error',
     begin: database('io-error'),
     news: /db-01 paused by a storage error .*· 1 guest down/,
-    meaning: /db-01: .* Its disks are on ceph-vm/,
+    meaning: /db-01 paused .* Its disks are on ceph-vm/,
     end: database('running'),
   },
   {
     title: 'a storage is full',
     begin: fill(1),
     news: /storage ceph-vm 100 % full · \d+ guests about to stop/,
-    meaning: /storage ceph-vm: \d+ guests still run on it\. With nothing free/,
+    meaning: /storage ceph-vm 100 % full: \d+ guests still run on it\. With nothing free/,
     end: fill(0.5),
   },
   {
@@ -130,7 +130,7 @@ export const incidents: readonly Incident[] = [
     title: 'HA is disarmed',
     begin: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs)),
     news: /HA disarm(ing|ed).* · no failover for \d+ guests/,
-    meaning: /prod: Guests keep running, but HA restarts none/,
+    meaning: /Guests keep running\. .* HA does not restart it/,
     end: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.arm(nowMs)),
   },
   {
@@ -144,7 +144,7 @@ export const incidents: readonly Incident[] = [
     title: 'a node is dead',
     begin: power(false, 'px-04'),
     news: /^px-04 lost \d+ (s|min)[^·]* · \d+ guests? down/,
-    meaning: /px-04: \d+ guests .* without HA stays? down \(ci-runner-1/,
+    meaning: /px-04 lost: \d+ guests .* without HA stays? down \(ci-runner-1/,
     end: power(true, 'px-04'),
   },
   {
@@ -158,7 +158,7 @@ export const incidents: readonly Incident[] = [
     title: 'a node is dead and a storage full at once',
     begin: both(fill(1), power(false, 'px-03')),
     news: /^px-03 lost \d+ (s|min)[^·]* · \d+ guests? down/,
-    meaning: /px-03: \d+ guests .* Also: .*storage ceph-vm 100 % full/,
+    meaning: /px-03 lost: \d+ guests .* Also: .*storage ceph-vm 100 % full/,
     end: both(fill(0.5), power(true, 'px-03')),
   },
   {

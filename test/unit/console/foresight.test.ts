@@ -98,7 +98,7 @@ describe('surviving the loss of any one node', () => {
         const state = stateOf(
           pictureWith({ cluster: buildCluster('prod', { sections: { [name]: section } }) }),
         );
-        assert.deepEqual([state.tone, state.badge], ['unknown', 'N-1 unknown'], name);
+        assert.deepEqual([state.tone, state.badge], ['unknown', 'failover unknown'], name);
       }
     }
     const unlisted = rule('odd', { kind: 'unknown', resources: ['vm:103'] });
@@ -121,7 +121,7 @@ describe('surviving the loss of any one node', () => {
       cluster: { ...picture.cluster, quorum: { ...picture.cluster.quorum, votes: 2, neededVotes: 2 } },
     };
     assert.equal(stateOf(few).badge, 'no quorum if pve1 or 1 other node fail');
-    assert.equal(survivalState([], []).badge, 'N-1 unknown');
+    assert.equal(survivalState([], []).badge, 'failover unknown');
   });
 
   it('counts a guest as stranded that is placed where it cannot start, and never says yes of one that was not read', () => {
@@ -136,7 +136,7 @@ describe('surviving the loss of any one node', () => {
       [tied(local).label, tied(local).badge],
       ['no (pve3: 1 guest cannot start elsewhere)', '1 guest down if pve3 fails'],
     );
-    assert.deepEqual([tied(null).tone, tied(null).badge], ['unknown', 'N-1 unknown']);
+    assert.deepEqual([tied(null).tone, tied(null).badge], ['unknown', 'failover unknown']);
     assert.match(
       tied(null).explanation,
       /whether 1 guest can start elsewhere\. vm:103: .* its disks and devices were not read/,

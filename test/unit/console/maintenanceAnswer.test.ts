@@ -65,11 +65,11 @@ describe('the page of a node to be taken out of service', () => {
       moved: null,
       ...fields,
     });
-    assert.equal(drainFigures(drain({})), '5 left, 1 moving, 1 stuck');
+    assert.equal(drainFigures(drain({})), '5 still on it, 1 moving, 1 stuck');
     assert.equal(drainFigures(drain({ moved: 2, underway: 0, stuck: 0 })), '2 of 7 moved');
     assert.equal(
       drainFigures(drain({ left: null, underway: 0, stuck: null })),
-      'how many are left is not known',
+      'how many are still on it is not known',
     );
     const words = (state: DrainProgress['state']): string | null => drainSentence(drain({ state }), 'pve3');
     assert.equal(words('inUse'), null);

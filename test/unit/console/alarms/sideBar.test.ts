@@ -7,6 +7,7 @@ import {
   buildNode,
   buildResource,
   buildStorage,
+  buildTies,
 } from '../../../support/fleetBuilders.ts';
 import { openAlarms } from './support.ts';
 
@@ -25,7 +26,7 @@ describe('alarms in the side bar', () => {
     const brief = alarmBrief(bench.model);
     assert.match(
       brief,
-      /^pve3: 2 guests restart from about .* Affected: cad-licence, web-1, ci-runner\. Also: storage ceph 100 % full/,
+      /^pve3 lost: 2 guests restart from about .* Affected: cad-licence, web-1, ci-runner\. Also: storage ceph 100 % full/,
     );
     await bench.change({});
     assert.equal(alarmBrief(bench.model), brief);
@@ -42,7 +43,28 @@ describe('alarms in the side bar', () => {
       },
     );
     assert.match(bench.news()[0] ?? '', /3 guests down/);
-    assert.match(alarmBrief(bench.model), /1 guest restarts .*; HA leaves 1 guest off; 1 guest without HA/);
+    assert.match(
+      alarmBrief(bench.model),
+      /1 guest restarts .*; HA does not start guest-103; 1 guest without HA/,
+    );
+  });
+
+  it('promise no restart on a storage that is full', async () => {
+    const ties = buildTies({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
+    await bench.change(
+      {},
+      { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },
+    );
+    assert.match(alarmBrief(bench.model), /from about \S+, unless storage ceph \(100 % full\) stops them/);
+  });
+
+  it('are quiet once acknowledged, until a storage that was filling up is full', async () => {
+    await bench.change({}, { storages: [{ ...full, usedRatio: 0.9 }] });
+    bench.model.alarms.acknowledgements.add(bench.alarms(), 'mira', bench.clock.now());
+    await bench.change({}, { storages: [{ ...full, usedRatio: 0.92 }] });
+    assert.equal(alarmBrief(bench.model), '');
+    await bench.change({}, { storages: [full] });
+    assert.match(alarmBrief(bench.model), /^storage ceph 100 % full: /);
   });
 
   it('say at a loss of quorum which guests may be down already, and which will stop', async () => {

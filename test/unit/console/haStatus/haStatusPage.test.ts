@@ -220,7 +220,7 @@ describe('HA status page', () => {
       ['pve3 strands 1', ['vm:109 gpu: Rule gpu-host allows only pve3.'], { kind: 'whatIf', id: prod }],
     );
     const unreported = stateView('not reported', 'unknown', 'question', 'Disks of vm:103 were not read.');
-    model.setSurvival(prod, { ...unreported, badge: 'N-1 unknown', stranded: [] });
+    model.setSurvival(prod, { ...unreported, badge: 'failover unknown', stranded: [] });
     assert.deepEqual(
       card()?.facts.map(({ value }) => value),
       [unreported.explanation],
@@ -368,7 +368,7 @@ describe('banners of the HA status page', () => {
       const shown = banner(model, isRefusal(code as FleetErrorCode) ? 'connection' : 'unreachable');
       assert.match(shown.what, /^prod .+ · state of 3 guests unknown\.$/);
       assert.notEqual(shown.next, null);
-      assert.ok(shown.buttons.length <= 2);
+      assert.ok(shown.buttons.length <= 3 && shown.buttons.some(({ label }) => label === 'Acknowledge'));
       assert.notEqual(shown.tone, 'ok');
     });
   }
@@ -406,7 +406,7 @@ describe('banners of the HA status page', () => {
       'haOff',
     );
     assert.deepEqual([shown.sinceMs, shown.tone], [sinceMs, 'warn']);
-    assert.match(words(shown), /Guests keep running, but HA restarts none/);
+    assert.match(words(shown), /HA does not restart it/);
   });
 
   it('says why the move of groups to rules is stuck', () => {

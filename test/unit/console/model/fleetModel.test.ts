@@ -288,7 +288,7 @@ describe('fleet model', () => {
     const reported = recordChanges(bench.model);
     const state = {
       ...stateView('not known', 'unknown', 'question', 'Still being read.'),
-      badge: 'N-1 unknown',
+      badge: 'failover unknown',
       stranded: [],
     };
     bench.model.setSurvival('cluster:demo.prod', state);

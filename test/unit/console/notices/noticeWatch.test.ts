@@ -32,7 +32,7 @@ describe('notices of quorum', () => {
     assert.deepEqual(none, []);
     assert.equal(
       lost?.text,
-      'prod: no quorum 2/5, 11 guests at risk. pve1 sees no majority: nothing can be changed or started. After about 60 s without quorum the watchdog resets pve4, which stops 11 guests. Restore network or power to a majority.',
+      'prod: no quorum 2/5, 11 guests at risk. pve1 sees no majority: nothing can be changed or started. After about 60 s without quorum the watchdog resets pve1, pve2, pve3, pve4, pve5, which stops 11 guests. Restore network or power to a majority.',
     );
     assert.deepEqual([lost.kind, lost.holds()], ['quorum', true]);
     assert.deepEqual(
@@ -484,7 +484,7 @@ describe('notices of the HA stack', () => {
     bench.change(disarmed());
     await bench.pass(20 * minute);
     assert.deepEqual(bench.texts(), [
-      'prod: HA disarmed, no failover for 9 guests. Guests keep running, but HA restarts none that crashes or whose node fails. Arm HA when the work is done.',
+      'prod: HA disarmed, no failover for 9 guests. Guests keep running. If one crashes or its node fails, HA does not restart it. Arm HA when the work is done.',
     ]);
     await bench.pass(20 * minute);
     assert.deepEqual(bench.texts(), [

@@ -119,7 +119,7 @@ describe('quorum in the status bar', () => {
           resources: [101, 102].map((id) => buildResource(id, { state: 'error' })),
         }),
       '$(error) guest-101, guest-102 in error · HA gave up',
-      'warning',
+      'error',
     ],
     [
       'no quorum',

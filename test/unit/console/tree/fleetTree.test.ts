@@ -274,7 +274,7 @@ describe('clusters tree', () => {
     assert.equal(cluster?.description, 'no data 2 min 10 s · state of 3 guests unknown · was quorate 3/3');
     assert.equal(cluster?.edge, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
-    assert.match(bench.tree.message, /^0 of 1 cluster live\. prod: No new data arrives\./);
+    assert.match(bench.tree.message, /^0 of 1 cluster live\. prod no data: No new data arrives\./);
     assert.deepEqual(bench.tree.badge, { count: 1, tooltip: 'prod no data · state of 3 guests unknown' });
   });
 
