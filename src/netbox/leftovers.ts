@@ -63,13 +63,15 @@ function isPeoplesToo(kind: keyof typeof parts, object: PresentObject, present: 
       ['description', 'comments'].some((field) => textOf(object, field) !== '') ||
       ['role', 'tenant', 'vrf'].some((field) => ![null, ''].includes(fieldOf(object, field) as string | null))
     );
+  // NetBox deletes the addresses of an interface with it.
   const ours = present
     .all('ipAddress')
     .filter(
       (address) =>
         fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface' &&
         fieldOf(address, 'assigned_object_id') === object.id &&
-        isMarked(address),
+        isMarked(address) &&
+        !isPeoplesToo('ipAddress', address, present),
     );
   const count = fieldOf(object, 'count_ipaddresses');
   return typeof count !== 'number' || count > ours.length;

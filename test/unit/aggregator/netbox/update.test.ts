@@ -321,6 +321,14 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, less)).plan.changes, []);
     });
 
+    it('keeps a card that the guest lost while it has an address that people wrote on', async () => {
+      await update(netbox, fleetOf({ guests: { 101: {} } }));
+      const id = Number(idOf((await netbox.all(vms))[0]?.primary_ip4));
+      await netbox.change(addresses, id, { description: 'allowed in the firewall' });
+      await update(netbox, fleetOf({ guests: { 101: { parts: { nics: [] } } } }));
+      assert.ok((await netbox.all(addresses)).some((address) => address.id === id));
+    });
+
     it('knows a cluster again that was renamed in Proxmox and moved to another site in NetBox', async () => {
       await update(netbox, fleetOf({ guests: { 101: {} } }));
       const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
