@@ -157,6 +157,13 @@ export class NetBoxClient implements Disposable {
         'the port expects HTTPS: write https in the url',
         details,
       );
+    if (reply.body === '' && reply.status >= 400)
+      throw new HttpFailure(
+        'httpError',
+        endpoint,
+        `answered ${reply.status} without a reason: is there a proxy in front of it?`,
+        details,
+      );
     if (reply.status === 204 || reply.body === '') return null;
     let body: unknown;
     try {

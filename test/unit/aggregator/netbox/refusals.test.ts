@@ -33,6 +33,15 @@ describe('a NetBox that does not do as asked', function () {
     );
   });
 
+  it('has removed nothing when a proxy answers with an error and no text', async () => {
+    await update(netbox, fleetOf({ guests: { 101: {} } }));
+    interfere(({ method }) => (method === 'DELETE' ? { status: 503, body: '' } : null));
+    await assert.rejects(
+      update(netbox, fleetOf({ guests: { 101: { parts: { disks: [] } } } })),
+      /answered 503 without a reason/,
+    );
+  });
+
   it('is not followed to another host', async () => {
     const elsewhere = await startStandIn();
     interfere(answering(302, '', { location: `${elsewhere.url}/api/status/?next=secret` }));
