@@ -67,7 +67,9 @@ export async function measureFleetSize(): Promise<Figure[]> {
     const after = server.usage();
     const reply = await ask(`${server.url}/fleet`);
     const { clusters, guests: known } = fleetSnapshotSchema.parse(JSON.parse(reply.text));
-    const intervalMs = Math.max(...clusters.map(({ freshness }) => freshness.intervalMs ?? 0));
+    // Of the middle cluster: one whose last reading met this large answer reports a second more.
+    const intervals = clusters.map(({ freshness }) => freshness.intervalMs ?? 0).sort((a, b) => a - b);
+    const intervalMs = intervals[Math.floor(intervals.length / 2)] ?? Number.NaN;
     const name = `${size.clusters} clusters × ${size.guests.toLocaleString('en')} guests`;
     return [
       {
