@@ -1,15 +1,25 @@
 import type { Cluster } from '../contract/model/cluster.ts';
 import type { ClusterNode } from '../contract/model/node.ts';
 import { addAddress } from './addressObjects.ts';
-import type { NetBoxSettings } from './settings.ts';
+import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
 import { markTag, type SharedObjects } from './sharedObjects.ts';
 import type { FleetSource, NodeInterface } from './source.ts';
-import { atFirst, fact, type Ref, unlessKept, type WantedObjects, whereEmpty } from './wanted.ts';
+import {
+  atFirst,
+  fact,
+  type Ref,
+  unlessKept,
+  type WantedField,
+  type WantedObjects,
+  whereEmpty,
+} from './wanted.ts';
 
 /** A cluster with its nodes, on the way to their NetBox objects. */
 export interface ClusterInPlan {
   readonly cluster: Cluster;
   readonly ref: Ref;
+  /** What it, its devices and its machines are made with: their tenant. */
+  readonly owner: Readonly<Record<string, WantedField>>;
   /** Devices by the name of their node. */
   readonly devices: ReadonlyMap<string, Ref>;
 }
@@ -23,7 +33,10 @@ export function addCluster(
   settings: NetBoxSettings,
 ): ClusterInPlan {
   const { overwrite } = settings;
-  const siteSlug = settings.sites.get(cluster.key);
+  const endpoint = settings.endpoints?.get(cluster.key);
+  const owner: ClusterInPlan['owner'] =
+    endpoint?.tenantId == null ? {} : { tenant: atFirst(endpoint.tenantId) };
+  const siteSlug = settings.sites.get(cluster.key) ?? endpoint?.siteSlug ?? undefined;
   const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.expectedSite(siteSlug);
   const isStandalone = cluster.mode === 'standalone';
   const ref = objects.add({
@@ -40,6 +53,7 @@ export function addCluster(
       status: atFirst('active'),
       scope_type: atFirst('dcim.site'),
       scope_id: atFirst(site),
+      ...owner,
       description: unlessKept(
         overwrite.cluster_description,
         isStandalone ? 'Proxmox node on its own' : 'Proxmox cluster',
@@ -49,13 +63,38 @@ export function addCluster(
   const devices = new Map<string, Ref>();
   for (const node of source.records.nodes)
     if (node.cluster === cluster.key)
-      devices.set(node.name, addNode(node, { ref, site }, source, objects, shared, settings));
-  return { cluster, ref, devices };
+      devices.set(
+        node.name,
+        addNode(
+          node,
+          { ref, site, owner, name: deviceName(node, cluster, endpoint) },
+          source,
+          objects,
+          shared,
+          settings,
+        ),
+      );
+  return { cluster, ref, owner, devices };
+}
+
+function deviceName(node: ClusterNode, cluster: Cluster, endpoint: PluginEndpoint | undefined): string {
+  const parts = {
+    node: node.name,
+    cluster: cluster.name,
+    cluster_slug: cluster.name.toLowerCase().replace(/[^a-z0-9]+/g, '-'),
+    endpoint: endpoint?.name ?? '',
+  };
+  return (
+    endpoint?.deviceName?.replace(
+      /\{(node|cluster|cluster_slug|endpoint)\}/g,
+      (_all, name: keyof typeof parts) => parts[name],
+    ) ?? node.name
+  );
 }
 
 function addNode(
   node: ClusterNode,
-  place: { readonly ref: Ref; readonly site: Ref },
+  place: Pick<ClusterInPlan, 'ref' | 'owner'> & { readonly site: Ref; readonly name: string },
   source: FleetSource,
   objects: WantedObjects,
   shared: SharedObjects,
@@ -76,12 +115,13 @@ function addNode(
     key,
     cluster: node.cluster,
     parent: place.ref.ref,
-    label: node.name,
+    label: place.name,
     tags: [markTag],
     tagUpkeep: overwrite.device_tags ? 'always' : 'once',
     memory: { id, name: node.name },
     fields: {
-      name: fact(node.name),
+      name: fact(place.name),
+      ...place.owner,
       device_type: unlessKept(overwrite.device_type, shared.deviceType()),
       role: unlessKept(overwrite.device_role, shared.nodeRole()),
       site: atFirst(place.site),

@@ -63,6 +63,7 @@ export function addGuest(
     fields: {
       name: fact(name),
       cluster: fact(place.ref),
+      ...place.owner,
       ...(device === undefined ? {} : { device: fact(device) }),
       status: statusOf(guest),
       ...(settings.hasVmTypes

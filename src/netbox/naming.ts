@@ -34,7 +34,6 @@ export class Naming {
 
   nameFor(wanted: WantedObject & { readonly kind: NamedKind }, present: PresentObject | null): GivenName {
     const proxmoxName = wanted.memory?.name ?? '';
-    const asked = proxmoxName === '' ? wanted.label : proxmoxName;
     if (present !== null) {
       const standing = textOf(present, 'name');
       // What was found by its name is called so.
@@ -47,7 +46,7 @@ export class Naming {
       if (!isMadeFrom(standing, last, limit) || (isCalledTheSame && !isFree))
         return { name: standing, why: null };
     }
-    return this.#freeName(wanted, asked, present);
+    return this.#freeName(wanted, wanted.label, present);
   }
 
   #freeName(

@@ -3,7 +3,7 @@ import type { Guest } from '../contract/model/guest.ts';
 import type { ClusterInPlan } from './clusterObjects.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
-import { type FieldValue, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
+import { atFirst, type FieldValue, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
 
 /**
  * The records that the plugin netbox-proxbox keeps of a cluster beside NetBox's own objects. They link the two, which its pages
@@ -114,6 +114,7 @@ export class PluginRecords {
         proxmox_qemu_agent: kind === 'qemu' ? parts?.hasAgent : undefined,
         proxmox_unprivileged_container: kind === 'lxc' ? parts?.isUnprivileged : undefined,
         proxmox_status: status ?? '',
+        proxmox_link: this.#linkTo(guest),
       },
       parts?.snapshots == null ? [] : ['snapshot'],
     );
@@ -203,6 +204,14 @@ export class PluginRecords {
       });
   }
 
+  /** The guest in Proxmox's own pages. NetBox takes no link to a host without a domain. */
+  #linkTo({ kind, vmid }: Guest): string | undefined {
+    const endpoint = this.#cluster.endpoints.find(({ url }) =>
+      /\/\/(?:[\d.]+|\[[\da-f:]+\]|(?:[a-z\d-]+\.)+[a-z]{2,})(?::\d+)?$/i.test(url),
+    );
+    return endpoint === undefined ? undefined : `${endpoint.url}/#v1:0:=${kind}%2F${vmid}`;
+  }
+
   /** What is not known is left as it is (`undefined`); what Proxmox has no more is taken out (`null`). */
   #add(
     kind: NetBoxKind,
@@ -222,8 +231,7 @@ export class PluginRecords {
       whole,
       fields: Object.fromEntries(
         Object.entries(values).flatMap(([field, value]): [string, WantedField][] =>
-          // NetBox keeps no space around a text, and Proxmox ends descriptions with a line break.
-          value === undefined ? [] : [[field, fact(typeof value === 'string' ? value.trim() : value)]],
+          value === undefined ? [] : [[field, toField(field, value)]],
         ),
       ),
     });
@@ -238,6 +246,13 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
   ['tar.gz', 'tgz'],
   ['tar.bz2', 'tbz'],
 ]);
+
+function toField(name: string, value: FieldValue): WantedField {
+  // Each configuration may reach the cluster at another address.
+  if (name === 'proxmox_link') return atFirst(value);
+  // NetBox keeps no space around a text, and Proxmox ends descriptions with a line break.
+  return fact(typeof value === 'string' ? value.trim() : value);
+}
 
 function labelOf({ vmid, name }: Guest): string {
   return name ?? String(vmid);

@@ -1,12 +1,24 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 
+/** A Proxmox endpoint of the plugin, with what people set there for the objects of its cluster. */
+export interface PluginEndpoint {
+  readonly id: number;
+  readonly name: string;
+  readonly siteSlug: string | null;
+  readonly tenantId: number | null;
+  /** Name of a node's device, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}` in it; `null`: that of the node. */
+  readonly deviceName: string | null;
+}
+
 /** What the wanted objects depend on beside the fleet. */
 export interface NetBoxSettings {
   readonly overwrite: OverwriteFlags;
-  /** Slug of the site by the key of its cluster; clusters that are missing get a site of their own. */
+  /** Slug of the site by the key of its cluster; clusters that are missing get that of their endpoint, else one of their own. */
   readonly sites: ReadonlyMap<string, string>;
   /** Whether NetBox knows types of virtual machines (4.6 and later); before that a guest's kind is its role. */
   readonly hasVmTypes: boolean;
-  /** Number of each cluster's Proxmox endpoint in the plugin; `null` where NetBox has no plugin. */
-  readonly endpoints: ReadonlyMap<string, number> | null;
+  /** Each cluster's Proxmox endpoint in the plugin; `null` where NetBox has no plugin. */
+  readonly endpoints: ReadonlyMap<string, PluginEndpoint> | null;
+  /** Whether the plugin's own records are wanted, where it has an endpoint. */
+  readonly withRecords: boolean;
 }

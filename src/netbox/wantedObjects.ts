@@ -18,8 +18,9 @@ export function wantedObjects(source: FleetSource, settings: NetBoxSettings): Wa
       .filter((guest) => guest.cluster === cluster.key)
       .sort((a, b) => a.vmid - b.vmid);
     const endpoint = settings.endpoints?.get(cluster.key);
-    const records = endpoint === undefined ? null : new PluginRecords(place, endpoint, objects);
-    if (records === null && settings.endpoints !== null)
+    const records =
+      endpoint === undefined || !settings.withRecords ? null : new PluginRecords(place, endpoint.id, objects);
+    if (records === null && settings.withRecords && settings.endpoints !== null)
       objects.remark(
         cluster.key,
         cluster.name,

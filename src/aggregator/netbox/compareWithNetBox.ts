@@ -69,7 +69,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   const [all, present, registered] = await settled([
     fleet.refresh(),
     readShared(client, release.hasVmTypes),
-    release.hasPlugin && changed === null ? readPluginEndpoints(client) : Promise.resolve(null),
+    release.hasPlugin ? readPluginEndpoints(client) : Promise.resolve(null),
   ]);
   const only = knowsGuests(present) ? changed : null;
   const records = only === null ? all : recordsOf(all, only);
@@ -78,13 +78,16 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     overwrite: config.overwrite,
     sites: new Map(Object.entries(config.sites)),
     hasVmTypes: release.hasVmTypes,
-    endpoints: registered === null ? null : await endpointsOfClusters(client, registered, records, present),
+    endpoints: registered === null ? null : await endpointsOfClusters(client, registered, all, present),
+    withRecords: changed === null,
   };
   const none = { guests: new Map(), nodes: new Map(), extras: new Map() };
-  const readingParts = fleet.readParts(records, registered !== null && registered.size > 0).then((source) => {
-    onProgress({ step: 'netbox', done: 0, of: null });
-    return wantedObjects(source, settings);
-  });
+  const readingParts = fleet
+    .readParts(records, changed === null && registered !== null && registered.length > 0)
+    .then((source) => {
+      onProgress({ step: 'netbox', done: 0, of: null });
+      return wantedObjects(source, settings);
+    });
   const [wanted] = await settled([
     readingParts,
     only === null

@@ -25,6 +25,7 @@ const megabytes: FieldFacts = { type: 'number', maximum: 2_147_483_647 };
 const json: FieldFacts = { type: 'json' };
 const tags: FieldFacts = { type: 'tags' };
 const described = { description: text(200), tags, custom_fields: json };
+const tenant = relation('/tenancy/tenants/');
 const named = { name: text(100, true), slug: text(100, true), ...described };
 
 /** Where the plugin keeps its records. */
@@ -48,6 +49,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     ui_editable: choice('yes', 'no', 'hidden'),
     filter_logic: choice('disabled', 'loose', 'exact'),
   },
+  '/tenancy/tenants/': named,
   '/dcim/manufacturers/': named,
   '/dcim/device-types/': {
     manufacturer: relation('/dcim/manufacturers/', true),
@@ -66,10 +68,12 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     status: choice('planned', 'staging', 'active', 'decommissioning', 'offline'),
     scope_type: text(),
     scope_id: number,
+    tenant,
     ...described,
   },
   '/dcim/devices/': {
     name: text(64),
+    tenant,
     device_type: relation('/dcim/device-types/', true),
     role: relation('/dcim/device-roles/', true),
     site: relation('/dcim/sites/', true),
@@ -99,6 +103,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     platform: relation('/dcim/platforms/'),
     primary_ip4: relation('/ipam/ip-addresses/'),
     primary_ip6: relation('/ipam/ip-addresses/'),
+    tenant,
     vcpus: number,
     memory: megabytes,
     disk: megabytes,
@@ -148,6 +153,9 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       name: text(255),
       domain: text(),
       port: number,
+      site: relation('/dcim/sites/'),
+      tenant,
+      node_device_name_template: text(128),
       mode: choice('undefined', 'standalone', 'cluster'),
     },
     '/proxmox-clusters/': {
@@ -201,6 +209,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       proxmox_node_name: text(255),
       proxmox_cluster_name: text(255),
       proxmox_vm_id: number,
+      proxmox_link: text(),
       proxmox_vm_type: text(64),
       proxmox_vm_name: text(255),
       proxmox_start_at_boot: flag,

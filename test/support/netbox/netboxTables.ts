@@ -201,6 +201,7 @@ export class NetBoxTables implements TableView {
         shown[name] = {
           id: value,
           name: target?.name ?? null,
+          slug: target?.slug,
           // Not in NetBox: lets the list be filtered by the cluster.
           ...(facts.to === '/virtualization/virtual-machines/' ? { clusterId: target?.cluster ?? null } : {}),
           ...(facts.to === '/dcim/mac-addresses/' ? { mac_address: target?.mac_address } : {}),

@@ -91,7 +91,7 @@ for (const [place, start] of placesWithPlugin())
     });
     afterEach(() => netbox.stop());
 
-    const register = (): Promise<number> =>
+    const register = (more: object = {}): Promise<number> =>
       netbox.put(`${own}/endpoints/proxmox/`, {
         name: 'prod',
         domain: host,
@@ -100,7 +100,28 @@ for (const [place, start] of placesWithPlugin())
         username: 'root@pam',
         token_name: 'netbox',
         token_value: '00000000-0000-0000-0000-000000000000',
+        ...more,
       });
+
+    it('decide about site, tenant and the names of devices, also for a guest that is written alone', async () => {
+      const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
+      const tenant = await netbox.put('/tenancy/tenants/', { name: 'Shop', slug: 'shop' });
+      await register({ site, tenant, node_device_name_template: '{node}.{cluster_slug}' });
+      const fleet = withRecords();
+      await update(netbox, { ...fleet, records: { ...fleet.records, guests: [] } });
+      await update(netbox, fleet, { changed: ['vm:prod/101'] });
+      const device = await netbox.named('/dcim/devices/', 'pve1.prod');
+      const cluster = await netbox.named('/virtualization/clusters/', 'prod');
+      const machine = await netbox.named('/virtualization/virtual-machines/', 'web');
+      assert.deepEqual([device.site, device.tenant, cluster.tenant, machine.tenant].map(idOf), [
+        site,
+        tenant,
+        tenant,
+        tenant,
+      ]);
+      assert.deepEqual((await update(netbox, fleet)).outcome?.failed, []);
+      assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
+    });
 
     it('link its clusters, nodes and guests to the objects of NetBox, and do not change again', async () => {
       const endpoint = await register();
@@ -117,6 +138,7 @@ for (const [place, start] of placesWithPlugin())
       const [state] = await netbox.all(`${own}/sync-state/virtual-machines/`);
       assert.deepEqual([idOf(state?.proxmox_node), state?.proxmox_vm_id], [node?.id, 101]);
       assert.deepEqual([state?.proxmox_qemu_agent, state?.proxmox_unprivileged_container], [true, null]);
+      assert.equal(state?.proxmox_link, `https://${host}:8006/#v1:0:=qemu%2F101`);
       for (const path of ['snapshots', 'backups', 'task-history', 'replications', 'backup-routines'])
         assert.equal((await netbox.all(`${own}/${path}/`)).length, 1, path);
       const again = await update(netbox, withRecords());

@@ -31,6 +31,7 @@ describe('guests whose configuration cannot be read', () => {
       sites: new Map(),
       hasVmTypes: true,
       endpoints: null,
+      withRecords: false,
     });
     assert.deepEqual(
       problems.map(({ text }) => text),
