@@ -27,6 +27,9 @@ export const overwriteParameters = z.object({
 /** Kinds of objects that people can switch off in the plugin with `disabled`; any other word lets them be written. */
 const mode = z.string().max(64).optional();
 export const syncModes = z.object({
+  sync_mode_cluster: mode,
+  sync_mode_node: mode,
+  sync_mode_storage: mode,
   sync_mode_vm: mode,
   sync_mode_vm_template: mode,
   sync_mode_vm_interface: mode,

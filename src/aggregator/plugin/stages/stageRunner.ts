@@ -15,7 +15,7 @@ import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { stageOf } from './stageScope.ts';
-import { isSwitchedOff } from './syncModes.ts';
+import { withoutSwitchedOff } from './syncModes.ts';
 
 /** A part of a cluster's objects. */
 export interface StageChoice {
@@ -183,7 +183,7 @@ export class StageRunner {
       plan,
       staged: new StagedPlan({
         ...plan,
-        changes: plan.changes.filter((change) => !isSwitchedOff(change, off, templates)),
+        changes: withoutSwitchedOff(plan.changes, off, templates),
       }),
       done: new Set(),
       usedAtMs: clock.monotonicMs(),
@@ -229,7 +229,7 @@ function whyMissing(key: string, { questions }: NetBoxPlan): string {
 }
 
 function questionText({ key, label, origin }: AdoptionQuestion): string {
-  return `${label} (${nameOfKey(key)}) is in NetBox already, ${origin}. Say in the Proxbox console whether it is the same; nothing was written of it.`;
+  return `${label} (${nameOfKey(key)}) is in NetBox already, ${origin}. Nothing was written of it. If it is the same, adopt it in the Proxbox console or with: proxbox-aggregator sync --adopt ${nameOfKey(key)}`;
 }
 
 function warningsOf(plan: NetBoxPlan): string[] {
