@@ -23,10 +23,13 @@ import { readSyncArguments, SyncUsageError, syncUsage } from './netbox/syncArgum
 import { exitCodeOf, runSync, SyncFailure } from './netbox/syncCommand.ts';
 import { showProgress } from './netbox/syncProgress.ts';
 import { openAggregator } from './openAggregator.ts';
+import { CredentialVault } from './plugin/credentialVault.ts';
+import { RegistrationRefusal } from './plugin/registrationRefusal.ts';
+import { withRegistered } from './plugin/withRegistered.ts';
 import { siteNamesOf } from './serve/access/sameSite.ts';
 import { createJsonLogger, type LogLevel, logLevels } from './serve/jsonLogger.ts';
 import { openStore } from './store/openStore.ts';
-import type { ResolvedStore } from './store/store.ts';
+import type { ResolvedStore, Store } from './store/store.ts';
 import { StoreError } from './store/storeError.ts';
 
 const usage = `Usage: aggregator --config FILE [--port N] [--host H] [--log-level LEVEL]
@@ -105,21 +108,44 @@ async function manageKeys(args: readonly string[]): Promise<void> {
   const config = resolveConfig(parseConfigText(readConfigFile(command.config)), process.env);
   if (config.store === null)
     throw new StartError(`${command.config}: keys are kept in a store, and it has none`);
+  const warn = (text: string): void => void process.stderr.write(`aggregator: ${text}\n`);
+  process.stdout.write(
+    await withStore(config, config.store, (store) => command.run(store, store.clock.now(), warn)),
+  );
+}
+
+/** Opens the store for a command that runs beside the server. */
+async function withStore<T>(
+  config: ResolvedConfig,
+  place: ResolvedStore,
+  use: (store: Store) => Promise<T>,
+): Promise<T> {
+  const secrets = secretsOf(config);
   const logger = createJsonLogger({
     clock: systemClock,
     minimum: 'warn',
-    secrets: secretsOf(config),
+    secrets,
     writeLine: (line) => process.stderr.write(`${line}\n`),
   });
-  const store = await explained(() =>
-    openStore(config.store as ResolvedStore, { clock: systemClock, logger, secrets: secretsOf(config) }),
-  );
+  const store = await explained(() => openStore(place, { clock: systemClock, logger, secrets }));
   try {
-    process.stdout.write(
-      await command.run(store, store.clock.now(), (text) => process.stderr.write(`aggregator: ${text}\n`)),
-    );
+    return await use(store);
   } finally {
     await store.close();
+  }
+}
+
+/** With what NetBox's plugin has registered, where it may bring credentials. */
+async function readSyncConfig(file: string): Promise<ResolvedConfig> {
+  const config = resolveConfig(parseConfigText(readConfigFile(file)), process.env);
+  if (config.store === null || config.pluginEncryptionKey === null) return config;
+  const vault = new CredentialVault(config.pluginEncryptionKey);
+  try {
+    return await withStore(config, config.store, (store) => withRegistered(config, store.plugin, vault));
+  } catch (error) {
+    throw error instanceof RegistrationRefusal
+      ? new SyncUsageError(`${file} names no netbox. ${error.message}`)
+      : error;
   }
 }
 
@@ -130,7 +156,7 @@ async function syncNetBox(args: readonly string[]): Promise<void> {
     process.stdout.write(syncUsage);
     return;
   }
-  const config = resolveConfig(parseConfigText(readConfigFile(wanted.config)), process.env);
+  const config = await readSyncConfig(wanted.config);
   const logger = createJsonLogger({
     clock: systemClock,
     minimum: 'error',

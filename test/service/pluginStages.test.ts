@@ -1,9 +1,17 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
+import { configFor } from './harness.ts';
 import { PluginSetting } from './pluginHarness.ts';
 
+const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url));
+const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
 const vms = '/virtualization/virtual-machines/';
 
 describe("the stages of an update that NetBox's plugin runs", () => {
@@ -14,9 +22,7 @@ describe("the stages of an update that NetBox's plugin runs", () => {
   beforeEach(async () => {
     setting = await PluginSetting.start();
     netbox = await startStandIn();
-    ({ plugin } = await setting.open(['lab'], {
-      netboxPlugin: { encryptionKey: 'what-encrypts-credentials-of-netbox-01' },
-    }));
+    ({ plugin } = await setting.open(['lab'], { netboxPlugin }));
     await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
     await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 4));
   });
@@ -78,6 +84,25 @@ describe("the stages of an update that NetBox's plugin runs", () => {
     assert.deepEqual(await netbox.all('/dcim/mac-addresses/'), []);
     await runJob();
     assert.ok((await netbox.all('/dcim/mac-addresses/')).length > 1);
+  });
+
+  it('make machines without devices where nodes are switched off', async () => {
+    assert.ok((await runJob({ sync_mode_node: 'disabled' })).every(({ ok }) => ok));
+    assert.deepEqual(await netbox.all('/dcim/devices/'), []);
+    assert.equal((await netbox.named(vms, 'web-1')).device, null);
+  });
+
+  it('leave to the command sync a cluster and a NetBox that only the plugin has named', async () => {
+    await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 5));
+    const file = path.join(setting.folder, 'config.json');
+    const lab = setting.simulator.clusters.filter(({ name }) => name === 'lab');
+    const store = { sqlite: path.join(setting.folder, 'store.db') };
+    writeFileSync(file, JSON.stringify(configFor(lab, { store, netboxPlugin, callDeadlineMs: 20_000 })));
+    await promisify(execFile)(process.execPath, [cli, 'sync', '--config', file]);
+    assert.deepEqual((await netbox.all('/virtualization/clusters/')).map(({ name }) => name).sort(), [
+      'edge-01',
+      'lab',
+    ]);
   });
 
   it('write one machine alone, with all that belongs to it', async () => {

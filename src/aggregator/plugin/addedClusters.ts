@@ -80,11 +80,13 @@ export function clusterOf({ cluster, isAdded, fields }: PluginRecord, clusters: 
   return configured ?? (cluster !== null && clusters.configured.has(cluster) ? null : cluster);
 }
 
-function isRead({ isAdded, fields }: PluginRecord): boolean {
+/** Whether the cluster of a record is read for it alone. */
+export function isRead({ isAdded, fields }: PluginRecord): boolean {
   return isAdded && fields.enabled !== false;
 }
 
-function toCluster({ cluster, fields }: PluginRecord, secrets: PushedSecrets | null): ResolvedCluster {
+/** The cluster of such a record, as a configuration would have it. */
+export function toCluster({ cluster, fields }: PluginRecord, secrets: PushedSecrets | null): ResolvedCluster {
   const endpoint = pluginProxmoxSchema.parse(fields);
   return {
     name: cluster ?? endpoint.name,
