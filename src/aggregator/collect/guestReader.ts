@@ -52,6 +52,12 @@ const inFlightLimit = 4;
 const guestPause = { baseMs: 30_000, maxMs: 30 * 60_000 };
 const placePause = { baseMs: 15_000, maxMs: 5 * 60_000 };
 
+/**
+ * Where many clusters are read, they begin on a common beat, milliseconds: a call that has a turn of the process to itself costs
+ * more than one among others.
+ */
+const beatMs = 250;
+
 /** How long readings are gathered before they are reported once no more are due, milliseconds. */
 const gatherMs = 300;
 
@@ -178,7 +184,8 @@ export class GuestReader<T> implements Disposable {
 
   /** When the next one may be read that nobody waits for, on the monotonic clock. */
   #nextStartMs(paceMs: number): number {
-    return Math.max(this.#lastStartMs + paceMs, this.#turns.lastStartMs + paceMs / 2);
+    const atMs = Math.max(this.#lastStartMs + paceMs, this.#turns.lastStartMs + paceMs / 2);
+    return paceMs < 2 * beatMs ? atMs : Math.round(atMs / beatMs) * beatMs;
   }
 
   async #read(task: QueuedGuest): Promise<void> {

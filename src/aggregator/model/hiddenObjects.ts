@@ -1,6 +1,15 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { hiddenGuests, type MissingRight } from '../../contract/model/missingRight.ts';
 
+/** By list of HA resources, which is made anew whenever a guest comes or goes. */
+const hiddenByList = new WeakMap<FleetRecords['resources'], readonly number[]>();
+
+function hiddenIn({ resources, guests }: FleetRecords): readonly number[] {
+  const hidden = hiddenByList.get(resources) ?? hiddenGuests(resources, guests);
+  hiddenByList.set(resources, hidden);
+  return hidden;
+}
+
 /**
  * Rights that are missing for single objects. Proxmox reports the paths on which a credential has some privilege, but not those where
  * the role NoAccess took all of them; there the lists show what is left out.
@@ -8,8 +17,8 @@ import { hiddenGuests, type MissingRight } from '../../contract/model/missingRig
  * @param previous the picture before; a guest may have gone between two lists of one.
  */
 export function rightsOnObjects(now: FleetRecords, previous: FleetRecords): MissingRight[] {
-  const hidden = hiddenGuests(now.resources, now.guests);
-  const before = hidden.length === 0 ? [] : hiddenGuests(previous.resources, previous.guests);
+  const hidden = hiddenIn(now);
+  const before = hidden.length === 0 ? [] : hiddenIn(previous);
   const vmid = hidden.find((each) => before.includes(each));
   const online = now.nodes.filter(({ status }) => status === 'online');
   const silent = online.filter(({ maxCpu, maxMemoryBytes }) => maxCpu === null && maxMemoryBytes === null);
