@@ -57,13 +57,16 @@ function guestOf(row: RowValues): PveGuestRow | null {
 
 const loadFields: ReadonlySet<string> = new Set<keyof PveGuestRow>(['cpu', 'mem']);
 
+/** With a single step, wandering load was most of what a large fleet sends to its consoles. */
+const heldSteps = 2;
+
 /**
- * A guest's row with its load in steps, and the known one as long as the load stays within a step of it and nothing else changes:
+ * A guest's row with its load in steps, and the known one as long as the load stays within two steps of it and nothing else changes:
  * the load of a running guest is another one in every answer.
  */
 export function keepGuestRow(row: PveGuestRow, known: PveGuestRow | undefined): PveGuestRow {
-  const cpu = steady(row.cpu, known?.cpu, 0.01);
-  const mem = steady(row.mem, known?.mem, (row.maxmem ?? 0) / 100);
+  const cpu = steady(row.cpu, known?.cpu, 0.01, heldSteps);
+  const mem = steady(row.mem, known?.mem, (row.maxmem ?? 0) / 100, heldSteps);
   const isSame = known?.cpu === cpu && known.mem === mem && hasSameFields(known, row, loadFields);
   return isSame ? known : { ...row, cpu, mem };
 }

@@ -22,10 +22,10 @@ export const guestSchema = z.object({
   lock: lenientText,
   tags: z.array(z.string()).catch([]).default([]),
   pool: lenientText,
-  /** 0…1, in steps of 0.01. */
+  /** 0…1, in steps of 0.01; it follows once it is two steps off. */
   cpuRatio: lenientNumber,
   maxCpu: lenientNumber,
-  /** In steps of one per cent of the maximum. */
+  /** The same in steps of one per cent of the maximum. */
   memoryBytes: lenientNumber,
   maxMemoryBytes: lenientNumber,
   maxDiskBytes: lenientNumber,

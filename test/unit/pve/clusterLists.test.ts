@@ -53,14 +53,14 @@ describe('a list of Proxmox', () => {
     assert.equal(next.guests.rows[2], c);
   });
 
-  it('says nothing new of guests whose load stays within a step of what was said last', () => {
+  it('says nothing new of guests whose load stays within two steps of what was said last', () => {
     const load = (cpu: number, mem: number) => [guest(100, { cpu, mem, maxmem: 1000 }), node];
     const first = readResources(load(0.2512, 503));
     assert.deepEqual([first.guests.rows[0]?.cpu, first.guests.rows[0]?.mem], [0.25, 500]);
-    const same = readResources(load(0.2588, 509), first);
+    const same = readResources(load(0.2688, 519), first);
     assert.equal(same.guests, first.guests);
-    const next = readResources(load(0.2601, 509), same);
-    assert.deepEqual([next.guests.rows[0]?.cpu, next.guests.rows[0]?.mem], [0.26, 500]);
+    const next = readResources(load(0.2701, 519), same);
+    assert.deepEqual([next.guests.rows[0]?.cpu, next.guests.rows[0]?.mem], [0.27, 500]);
     assert.equal(readResources(load(0, 509), next).guests.rows[0]?.cpu, 0);
   });
 
