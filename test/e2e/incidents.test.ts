@@ -32,7 +32,7 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
     waitUntil(
       `${place} to show ${expected}`,
       async () => {
-        const text = await read();
+        const text = (await read()).replaceAll('\u2060', '');
         if (!expected.test(text)) throw new Error(`It shows: ${text}`);
         return true;
       },

@@ -104,7 +104,9 @@ export class FleetTreeView implements Disposable {
   }
 
   #decorate(): void {
-    const { message, badge } = this.#tree;
+    const { badge } = this.#tree;
+    // A name that wraps at its hyphen reads like two.
+    const message = this.#tree.message.replaceAll('-', '-\u2060');
     if ((this.#view.message ?? '') !== message) this.#view.message = message === '' ? undefined : message;
     const shown = this.#view.badge;
     const value = badge.count;
