@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
@@ -118,5 +120,51 @@ describe('connecting to Proxmox nodes by hand', function () {
         (await tree.rows()).some((row) => row.label === 'lab' && /^quorate 3\/3/.test(row.description)),
       waitMs,
     );
+  });
+});
+
+describe('a connection of which only the first address is trusted', function () {
+  this.timeout(240_000);
+
+  it('has the certificate of the second reviewed, although the cluster answers', async () => {
+    const simulator = await startSimulator({ clusters: ['lab'], calm: true, ownAddresses: true });
+    const {
+      endpoints: [first, second],
+      token,
+    } = simulator.clusters[0] ?? assert.fail();
+    const at = (url = '') => ({ host: new URL(url).hostname, port: Number(new URL(url).port) });
+    const endpoints = [{ ...at(first?.url), fingerprint: first?.fingerprint }, at(second?.url)];
+    const lab = {
+      id: 'lab',
+      name: 'Lab',
+      kind: 'proxmox',
+      enabled: true,
+      clusters: [{ name: 'lab', endpoints }],
+    };
+    const workbench = await launchWorkbench({ settings: { 'proxbox.connections': [lab] } });
+    try {
+      await workbench.openViewContainer('Proxbox');
+      await workbench.runCommand('Proxbox: Update Key…');
+      await workbench
+        .quickInput()
+        .filter({ hasText: /Token id/ })
+        .locator('input')
+        .first()
+        .fill(token, { timeout: waitMs });
+      await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes('quorate'));
+      await workbench.runCommand('Proxbox: Review Certificate…');
+      await workbench.choose(/Trust the Certificate/);
+      const dialog = workbench.page.locator('.monaco-dialog-box', { hasText: String(second?.fingerprint) });
+      await dialog.getByText('Trust This Certificate', { exact: true }).click({ timeout: waitMs });
+      const file = path.join(workbench.dataDir, 'data', 'Machine', 'settings.json');
+      await waitUntil(
+        'the pin',
+        () => readFileSync(file, 'utf8').includes(String(second?.fingerprint)),
+        waitMs,
+      );
+    } finally {
+      await workbench.close();
+      await simulator.close();
+    }
   });
 });
