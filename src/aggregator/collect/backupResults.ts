@@ -61,7 +61,9 @@ export class BackupResults {
     if (vmid !== null) noteLatest(this.#guestEndMs, vmid, endMs);
     else {
       noteLatest(this.#jobEndMs, node, endMs);
-      if (this.#failures.size > 0) this.#unread.set(backup, logTries);
+      // A job with warnings names no guest that a log could make up for.
+      if ([...this.#failures.values()].some((failure) => failure.hasFailed || failure.vmid !== null))
+        this.#unread.set(backup, logTries);
     }
   }
 

@@ -96,8 +96,8 @@ describe('results of backups', () => {
     assert.deepEqual(await openAfter(job(2_000, 'interrupted by signal', [locked(101)])), ['pve1']);
   });
 
-  it('ask for no log while all is well, and three times for one that does not come', async () => {
-    await openAfter(task({ endMs: 1_000 }));
+  it('ask for no log while none has failed, and three times for one that does not come', async () => {
+    await openAfter(task({ endMs: 500, status: 'WARNINGS: 1' }), task({ endMs: 1_000 }));
     assert.equal(calls, 0);
     for (let list = 0; list < 5; list += 1) await openAfter(task({ endMs: 2_000, status: 'job errors' }));
     assert.equal(calls, 3);
