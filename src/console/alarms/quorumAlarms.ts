@@ -18,7 +18,7 @@ export function quorumAlarms(scene: ClusterScene): Alarm[] {
 }
 
 function splitAlarm(scene: ClusterScene): Alarm {
-  const { entry, context } = scene;
+  const { source, entry, context } = scene;
   const side = (isQuorate: boolean): string[] => [
     ...new Set(
       entry.record.quorum.views
@@ -27,13 +27,17 @@ function splitAlarm(scene: ClusterScene): Alarm {
     ),
   ];
   const [minority, majority] = [side(false), side(true)];
-  const guests = guestsOn(scene, minority);
+  // Only nodes with an address have a view. The quorate side knows who else is missing.
+  const missing =
+    context.lastKnown === null ? source.lostNodes(entry.id).filter((node) => !minority.includes(node)) : [];
+  const unseen = missing.length === 0 ? '' : ` Out of sight too: ${nodesText(missing)}.`;
+  const guests = guestsOn(scene, [...minority, ...missing]);
   const common = { ...saidBy(context.quorum), kind: 'splitView', what: 'network split' } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
     ...common,
     cost: `${guests.length === 0 ? nodesText(minority) : plural(guests.length, 'guest')} cut off`,
-    meaning: `${nodesText(minority)} ${minority.length === 1 ? 'is' : 'are'} up without quorum; the side of ${nodesText(majority)} has it.${resetText(scene, minority)}`,
+    meaning: `${nodesText(minority)} ${minority.length === 1 ? 'is' : 'are'} up without quorum; the side of ${nodesText(majority)} has it.${unseen}${resetText(scene, minority)}`,
     guests,
   });
 }

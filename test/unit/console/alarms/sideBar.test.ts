@@ -79,6 +79,22 @@ describe('alarms in the side bar', () => {
     );
   });
 
+  it('count at a split the guests of nodes that have no address of their own', async () => {
+    const view = (node: string, quorate: boolean) => ({
+      endpoint: node,
+      node,
+      quorate,
+      atMs: bench.clock.now(),
+      error: null,
+    });
+    await bench.change(
+      { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
+      { nodes: lost('pve2', 'pve3') },
+    );
+    assert.match(bench.news()[0] ?? '', /^network split.* · 4 guests cut off$/);
+    assert.match(alarmBrief(bench.model), /Out of sight too: pve3\./);
+  });
+
   it('put what needs attention in their order, a guest with HA once', async () => {
     await bench.change(
       {},
