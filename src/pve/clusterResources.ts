@@ -57,7 +57,7 @@ function guestOf(row: RowValues): PveGuestRow | null {
 
 const loadFields: ReadonlySet<string> = new Set<keyof PveGuestRow>(['cpu', 'mem']);
 
-/** With a single step, wandering load was most of what a large fleet sends to its consoles. */
+/** Each guest whose load leaves these steps is sent to every console, and load wanders all the time. */
 const heldSteps = 2;
 
 /**
