@@ -93,6 +93,8 @@ const backupJobSchema = z.object({
   /** VMIDs parted by commas; `null` for all guests or a pool. */
   vmid: pveText,
   all: pveSwitch,
+  /** VMIDs that are left out of all. */
+  exclude: pveText,
   pool: pveText,
   comment: pveText,
 });

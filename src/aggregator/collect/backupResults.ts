@@ -1,12 +1,13 @@
 import type { FailedBackup } from '../../contract/model/failedBackup.ts';
 import { type BackupLog, readBackupLog } from '../../pve/backupLog.ts';
 import type { SeenTask } from '../history/historyStore.ts';
+import { missedBackups, type PlacedGuest } from './missedBackups.ts';
 
 export interface BackupResultsOptions {
   /** `data` of a GET; its failure says nothing about the endpoint. */
   readonly get: (path: string) => Promise<unknown>;
-  /** Whether the cluster has a guest of this number. */
-  readonly hasGuest: (vmid: number) => boolean;
+  /** Guests of the cluster; none while their list was not read. */
+  readonly guests: () => readonly PlacedGuest[];
 }
 
 type EndedBackup = Pick<FailedBackup, 'upid' | 'node' | 'vmid' | 'endMs'> & { readonly status: string };
@@ -26,6 +27,8 @@ export class BackupResults {
   readonly #jobEndMs = new Map<string, number>();
   /** Jobs whose logs were not read yet, with the tries that are left. */
   readonly #unread = new Map<EndedBackup, number>();
+  /** Jobs that failed otherwise than for some guests, until the guests that they missed are known; with their logs, by UPID. */
+  readonly #brokenOff = new Map<string, BackupLog | null>();
   /** UPIDs of the last list; `null` before the first. */
   #listed: ReadonlySet<string> | null = null;
   #reading: Promise<void> = Promise.resolve();
@@ -57,7 +60,12 @@ export class BackupResults {
   #note(backup: EndedBackup): void {
     const { upid, node, vmid, endMs, status } = backup;
     if (status !== 'OK' && !this.#failures.has(upid))
-      this.#failures.set(upid, { ...backup, hasFailed: !status.startsWith('WARNINGS'), guests: null });
+      this.#failures.set(upid, {
+        ...backup,
+        hasFailed: !status.startsWith('WARNINGS'),
+        guests: null,
+        mayBeFewer: false,
+      });
     if (vmid !== null) noteLatest(this.#guestEndMs, vmid, endMs);
     else {
       noteLatest(this.#jobEndMs, node, endMs);
@@ -68,34 +76,59 @@ export class BackupResults {
   }
 
   async #readLogs(): Promise<void> {
-    const logs = new Map<EndedBackup, BackupLog>();
+    const logs = new Map<EndedBackup, BackupLog | null>();
     for (const [job, tries] of this.#unread) {
       const log = await readBackupLog(this.#options.get, job).catch(() => null);
-      if (log !== null) logs.set(job, log);
-      if (log !== null || tries === 1) this.#unread.delete(job);
-      else this.#unread.set(job, tries - 1);
+      if (log === null && tries > 1) this.#unread.set(job, tries - 1);
+      else {
+        logs.set(job, log);
+        this.#unread.delete(job);
+      }
     }
     // All at once: one log alone would bring back a failure that the next one makes up for.
     for (const [job, log] of logs) this.#takeLog(job, log);
-    if (this.#unread.size > 0) return;
+    await this.#nameMissed();
+    if (this.#unread.size + this.#brokenOff.size > 0) return;
     for (const [upid, failure] of this.#failures)
       if (this.#restOf(failure) === null) this.#failures.delete(upid);
   }
 
-  #takeLog({ upid, endMs, status }: EndedBackup, log: BackupLog): void {
-    for (const vmid of log.keys()) noteLatest(this.#guestEndMs, vmid, endMs);
+  #takeLog({ upid, endMs, status }: EndedBackup, log: BackupLog | null): void {
+    const reached = [...(log?.guests ?? [])];
+    for (const [vmid] of reached) noteLatest(this.#guestEndMs, vmid, endMs);
     const failure = this.#failures.get(upid);
-    const guests = [...log].flatMap(([vmid, reason]) => (reason === null ? [] : [{ vmid, reason }]));
+    if (failure?.hasFailed !== true) return;
+    const guests = reached.flatMap(([vmid, reason]) => (reason === null ? [] : [{ vmid, reason }]));
     // A job that ended otherwise was cut short, and its log does not name the guests that were still to come.
-    if (failure !== undefined && status === 'job errors' && guests.length > 0)
-      this.#failures.set(upid, { ...failure, guests });
+    if (status === 'job errors' && guests.length > 0) this.#failures.set(upid, { ...failure, guests });
+    else this.#brokenOff.set(upid, log);
+  }
+
+  async #nameMissed(): Promise<void> {
+    const guests = this.#options.guests();
+    if (guests.length === 0) return;
+    for (const [upid, log] of this.#brokenOff) {
+      this.#brokenOff.delete(upid);
+      const failure = this.#failures.get(upid);
+      if (failure === undefined) continue;
+      const missed = await missedBackups(failure, log, guests, this.#options.get);
+      // Older failures of the same guests give way to this one.
+      for (const { vmid } of missed?.guests ?? []) noteLatest(this.#guestEndMs, vmid, failure.endMs);
+      this.#failures.set(upid, { ...failure, ...missed });
+    }
+  }
+
+  /** Without their list none counts as gone. */
+  #isGone(vmid: number): boolean {
+    const guests = this.#options.guests();
+    return guests.length > 0 && !guests.some((guest) => guest.vmid === vmid);
   }
 
   /** What is left of a failure after the backups that followed it; `null` when nothing is. */
   #restOf(failure: FailedBackup): FailedBackup | null {
     const isLastJob = (this.#jobEndMs.get(failure.node) ?? 0) <= failure.endMs;
     const isOpen = (vmid: number): boolean =>
-      (this.#guestEndMs.get(vmid) ?? 0) <= failure.endMs && (isLastJob || this.#options.hasGuest(vmid));
+      (this.#guestEndMs.get(vmid) ?? 0) <= failure.endMs && (isLastJob || !this.#isGone(vmid));
     if (failure.vmid !== null) return isOpen(failure.vmid) ? failure : null;
     if (failure.guests === null) return isLastJob ? failure : null;
     const guests = failure.guests.filter(({ vmid }) => isOpen(vmid));

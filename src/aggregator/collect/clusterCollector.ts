@@ -141,11 +141,7 @@ export class ClusterCollector {
     this.traits = new ClusterTraits({
       get: (path) => reader.endpoints.getAside(path),
       clock,
-      hasGuest: (vmid) => {
-        const { guests } = this.#records;
-        // Without their list none counts as gone.
-        return guests.length === 0 || guests.some((guest) => guest.vmid === vmid);
-      },
+      guests: () => this.#records.guests,
       localNode: () => this.#records.nodes.find(({ local }) => local === true)?.name ?? null,
     });
     this.#records = emptyRecords();

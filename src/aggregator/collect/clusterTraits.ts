@@ -39,8 +39,8 @@ export class ClusterTraits {
 
   readonly #localNode: ClusterTraitsOptions['localNode'];
 
-  constructor({ get, clock, localNode, hasGuest }: ClusterTraitsOptions) {
-    this.#backups = new BackupResults({ get, hasGuest });
+  constructor({ get, clock, localNode, guests }: ClusterTraitsOptions) {
+    this.#backups = new BackupResults({ get, guests });
     this.#localNode = localNode;
     this.#rights = new RareReading<NonNullable<KnownTraits['missingRights']>>({
       clock,

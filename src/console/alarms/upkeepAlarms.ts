@@ -54,15 +54,16 @@ function unsavedGuests(scene: ClusterScene, { node, vmid, hasFailed, guests }: F
   return (guests ?? [{ vmid }]).flatMap((failed) => guestsOf(scene, { vmid: failed.vmid, node }));
 }
 
-function backupCost({ vmid, guests }: FailedBackup, count: number): string | null {
+function backupCost({ vmid, guests, mayBeFewer }: FailedBackup, count: number): string | null {
   if (vmid !== null || count === 0) return null;
-  return `${guests === null ? 'up to ' : ''}${plural(count, 'guest')} not backed up`;
+  return `${guests === null || mayBeFewer ? 'up to ' : ''}${plural(count, 'guest')} not backed up`;
 }
 
-function whatIsUnsaved({ vmid, hasFailed, guests }: FailedBackup, count: number): string {
+function whatIsUnsaved({ vmid, hasFailed, guests, mayBeFewer }: FailedBackup, count: number): string {
   if (!hasFailed) return 'Some data may be missing from it.';
   if (vmid === null && guests === null) return 'Any guest of that node may be without a new backup.';
   if (count === 0) return 'It was for a guest that is not listed.';
+  if (mayBeFewer) return `${plural(count, 'guest')} may be without a new backup.`;
   return `${plural(count, 'guest has', 'guests have')} no new backup.`;
 }
 

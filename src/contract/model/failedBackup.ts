@@ -18,5 +18,7 @@ export const failedBackupSchema = z.object({
     .nullable()
     .catch(null)
     .default(null),
+  /** Additive: it broke off before it named its guests, and `guests` are those of every job that it may have been. */
+  mayBeFewer: z.boolean().catch(false).default(false),
 });
 export type FailedBackup = z.infer<typeof failedBackupSchema>;

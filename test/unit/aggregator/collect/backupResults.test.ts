@@ -17,16 +17,27 @@ const task = (over: Partial<SeenTask>): SeenTask => ({
 const saved = (vmid: number): string => `INFO: Finished Backup of VM ${vmid} (00:00:01)`;
 const locked = (vmid: number): string => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`;
 
+const begun = (options: string): string => `INFO: starting new backup job: vzdump ${options}`;
+
 describe('results of backups', () => {
   let logs: Map<string, string[]>;
+  let jobs: object[];
+  let guests: { vmid: number; node: string; pool: string | null }[];
   let calls: number;
   let results: BackupResults;
   beforeEach(() => {
     logs = new Map();
+    jobs = [];
+    guests = [101, 102, 103, 105, 201].map((vmid) => ({
+      vmid,
+      node: vmid < 200 ? 'pve1' : 'pve2',
+      pool: vmid === 103 || vmid === 201 ? 'web' : null,
+    }));
     calls = 0;
     results = new BackupResults({
-      hasGuest: (vmid) => vmid !== 999,
+      guests: () => guests,
       get: async (path) => {
+        if (path === '/cluster/backup') return jobs;
         calls += 1;
         const { pathname, searchParams } = new URL(path, 'http://node');
         const lines = logs.get(decodeURIComponent(pathname.split('/')[4] ?? ''));
@@ -94,6 +105,41 @@ describe('results of backups', () => {
 
   it('do not take the log of a job that was cut short for all of its guests', async () => {
     assert.deepEqual(await openAfter(job(2_000, 'interrupted by signal', [locked(101)])), ['pve1']);
+  });
+
+  for (const [options, missed] of [
+    ['101 102 103 201 --storage pbs --quiet 1', [102, 103]],
+    ["--mode snapshot --exclude 103,201 --all 1 --notes-template '{{guestname}} 7'", [102, 105]],
+    ['--quiet 1 --pool web', [103]],
+  ] as const)
+    it(`name the guests that a job did not get to: vzdump ${options}`, async () => {
+      const broken = job(2_000, 'interrupted by signal', [begun(options), saved(101)]);
+      assert.deepEqual(await openAfter(broken), [missed]);
+      assert.equal(results.failed?.[0]?.mayBeFewer, false);
+      assert.deepEqual(await openAfter(job(3_000, 'OK', [saved(101)])), [missed]);
+      assert.deepEqual(await openAfter(job(4_000, 'OK', missed.map(saved))), []);
+    });
+
+  it('take a job that could not reach its storage for one of those that save there', async () => {
+    jobs = [
+      { id: 'nightly', storage: 'pbs', vmid: '101,102,201' },
+      { id: 'off', storage: 'pbs', enabled: 0, all: 1 },
+      { id: 'elsewhere', storage: 'pbs', node: 'pve2', all: 1 },
+      { id: 'hourly', storage: 'nas', vmid: '105' },
+    ];
+    const refused = (endMs: number) => job(endMs, "could not activate storage 'pbs': timeout", []);
+    assert.deepEqual(await openAfter(refused(2_000), job(3_000, 'OK', [saved(105)])), [[101, 102]]);
+    assert.equal(results.failed?.[0]?.mayBeFewer, true);
+    assert.deepEqual(await openAfter(refused(4_000)), [[101, 102]]);
+    assert.deepEqual(await openAfter(job(5_000, 'OK', [saved(101), saved(102)])), []);
+  });
+
+  it('keep a job that broke off until the guests of the cluster were read', async () => {
+    const listed = guests;
+    guests = [];
+    await openAfter(job(2_000, 'unexpected status', [begun('--pool web')]), job(3_000, 'OK', [saved(101)]));
+    guests = listed;
+    assert.deepEqual(await openAfter(), [[103]]);
   });
 
   it('ask for no log while none has failed, and three times for one that does not come', async () => {

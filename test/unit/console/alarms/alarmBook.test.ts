@@ -19,6 +19,7 @@ const backup = {
   endMs: 0,
   status: 'job errors',
   guests: null,
+  mayBeFewer: false,
   hasFailed: true,
 };
 

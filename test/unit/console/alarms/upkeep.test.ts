@@ -16,6 +16,7 @@ describe('alarms of upkeep', () => {
       status: 'job errors',
       hasFailed: true,
       guests: null,
+      mayBeFewer: false,
     };
     await bench.change({ failedBackups: [failed] });
     assert.deepEqual(bench.news(), ['backup on pve3 failed · up to 3 guests not backed up']);
@@ -30,6 +31,10 @@ describe('alarms of upkeep', () => {
       ['102 cad-licence'],
     );
     assert.match(bench.alarms()[0]?.meaning ?? '', /"VM is locked \(snapshot\)"/);
+    await bench.change({
+      failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'timeout' }], mayBeFewer: true }],
+    });
+    assert.deepEqual(bench.news(), ['backup on pve3 failed · up to 1 guest not backed up']);
     await bench.change({ failedBackups: [{ ...failed, vmid: 105 }] });
     assert.deepEqual(bench.news(), ['backup of 105 ci-runner failed']);
     assert.deepEqual(bench.alarms()[0]?.actions.at(-1)?.action, {

@@ -1,0 +1,40 @@
+import type { BackupJobRecord } from './clusterRecords.ts';
+
+/** Which guests a backup job takes, of those on its node. */
+export interface BackupChoice {
+  readonly vmids: readonly number[];
+  readonly all: boolean;
+  /** Left out of all. */
+  readonly exclude: readonly number[];
+  readonly pool: string | null;
+}
+
+/** The choice of a scheduled job. */
+export function choiceOfJob({ vmid, all, exclude, pool }: BackupJobRecord): BackupChoice {
+  return { vmids: numbersIn(vmid), all: all === true || exclude !== null, exclude: numbersIn(exclude), pool };
+}
+
+/** The choice in the arguments of `vzdump`, as the log of a job begins with them; `null` when they choose nothing. */
+export function choiceOfArguments(text: string): BackupChoice | null {
+  const words = text.split(' ');
+  const values = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
+  const firstOption = words.findIndex((word) => word.startsWith('--'));
+  const vmids = numbersIn((firstOption === -1 ? words : words.slice(0, firstOption)).join());
+  const exclude = numbersIn(values('--exclude').join());
+  const all = values('--all').includes('1') || exclude.length > 0;
+  const [pool = null] = values('--pool');
+  return vmids.length > 0 || all || pool !== null ? { vmids, all, exclude, pool } : null;
+}
+
+/** Whether a job takes this guest of its node. */
+export function isChosen(
+  { vmids, all, exclude, pool }: BackupChoice,
+  guest: { readonly vmid: number; readonly pool: string | null },
+): boolean {
+  if (all) return !exclude.includes(guest.vmid);
+  return pool === null ? vmids.includes(guest.vmid) : guest.pool === pool;
+}
+
+function numbersIn(text: string | null): number[] {
+  return (text?.match(/\d+/g) ?? []).map(Number);
+}
