@@ -8,6 +8,7 @@ import { HttpFailure } from '../http/httpFailure.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from './httpClient.ts';
+import { withDate } from './retryAfter.ts';
 
 export interface HttpTransportOptions {
   /** `http://host:port` or `https://host:port`. */
@@ -59,7 +60,7 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
         );
       try {
         const apiKey = await options.apiKey();
-        const reply = await http.request({
+        const { status, headers, contentType, body } = await http.request({
           method: request.method,
           path: withQuery(request),
           headers: {
@@ -69,8 +70,8 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
           ...(request.body === undefined ? {} : { body: request.body }),
           deadlineMs: request.deadlineMs,
         });
-        log(`${reply.status} ${reply.body.length} B`);
-        return reply;
+        log(`${status} ${body.length} B`);
+        return { status, headers: withDate(headers, options.clock.now()), contentType, body };
       } catch (error) {
         const explained = await explain(error);
         log(explained.fleetError.code);
@@ -118,7 +119,8 @@ function openStream(
       streamOpenDeadlineMs,
       {
         onOpen(reply) {
-          if (reply.status !== 200) errorReply = reply;
+          if (reply.status !== 200)
+            errorReply = { ...reply, headers: withDate(reply.headers, options.clock.now()) };
           else if (!reply.contentType.startsWith('text/event-stream'))
             end(
               new ClientError(

@@ -4,12 +4,13 @@ import https from 'node:https';
 import net, { type AddressInfo } from 'node:net';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
-import { ClientError } from '../../src/client/clientError.ts';
+import { ClientError, replyFailure, toFleetError } from '../../src/client/clientError.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import type { FleetErrorCode } from '../../src/contract/model/fleetError.ts';
 import { HttpConnection } from '../../src/http/httpConnection.ts';
 import type { HttpFailure } from '../../src/http/httpFailure.ts';
 import { type Certificate, createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
+import { FakeClock } from '../support/fakeClock.ts';
 
 const key = 'the-key-that-must-not-leak';
 type Handler = (request: http.IncomingMessage, response: http.ServerResponse) => void;
@@ -76,6 +77,44 @@ describe('requests to an aggregator', () => {
     assert.ok(!error.fleetError.message.includes(key));
     return error;
   };
+
+  it('count a Retry-After date from the own clock where the server tells no time', async () => {
+    let date: string | null = null;
+    const port = await plain((_request, response) => {
+      response.sendDate = false;
+      if (date !== null) response.setHeader('date', date);
+      response.writeHead(503, { 'retry-after': 'Fri, 02 Jan 2026 10:01:30 GMT' }).end();
+    });
+    const clock = new FakeClock(Date.UTC(2026, 0, 2, 10));
+    const client = createHttpTransport({
+      baseUrl: `http://127.0.0.1:${port}`,
+      apiKey: () => Promise.resolve(key),
+      tls: { verify: true, fingerprint: null, caFile: null },
+      clock,
+      logger: nullLogger,
+    });
+    const waits = async () => {
+      const reply = await client.request({ method: 'GET', path: '/version', deadlineMs: 5_000 });
+      const streamEnd = await new Promise((onEnd) =>
+        client.stream('/fleet/stream', {}, { onOpen: () => undefined, onText: () => undefined, onEnd }),
+      );
+      return [replyFailure(reply, '')?.retryAfterS, toFleetError(streamEnd).retryAfterS];
+    };
+    try {
+      assert.deepEqual(await waits(), [90, 90]);
+      date = 'yesterday';
+      assert.deepEqual(await waits(), [90, 90]);
+      date = 'Fri, 02 Jan 2026 10:01:00 GMT';
+      assert.deepEqual(await waits(), [30, 30]);
+      date = null;
+      clock.set(-24 * 3_600_000);
+      assert.deepEqual(await waits(), [300, 300]);
+      clock.set(48 * 3_600_000);
+      assert.deepEqual(await waits(), [0, 0]);
+    } finally {
+      client.dispose();
+    }
+  });
 
   it('carry the key in its header and nowhere else', async () => {
     const port = await plain(json);

@@ -61,9 +61,30 @@ describe('an error status of a server', () => {
     assert.equal(waitOf('Fri, 02 Jan 2026 10:01:30 GMT'), 90);
     assert.equal(waitOf('Fri, 02 Jan 2026 09:00:00 GMT'), 0);
     assert.equal(waitOf('Sat, 02 Jan 2027 10:00:00 GMT'), 300);
-    for (const rubbish of ['', '-5', '1.5', '12 s', 'soon', 'NaN', '2027-01-01'])
+    for (const rubbish of ['', '-5', '1.5', '12 s', 'soon', 'NaN', '2027-01-01', 'about 5'])
       assert.equal(waitOf(rubbish), null, rubbish);
-    assert.equal(waitOf('Fri, 02 Jan 2026 10:01:30 GMT', {}), null);
+  });
+
+  it('reads all three forms of a date as UTC, wherever this machine stands', () => {
+    const zone = process.env.TZ;
+    process.env.TZ = 'Asia/Tokyo';
+    try {
+      const formsOf = (time: string) => [
+        `Fri, 02 Jan 2026 ${time} GMT`,
+        `Friday, 02-Jan-26 ${time} GMT`,
+        `Fri Jan  2 ${time} 2026`,
+      ];
+      for (const date of formsOf('10:00:00'))
+        for (const until of formsOf('10:01:30'))
+          assert.equal(
+            failureOf(503, {}, { date, 'retry-after': until }).retryAfterS,
+            90,
+            `${date}, ${until}`,
+          );
+    } finally {
+      if (zone === undefined) delete process.env.TZ;
+      else process.env.TZ = zone;
+    }
   });
 });
 

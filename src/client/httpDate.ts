@@ -1,0 +1,24 @@
+const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+
+const time = String.raw`(?<hour>[01]\d|2[0-3]):(?<minute>[0-5]\d):(?<second>[0-5]\d|60)`;
+const month = `(?<month>${months.join('|')})`;
+
+/** `Fri, 02 Jan 2026 10:00:00 GMT`, `Friday, 02-Jan-26 10:00:00 GMT` and `Fri Jan  2 10:00:00 2026`. */
+const forms = [
+  String.raw`^[A-Za-z]{3}, (?<day>\d\d?) ${month} (?<year>\d{4}) ${time} (?:GMT|UTC|\+0000)$`,
+  String.raw`^[A-Za-z]{6,9}, (?<day>\d\d)-${month}-(?<year>\d\d) ${time} GMT$`,
+  String.raw`^[A-Za-z]{3} ${month} {1,2}(?<day>\d\d?) ${time} (?<year>\d{4})$`,
+].map((form) => new RegExp(form));
+
+/**
+ * A date in one of the three forms of HTTP (RFC 9110, 5.6.7), epoch milliseconds; `null` for other text. All are in UTC, also the
+ * one that names no zone, which `Date.parse` takes for local time.
+ */
+export function parseHttpDate(text: string): number | null {
+  const parts = forms.map((form) => form.exec(text.trim())?.groups).find((groups) => groups !== undefined);
+  if (parts === undefined) return null;
+  const year = Number(parts.year);
+  const century = year >= 100 ? 0 : year < 70 ? 2000 : 1900;
+  const clock = [parts.day, parts.hour, parts.minute, parts.second].map(Number);
+  return Date.UTC(century + year, months.indexOf(parts.month ?? ''), ...clock);
+}
