@@ -98,7 +98,7 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.deepEqual(await after.runs.find('r-1'), stored(run(without), { ...item, ...without }));
   });
 
-  it('forget a plan a day after its end, and renew one that is made again', async () => {
+  it('renew a plan that is made again, and forget it a day after its end behind a hundred newer ones: the clock may be wrong', async () => {
     const { plans } = await stores.fresh();
     const plan = {
       plan_hash: 'old',
@@ -112,7 +112,13 @@ describeOnEngines('records of the intent path', (stores) => {
     await plans.save(plan);
     await plans.save({ ...plan, expires_at_ms: 2 });
     assert.equal((await plans.find('old'))?.expires_at_ms, 2);
-    await plans.save({ ...plan, plan_hash: 'new', created_at_ms: 2 * day, expires_at_ms: 3 * day });
+    const saveAt = (name: string, atMs: number) =>
+      plans.save({ ...plan, plan_hash: name, created_at_ms: atMs, expires_at_ms: atMs + 1 });
+    await saveAt('by a clock that is ahead', 40 * day);
+    assert.notEqual(await plans.find('old'), undefined);
+    for (let count = 1; count <= 100; count += 1) await saveAt(`of the same day ${count}`, day / 2 + count);
+    assert.notEqual(await plans.find('old'), undefined);
+    await saveAt('new', 2 * day);
     assert.equal(await plans.find('old'), undefined);
     assert.notEqual(await plans.find('new'), undefined);
   });

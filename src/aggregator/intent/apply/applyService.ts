@@ -5,6 +5,7 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunWithItems } from '../../store/runRepository.ts';
 import type { IntentPlanRow } from '../../store/schema.ts';
+import { timeOfCluster } from '../clusterTime.ts';
 import type { DeletionService } from '../deletion/deletionService.ts';
 import { requireOneOf } from '../deletion/requestGuards.ts';
 import { type IntentActor, isSameActor, permissionFor } from '../intentActor.ts';
@@ -128,7 +129,7 @@ export class ApplyService {
         `Plan ${short} for ${cluster.key} was made by ${plan.actor}. Nothing was changed. Make a plan of your own.`,
       );
     const late = this.#options.clock.now() - plan.expires_at_ms;
-    if (late >= 0)
+    if (late >= 0 && !(await isInTimeFor(cluster, plan)))
       throw new IntentRefusal(
         409,
         'plan_expired',
@@ -142,6 +143,13 @@ export class ApplyService {
       );
     return plan;
   }
+}
+
+/** Whether a plan that is over by the clock of this machine, which may be ahead, lasts by that of its cluster. */
+async function isInTimeFor(cluster: IntentCluster, plan: IntentPlanRow): Promise<boolean> {
+  const timeMs = await timeOfCluster(cluster.api);
+  // Nodes report whole seconds.
+  return timeMs !== null && timeMs > plan.created_at_ms - 1_000 && timeMs < plan.expires_at_ms;
 }
 
 function hashOf(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): string {

@@ -388,6 +388,22 @@ describe('applying', () => {
       await refused(start([create], { planHash }), 409, 'plan_expired');
     });
 
+    it('is over only when the cluster agrees, or does not tell its time: the clock of this server may be ahead', async () => {
+      const planHash = await planned([create]);
+      const rightClock = clock;
+      clock = new FakeClock(rightClock.now() + 40 * 24 * 3_600_000);
+      service = startProcess('two');
+      for (const aheadS of [planLifeMs / 1000, -3_600]) {
+        cluster.tellsTime('pve1', rightClock, aheadS);
+        await refused(start([create], { planHash }), 409, 'plan_expired');
+      }
+      cluster.answers.delete('/nodes/pve1/time');
+      await refused(start([create], { planHash }), 409, 'plan_expired');
+      cluster.tellsTime('pve1', rightClock, 60);
+      await run([create], { planHash });
+      assert.equal(cluster.writes.length, 1);
+    });
+
     it('fails the change whose guest moved while earlier changes were made', async () => {
       const planHash = await planned([create, retag]);
       taskIs(createUpid, { status: 'running' });
