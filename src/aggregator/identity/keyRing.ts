@@ -25,6 +25,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   readonly #options: KeyRingOptions;
   readonly #known = new Map<string, StoredKey>();
   readonly #used = new Set<string>();
+  readonly #expired = new Set<string>();
   readonly #revoked = new Emitter<string>();
   #notedAtMs: number;
   /** The read of the store that is under way, and the one that begins after it for those who came meanwhile. */
@@ -36,7 +37,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
 
   constructor(options: KeyRingOptions) {
     this.#options = options;
-    this.#notedAtMs = options.clock.now();
+    this.#notedAtMs = options.clock.monotonicMs();
   }
 
   get isConfigured(): boolean {
@@ -120,13 +121,13 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
 
   async #round(): Promise<void> {
     const { clock, keys, logger } = this.#options;
+    this.#endExpired();
     try {
       await this.refresh();
-      this.#endExpired();
-      if (this.#used.size > 0 && clock.now() - this.#notedAtMs >= noteEveryMs) {
+      if (this.#used.size > 0 && clock.monotonicMs() - this.#notedAtMs >= noteEveryMs) {
         const used = [...this.#used];
         this.#used.clear();
-        this.#notedAtMs = clock.now();
+        this.#notedAtMs = clock.monotonicMs();
         await keys.noteUse(used, clock.now());
       }
       this.#isFailing = false;
@@ -140,8 +141,12 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   /** A stream that is open when its key expires ends, too. */
   #endExpired(): void {
     const nowMs = this.#options.clock.now();
-    for (const { id, expiresAtMs } of this.#known.values())
-      if (expiresAtMs !== null && expiresAtMs <= nowMs && expiresAtMs > nowMs - 2 * lookEveryMs)
+    for (const { id, expiresAtMs } of this.#known.values()) {
+      if (expiresAtMs === null || expiresAtMs > nowMs) this.#expired.delete(id);
+      else if (!this.#expired.has(id)) {
+        this.#expired.add(id);
         this.#revoked.fire(id);
+      }
+    }
   }
 }

@@ -28,10 +28,14 @@ describe('the keys at hand', () => {
   let stored: StoredKey[];
   let reads: number;
   let ring: KeyRing;
+  let clock: FakeClock;
+  let noted: string[];
 
   beforeEach(async () => {
     stored = [storedOf(mira)];
     reads = 0;
+    clock = new FakeClock();
+    noted = [];
     ring = new KeyRing({
       keys: {
         list: async () => {
@@ -40,9 +44,11 @@ describe('the keys at hand', () => {
           return stored;
         },
         find: async (id) => stored.find((one) => one.id === id) ?? null,
-        noteUse: () => Promise.resolve(),
+        noteUse: async (ids) => {
+          noted.push(...ids);
+        },
       },
-      clock: new FakeClock(),
+      clock,
       logger: nullLogger,
     });
     await ring.refresh();
@@ -63,6 +69,36 @@ describe('the keys at hand', () => {
     const answers = await Promise.all(wrong.map(({ key }, index) => ring.verify(key, index % 3 === 0)));
     assert.ok(answers.every((answer) => answer === null));
     assert.equal(reads, 1);
+  });
+
+  const rounds = async (count: number): Promise<void> => {
+    for (let round = 0; round < count; round += 1) await clock.advance(2_000);
+  };
+
+  it('end the streams of a key whose end the clock leaps over, and take it again when the clock is set back', async () => {
+    const dayMs = 24 * 3_600_000;
+    stored = [{ ...storedOf(mira), expiresAtMs: clock.now() + dayMs }];
+    const ended: string[] = [];
+    ring.onDidRevoke((id) => ended.push(id));
+    await ring.start();
+    clock.set(40 * dayMs);
+    await rounds(3);
+    assert.deepEqual(ended, [mira.id]);
+    assert.equal(await ring.verify(mira.key, false), null);
+    clock.set(-40 * dayMs);
+    await rounds(1);
+    assert.equal((await ring.verify(mira.key, false))?.actor, 'mira');
+    clock.set(dayMs);
+    await rounds(1);
+    assert.deepEqual(ended, [mira.id, mira.id]);
+  });
+
+  it('note a use within a minute, also after the clock went back', async () => {
+    await ring.start();
+    clock.set(-3_600_000);
+    await ring.verify(mira.key, false);
+    await rounds(31);
+    assert.deepEqual(noted, [mira.id]);
   });
 
   it('know a key that another process made while others were looked for', async () => {
