@@ -123,6 +123,11 @@ export class IntentService {
     return this.#runChanged.event;
   }
 
+  /** The one that everything in the store is dated by. */
+  get clock(): Clock {
+    return this.#options.clock;
+  }
+
   get clusters(): readonly IntentCluster[] {
     return this.#options.clusters;
   }

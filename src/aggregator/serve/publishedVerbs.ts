@@ -1,4 +1,3 @@
-import { createHash, randomUUID } from 'node:crypto';
 import type { FastifyRequest } from 'fastify';
 import { systemClock } from '../../base/clock.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
@@ -12,6 +11,7 @@ import type { IntentService } from '../intent/intentService.ts';
 import { readOperatedGuest } from '../intent/operate/operatedGuest.ts';
 import type { RunItemRecord, RunRecord } from '../store/runRepository.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
+import { runName } from './runName.ts';
 import { streamMigration } from './stream/migrationStream.ts';
 import { watchRun } from './stream/watchRun.ts';
 
@@ -31,9 +31,6 @@ export interface PublishedVerbsOptions {
 
 /** How long Proxmox may take to name its task, milliseconds; clients wait 30 s. */
 const dispatchMs = 25_000;
-
-/** How long the same Idempotency-Key means the same order, milliseconds. */
-const sameOrderMs = 60_000;
 
 /** What a guest that is as wanted is called, by verb. */
 const alreadyWords: Readonly<Partial<Record<GuestVerb, string>>> = {
@@ -88,7 +85,8 @@ function registerVerbsOf(
         );
       const key = request.headers['idempotency-key'];
       const uuid = await runName(
-        intent,
+        runs,
+        intent.clock,
         typeof key === 'string' && key !== '' ? [key, actor.actor, cluster.key, verb, vmid].join('\n') : null,
       );
       // The same key means the first order, also where a name was given by the time.
@@ -154,17 +152,6 @@ function registerVerbsOf(
     reply.hijack();
     streamMigration(reply.raw, intent, { uuid, vmid: params.vmid, upid: params.upid });
   });
-}
-
-/** Name of the run for an order: the same for the same order within a minute. */
-async function runName(intent: IntentService, order: string | null): Promise<string> {
-  if (order === null) return randomUUID();
-  const digest = createHash('sha256').update(order).digest('hex').slice(0, 32);
-  for (let count = 1; ; count += 1) {
-    const name = `verb-${digest}-${count}`;
-    const found = await intent.store.runs.find(name);
-    if (found === null || Date.now() - found.run.created_at_ms < sameOrderMs) return name;
-  }
 }
 
 /** The published body in the words of our verbs; what a verb does not take is left out. */

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { runName } from '../../../../src/aggregator/serve/runName.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
+
+describe('an order with the same Idempotency-Key', () => {
+  let clock: FakeClock;
+  let made: Map<string, { run: { created_at_ms: number } }>;
+
+  const order = async (): Promise<void> => {
+    const name = await runName({ find: async (one) => made.get(one) ?? null }, clock, 'stop 105');
+    if (!made.has(name)) made.set(name, { run: { created_at_ms: clock.now() } });
+  };
+
+  beforeEach(async () => {
+    clock = new FakeClock();
+    made = new Map();
+    await order();
+  });
+
+  it('is the same one for a minute', async () => {
+    await clock.advance(59_999);
+    await order();
+    assert.equal(made.size, 1);
+    await clock.advance(1);
+    await order();
+    assert.equal(made.size, 2);
+  });
+
+  it('is not answered with the end of an old one after the clock went back', async () => {
+    await clock.advance(600_000);
+    clock.set(-24 * 3_600_000);
+    await order();
+    await order();
+    assert.equal(made.size, 2);
+  });
+});
