@@ -47,6 +47,7 @@ interface Session {
   readonly id: string;
   readonly actor: ConsoleActor;
   readonly cluster: IntentCluster;
+  /** On the monotonic clock. */
   openedMs: number;
   target: string;
   console: PveConsole | null;
@@ -82,7 +83,7 @@ export class ConsoleService {
       id: randomUUID(),
       actor,
       cluster,
-      openedMs: clock.now(),
+      openedMs: clock.monotonicMs(),
       target: '',
       console: null,
       visitor: null,
@@ -203,7 +204,7 @@ export class ConsoleService {
     }
     session.console = console;
     session.target = target.target;
-    session.openedMs = clock.now();
+    session.openedMs = clock.monotonicMs();
     try {
       await journal.complete(entry, {
         result: 'succeeded',
@@ -244,7 +245,7 @@ export class ConsoleService {
   /** The store may be away for a while, and how long a console was open is worth the wait. */
   async #noteEnd({ id, actor, cluster, target, openedMs }: Session, why: string): Promise<void> {
     const { journal, clock, logger } = this.#options;
-    const endedMs = clock.now();
+    const endedMs = clock.monotonicMs();
     const openMs = endedMs - openedMs;
     // It may have been written although the store's answer was lost.
     const entryId = randomUUID();
@@ -263,7 +264,7 @@ export class ConsoleService {
         });
         return;
       } catch (error) {
-        if (this.#isDisposed || clock.now() - endedMs > journalForMs) {
+        if (this.#isDisposed || clock.monotonicMs() - endedMs > journalForMs) {
           logger.error('the end of a console is missing in the journal', {
             cluster: cluster.key,
             target,

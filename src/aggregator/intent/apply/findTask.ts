@@ -56,8 +56,9 @@ export async function findListedTasks(
   return (await readList(api, call, await earliestStart(api, call, nowMs))).upids;
 }
 
-/** By the clock of its node, seconds; `null` when that is not reported. */
+/** By the clock of its node, seconds; `null` when that is not reported, or ours has gone back to before the call. */
 async function earliestStart(api: ClusterApi, call: LostCall, nowMs: number): Promise<number | null> {
+  if (nowMs < call.sentMs - 1_000) return null;
   const timeMs = await timeOfNode(api, call.node);
   const aheadS = timeMs === null ? null : (timeMs - nowMs) / 1000;
   return aheadS === null ? null : Math.floor(call.sentMs / 1000 + aheadS) - (call.slackS ?? usualSlackS);

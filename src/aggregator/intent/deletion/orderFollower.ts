@@ -113,7 +113,7 @@ export class OrderFollower {
             ? await this.#endWithoutTask(current, cluster, why)
             : await this.#endUnknown(
                 current,
-                `the answer was lost (${why}), and ${node} does not tell its time, so that its list of tasks proves nothing (the token may lack Sys.Audit)`,
+                `the answer was lost (${why}), and the time of ${node} cannot be compared with ours, so that its list of tasks proves nothing (the token may lack Sys.Audit, or our clock went back)`,
               );
       } catch (error) {
         if (!(error instanceof HttpFailure) && !(error instanceof IntentRefusal)) throw error;

@@ -34,7 +34,7 @@ const retryMs = 5 * 60_000;
 /** The marks by which Proxmox itself shows that a deletion of a guest is asked for. */
 export class PendingMarks {
   readonly #options: PendingMarksOptions;
-  /** When a mark that is still owed was last tried, by request. */
+  /** When a mark that is still owed was last tried, by request, on the monotonic clock. */
   readonly #triedMs = new Map<number, number>();
 
   constructor(options: PendingMarksOptions) {
@@ -55,7 +55,7 @@ export class PendingMarks {
     const { store, clock, guests } = this.#options;
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null || record.tagged === 0) return record;
-    this.#triedMs.set(record.id, clock.now());
+    this.#triedMs.set(record.id, clock.monotonicMs());
     try {
       requireWrites(await this.#options.settings(), cluster);
       const live = await guests.read(cluster, record);
@@ -78,7 +78,8 @@ export class PendingMarks {
   /** Tries again what {@link takeOff} could not do, at most every few minutes. */
   async retry(record: DeletionRecord): Promise<void> {
     const triedMs = this.#triedMs.get(record.id);
-    if (triedMs === undefined || this.#options.clock.now() - triedMs >= retryMs) await this.takeOff(record);
+    if (triedMs === undefined || this.#options.clock.monotonicMs() - triedMs >= retryMs)
+      await this.takeOff(record);
   }
 
   async #set(

@@ -130,6 +130,7 @@ export async function findOrder<Of extends Subject, Options>(
   const hasTask = verb.taskTypes.length > 0 && vmid !== null && node !== null;
   const isAbandoned = heard === 'stopped';
   const looks = !hasTask ? 1 : heard === 'error' ? looksAfterError : looksForLost;
+  const beganMs = clock.monotonicMs();
   for (let look = 1; ; look += 1) {
     try {
       if (hasTask) {
@@ -144,7 +145,9 @@ export async function findOrder<Of extends Subject, Options>(
       if (!(error instanceof HttpFailure)) throw error;
       // The next look may be answered.
     }
-    if (isAbandoned ? clock.now() - sentMs >= settleMs : look >= looks) break;
+    // The clock may have gone back since it was sent.
+    const sinceSentMs = Math.max(clock.now() - sentMs, clock.monotonicMs() - beganMs);
+    if (isAbandoned ? sinceSentMs >= settleMs : look >= looks) break;
     if (options.isStopped()) throw new RunPaused(verb.on.label(subject) ?? 'it');
     await delay(clock, options.pauseMs * (isAbandoned ? slowly : 1));
   }

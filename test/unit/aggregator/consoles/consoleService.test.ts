@@ -216,6 +216,7 @@ describe('opening consoles', () => {
     await clock.advance(5_000);
     assert.equal(visitor.closedWith, null);
     state.allowsWrites = false;
+    clock.set(-3_600_000);
     await clock.advance(5_000);
     assert.deepEqual(visitor.closedWith, [4002, 'Writes were turned off.']);
     assert.ok(sockets[0]?.closedWith !== null);

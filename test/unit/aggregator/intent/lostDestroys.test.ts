@@ -72,6 +72,16 @@ describe('a destroy whose answer is lost', () => {
     assert.equal((await harness.record()).state, 'executing');
   });
 
+  it('is called unknown, not undone, when the clock of this machine has gone back since', async () => {
+    await execute();
+    harness.clock.set(-3_600_000);
+    harness.cluster.tellsTime('pve1', harness.clock, 3_600);
+    await wait();
+    const record = await harness.record();
+    assert.equal(record.state, 'failed');
+    assert.match(record.error ?? '', /is not known/);
+  });
+
   describe('on a node whose clock is a minute behind', () => {
     const began = () => ({
       upid: destroyUpid,

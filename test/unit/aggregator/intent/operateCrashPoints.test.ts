@@ -133,6 +133,16 @@ describe('an order that was under way when the server was killed', () => {
     assert.match(message ?? '', /Proxmox has no task for it: nothing was done/);
   });
 
+  it('is called unknown in the same time when the clock has gone back by a day', async () => {
+    const world = worldOf(new FakeClock());
+    const run = await killed(world, steps[0], 24 * 3600_000);
+    world.clock.set(-24 * 3600_000);
+    world.cluster.tellsTime('pve1', world.clock, 24 * 3600);
+    const [status, message] = await run.after(15 * 60_000);
+    assert.notEqual(status, 'running');
+    assert.match(message ?? '', /is not known/);
+  });
+
   it('tells of a setting whether it still waits, and claims nothing once the guest was started', async () => {
     const storyOf = async (uptimeS: number | null) => {
       const world = worldOf(new FakeClock());

@@ -45,6 +45,8 @@ describe('the mark of a deletion request', () => {
     await round();
     assert.equal(harness.cluster.gets.length, asked);
     harness.cluster.set('/cluster/status', status);
+    // The pause is one of time that passes.
+    harness.clock.set(-3_600_000);
     await harness.clock.advance(fiveMinutes);
     await round();
     assert.deepEqual([tags(), (await harness.record()).tagged], ['prod;db', 0]);
