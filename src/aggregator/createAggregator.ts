@@ -17,7 +17,6 @@ import type { HistoryRecorder } from './history/historyRecorder.ts';
 import type { FirstKeyOffer } from './identity/firstKeyOffer.ts';
 import type { KeyRing } from './identity/keyRing.ts';
 import type { IntentService } from './intent/intentService.ts';
-import type { NetBoxKeeper } from './netbox/netboxKeeper.ts';
 import type { Plugin } from './plugin/plugin.ts';
 import { registerPluginRoutes } from './plugin/registerPluginRoutes.ts';
 import { AccessCheck } from './serve/access/accessCheck.ts';
@@ -35,7 +34,7 @@ import { registerHistoryRoutes } from './serve/historyRoutes.ts';
 import { registerIdentityRoutes } from './serve/identityRoutes.ts';
 import { registerIntentRoutes } from './serve/intentRoutes.ts';
 import { registerMetaRoutes } from './serve/metaRoutes.ts';
-import { registerNetBoxRoutes } from './serve/netboxRoutes.ts';
+import { type FindKeeper, registerNetBoxRoutes } from './serve/netboxRoutes.ts';
 import { notFound, permissionMissing, ReplyError, storeFailure } from './serve/replyError.ts';
 import { type AnyRoute, RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerSettingsRoutes } from './serve/settingsRoutes.ts';
@@ -65,8 +64,8 @@ export interface AggregatorOptions {
   readonly keys: ApiKeyVerifier;
   /** What can change something; `null` on an aggregator that only reads. */
   readonly writeSide: WriteSide | null;
-  /** Keeps a NetBox up to date; left out where there is none. The caller's. */
-  readonly netbox?: NetBoxKeeper | null;
+  /** Keeps a NetBox up to date; left out where there can be none. The caller's. */
+  readonly netbox?: FindKeeper | null;
   /** What NetBox's plugin needs of its backend; left out where nothing can be kept for it. */
   readonly plugin?: Plugin | null;
   readonly clock: Clock;

@@ -31,8 +31,11 @@ import type { ReadIntentSettings } from './intent/intentSettings.ts';
 import { fleetAccess } from './netbox/fleetAccess.ts';
 import { followRuns } from './netbox/followRuns.ts';
 import { NetBoxKeeper } from './netbox/netboxKeeper.ts';
+import { NetBoxRunFailure } from './netbox/netboxRun.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { Plugin } from './plugin/plugin.ts';
+import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
+import { RegisteredKeeper } from './plugin/registeredKeeper.ts';
 import { createConfiguredKeys, joinKeys } from './serve/access/apiKeys.ts';
 import { practiseForesight } from './serve/practiseForesight.ts';
 import { openStore } from './store/openStore.ts';
@@ -136,17 +139,19 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     logger,
   });
   const { netbox } = config;
-  const netboxKeeper =
-    netbox === null
-      ? null
-      : new NetBoxKeeper({
-          config: netbox,
-          collector,
-          openFleet: (onProgress) => fleetAccess(collector, readers, onProgress),
-          openClient: () => openNetBox(netbox, (path) => readFileSync(path)),
-          clock,
-          logger,
-        });
+  const openKeeper = ({ config: kept, fault }: RegisteredNetBox): NetBoxKeeper =>
+    new NetBoxKeeper({
+      config: kept,
+      collector,
+      openFleet: (onProgress) => fleetAccess(collector, readers, onProgress),
+      openClient: () => {
+        if (fault !== null) throw new NetBoxRunFailure(fault);
+        return openNetBox(kept, (path) => readFileSync(path));
+      },
+      clock,
+      logger,
+    });
+  const netboxKeeper = netbox === null ? null : openKeeper({ config: netbox, fault: null });
   const plugin =
     writeSide === null
       ? null
@@ -163,13 +168,18 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
           },
         });
   await plugin?.start();
+  const registeredKeeper =
+    netbox === null && plugin !== null && config.pluginEncryptionKey !== null
+      ? new RegisteredKeeper({ registered: () => plugin.netbox.registered(), open: openKeeper })
+      : null;
+  const keepsNetBox = netboxKeeper !== null || registeredKeeper !== null;
   const following =
     netboxKeeper === null || writeSide === null ? null : followRuns(writeSide.intent, netboxKeeper, logger);
   const aggregator = createAggregator({
     ...options,
     clock,
     collector,
-    netbox: netboxKeeper,
+    netbox: keepsNetBox ? async () => registeredKeeper?.current() ?? netboxKeeper : null,
     plugin,
     history,
     keys: writeSide === null ? configured : joinKeys(configured, writeSide.ring),
@@ -191,6 +201,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
       plugin?.dispose();
       following?.dispose();
       netboxKeeper?.dispose();
+      registeredKeeper?.dispose();
       await aggregator.dispose();
       await writeSide?.intent.dispose();
       writeSide?.ring.dispose();

@@ -14,6 +14,7 @@ import { configFor } from './harness.ts';
 
 export const pluginKey = 'the-key-that-was-entered-in-netbox-0001';
 export const adminKey = 'the-key-of-an-administrator-of-ours-001';
+const operatorKey = 'the-key-of-somebody-at-the-console-0001';
 
 export interface RunningBackend {
   readonly opened: OpenedAggregator;
@@ -21,6 +22,8 @@ export interface RunningBackend {
   readonly plugin: PluginCalls;
   /** What an administrator asks it. */
   readonly admin: PluginCalls;
+  /** What somebody asks it who may update NetBox. */
+  readonly operator: PluginCalls;
   stop(): Promise<void>;
 }
 
@@ -47,6 +50,7 @@ export class PluginSetting {
       apiKeys: [
         { key: pluginKey, label: 'netbox', permissions: ['view', 'netbox_plugin'] },
         { key: adminKey, label: 'ada', permissions: ['view', 'admin'] },
+        { key: operatorKey, label: 'otto', permissions: ['view', 'update_netbox'] },
       ],
       store: { sqlite: path.join(this.folder, 'store.db') },
       callDeadlineMs: 20_000,
@@ -65,6 +69,7 @@ export class PluginSetting {
       opened,
       plugin: new PluginCalls(url, pluginKey),
       admin: new PluginCalls(url, adminKey),
+      operator: new PluginCalls(url, operatorKey),
       stop: async () => {
         this.#running.delete(running);
         await opened.dispose();

@@ -16,6 +16,13 @@ export interface PluginNetBoxOptions {
   readonly onSecret: (secret: string) => void;
 }
 
+/** The NetBox that the plugin has registered. */
+export interface RegisteredNetBox {
+  readonly config: ResolvedNetBox;
+  /** Why its token is not at hand, for people; `null` when it is. */
+  readonly fault: string | null;
+}
+
 /** NetBox's only row; the plugin refuses to work with a backend that has two. */
 const onlyId = 1;
 
@@ -63,25 +70,39 @@ export class PluginNetBoxPlace {
     return record === null || record.sealed === null || this.#tokenOf(record) !== null;
   }
 
-  /** How the registered NetBox is reached. @throws RegistrationRefusal when it cannot be */
-  async resolve(): Promise<ResolvedNetBox> {
+  /** The registered NetBox; `null` when there is none, or it is switched off. */
+  async registered(): Promise<RegisteredNetBox | null> {
     const record = await this.find();
-    if (record === null || record.fields.enabled === false)
-      throw new RegistrationRefusal(
-        'NetBox has not told its own address yet. Enter a NetBox endpoint there.',
-      );
+    if (record === null || record.fields.enabled === false) return null;
     const fields = pluginNetBoxSchema.parse(record.fields);
     const url = urlOf(fields);
     const configured = this.#configuredAt(url);
-    if (configured !== null) return configured;
+    if (configured !== null) return { config: configured, fault: null };
     const token = this.#tokenOf(record);
-    if (token === null)
+    if (token !== null) this.#options.onSecret(token);
+    const config = netboxConfigSchema.parse({
+      url,
+      tokenEnv: 'none',
+      verifyTls: fields.verify_ssl !== false,
+    });
+    return {
+      config: resolveNetBox(config, () => token ?? ''),
+      fault:
+        token === null
+          ? `The token for ${url} cannot be read any more. Save the NetBox endpoint in NetBox once more.`
+          : null,
+    };
+  }
+
+  /** How the registered NetBox is reached. @throws RegistrationRefusal when it cannot be */
+  async resolve(): Promise<ResolvedNetBox> {
+    const netbox = await this.registered();
+    if (netbox === null)
       throw new RegistrationRefusal(
-        `The token for ${url} cannot be read any more. Save the NetBox endpoint in NetBox once more.`,
+        'NetBox has not told its own address yet. Enter a NetBox endpoint there.',
       );
-    this.#options.onSecret(token);
-    const config = netboxConfigSchema.parse({ url, token, verifyTls: fields.verify_ssl !== false });
-    return resolveNetBox(config, () => token);
+    if (netbox.fault !== null) throw new RegistrationRefusal(netbox.fault);
+    return netbox.config;
   }
 
   #tokenOf({ sealed, fields }: PluginRecord): string | null {

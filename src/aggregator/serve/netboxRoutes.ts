@@ -5,16 +5,32 @@ import { identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
-/** The NetBox that this server keeps. Reading needs `view`, writing `update_netbox`. */
-export function registerNetBoxRoutes(registrar: RouteRegistrar, keeper: NetBoxKeeper): void {
-  registrar.route(netboxRoutes.netboxState, async () => keeper.state);
+/** The keeper of the NetBox that a server keeps now; `null` while it keeps none. */
+export type FindKeeper = () => Promise<NetBoxKeeper | null>;
 
-  registrar.route(netboxRoutes.netboxDifference, () => explained(keeper.compare()));
+/** The NetBox that this server keeps; 404 while it keeps none. Reading needs `view`, writing `update_netbox`. */
+export function registerNetBoxRoutes(registrar: RouteRegistrar, findKeeper: FindKeeper): void {
+  const kept = async (): Promise<NetBoxKeeper> => {
+    const keeper = await findKeeper();
+    if (keeper === null)
+      throw ReplyError.detail(
+        404,
+        'This server keeps no NetBox: none is configured, and no plugin has registered one.',
+      );
+    return keeper;
+  };
 
-  registrar.route(netboxRoutes.netboxObjects, async () => ({ objects: await explained(keeper.objects()) }));
+  registrar.route(netboxRoutes.netboxState, async () => (await kept()).state);
+
+  registrar.route(netboxRoutes.netboxDifference, async () => explained((await kept()).compare()));
+
+  registrar.route(netboxRoutes.netboxObjects, async () => ({
+    objects: await explained((await kept()).objects()),
+  }));
 
   registrar.route(netboxRoutes.updateNetBox, async ({ body }, request, reply) => {
     const { adopt = [], subjects = null, sweep } = body;
+    const keeper = await kept();
     try {
       void keeper.update({
         adopt,
