@@ -80,6 +80,8 @@ const embeddedInputSchema = z.strictObject({
   apiKey: z.string().min(32),
   actor: actorSchema.default('parent process'),
   permissions: permissionListSchema.default(['view']),
+  /** The parent's choice, which may hold a password. */
+  proxy: z.strictObject({ HTTPS_PROXY: z.string(), NO_PROXY: z.string() }).optional(),
 });
 
 async function main(): Promise<void> {
@@ -253,7 +255,8 @@ async function planFromInput(flags: Flags): Promise<StartPlan> {
     );
   }
   const config = resolveConfig(parseConfig(input.data.config), process.env);
-  const { apiKey, actor, permissions } = input.data;
+  const { apiKey, actor, permissions, proxy } = input.data;
+  if (proxy !== undefined) Object.assign(process.env, proxy, { https_proxy: '', no_proxy: '' });
   const parentKey = { key: apiKey, label: 'parent process', actor, permissions };
   return {
     config: { ...config, apiKeys: [...config.apiKeys, parentKey] },

@@ -5,6 +5,7 @@ import { apiKeyHeader } from '../contract/routes.ts';
 import { NoAuthorities, readAuthorities } from '../http/authorities.ts';
 import { HttpConnection } from '../http/httpConnection.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
+import type { ProxyVariables } from '../http/proxyChoice.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from './httpClient.ts';
@@ -21,6 +22,8 @@ export interface HttpTransportOptions {
     /** A file with the authorities to trust, in PEM or DER form. */
     readonly caFile: { readonly name: string; readonly bytes: Uint8Array } | null;
   };
+  /** Left out: those of this process. */
+  readonly proxy?: ProxyVariables;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -33,6 +36,7 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
   const http = new HttpConnection({
     origin: options.baseUrl,
     trust: trustOf(options.tls),
+    proxy: options.proxy,
     maxSockets: 6,
     maxBodyBytes,
   });
@@ -176,6 +180,8 @@ async function speaksTls(baseUrl: string): Promise<boolean> {
     origin: baseUrl.replace(/^http:/, 'https:'),
     // Nothing is trusted, so the handshake ends right after the certificate was seen.
     trust: { mode: 'pinned', fingerprint: '' },
+    // The plain request went directly.
+    proxy: {},
     maxSockets: 1,
     maxBodyBytes: 0,
   });

@@ -7,6 +7,7 @@ import type { Logger } from '../base/logger.ts';
 import type { AggregatorConfigInput } from '../contract/aggregatorConfig.ts';
 import { permissions } from '../contract/intent/permissions.ts';
 import { type ChildService, startChildService } from './childService.ts';
+import type { ProxySetting } from './settings/proxySetting.ts';
 
 /** Somebody who may act on an embedded aggregator, with a key that lives only as long as the child. */
 export interface EmbeddedIdentity {
@@ -29,6 +30,8 @@ export interface EmbeddedAggregator {
 export interface AggregatorHostOptions {
   /** Folder with the bundled `aggregator.js` and `simulator.js`. */
   readonly programFolder: string;
+  /** Left out: that of the environment. */
+  readonly proxy?: ProxySetting;
   readonly logger: Logger;
 }
 
@@ -83,6 +86,7 @@ export async function startEmbeddedAggregator(
       apiKey: own.apiKey,
       actor: own.actor,
       permissions,
+      proxy: options.proxy,
     },
     logger: options.logger,
     label: 'aggregator',

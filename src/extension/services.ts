@@ -11,6 +11,7 @@ import type { OpenConnectionOptions } from './connections/openConnection.ts';
 import { netboxInputOf, onDidChangeNetBox } from './inventory/netboxConnection.ts';
 import { KnownSecrets } from './logging/knownSecrets.ts';
 import { createOutputLogger } from './logging/outputLogger.ts';
+import { proxySetting } from './settings/proxySetting.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
 import { SecretTurns } from './storage/secretTurns.ts';
 
@@ -50,6 +51,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
     storeFolder: vscode.Uri.joinPath(context.globalStorageUri, 'stores').fsPath,
     pollIntervalMs: pollIntervalMs,
     timelineDays: timelineDays,
+    proxy: () => proxySetting((name) => vscode.workspace.getConfiguration('http').get(name), process.env),
     netboxOf: (setting) => netboxInputOf(setting, registry.settings, { secrets, logger }),
   };
   const registry: ConnectionRegistry = owned.add(

@@ -4,6 +4,7 @@ import type { Disposable } from '../base/lifecycle.ts';
 import { CallDeadlines } from './callDeadlines.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { ignoringPassedOnClose } from './passedOnClose.ts';
+import type { ProxyVariables } from './proxyChoice.ts';
 import { SocketAges } from './socketAges.ts';
 import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
@@ -21,6 +22,8 @@ export interface HttpConnectionOptions {
   readonly idleMs?: number;
   /** Whether the server keeps connections also where it passes on a `Connection: close`, see {@link ignoringPassedOnClose}. */
   readonly passesCloseOn?: boolean;
+  /** Left out: those of this process. */
+  readonly proxy?: ProxyVariables | undefined;
 }
 
 export interface RawRequest {
@@ -94,7 +97,7 @@ export class HttpConnection implements Disposable {
     const url = new URL(options.origin);
     this.#options = options;
     this.endpoint = `${url.hostname}:${url.port || (url.protocol === 'https:' ? '443' : '80')}`;
-    const connect = this.#sockets.watching(createConnector(options.trust, 30_000));
+    const connect = this.#sockets.watching(createConnector(options.trust, 30_000, options.proxy));
     this.#pool = new Pool(url.origin, {
       connect: options.passesCloseOn === true ? ignoringPassedOnClose(connect) : connect,
       connections: options.maxSockets,

@@ -5,6 +5,9 @@ import { systemContext } from './authorities.ts';
 import { certificateFacts } from './certificateFacts.ts';
 import { createClientContext } from './clientContext.ts';
 import type { OfferedCertificate } from './httpFailure.ts';
+import { isReachedDirectly, type ProxyVariables, proxyOf } from './proxyChoice.ts';
+import { connectThrough } from './proxyTunnel.ts';
+import { whenOpen } from './whenOpen.ts';
 
 /** How a server has to prove who it is. */
 export type TlsTrust =
@@ -46,9 +49,15 @@ export function normalizeFingerprint(text: string): string {
 
 /**
  * Opens sockets for one server. The handshake itself never fails on trust; the certificate is judged right after it and
- * before the first byte of a request, so a refusal can show the certificate and no credential has left.
+ * before the first byte of a request, so a refusal can show the certificate and no credential has left. Through a proxy
+ * it is judged alike. Plain HTTP never takes one, which could read the credential.
  */
-export function createConnector(trust: TlsTrust, connectTimeoutMs: number): buildConnector.connector {
+export function createConnector(
+  trust: TlsTrust,
+  connectTimeoutMs: number,
+  variables: ProxyVariables = process.env,
+): buildConnector.connector {
+  const proxy = proxyOf(variables);
   const proofs = proofsOf(trust);
   /** The one that was good last comes first. */
   let first = 0;
@@ -61,11 +70,34 @@ export function createConnector(trust: TlsTrust, connectTimeoutMs: number): buil
     const host = hostname.replace(/^\[|\]$/g, '');
     if (!secure) {
       const socket = net.connect({ host, port });
-      open(socket, 'connect', connectTimeoutMs, (error) =>
+      whenOpen(socket, 'connect', connectTimeoutMs, (error) =>
         error === null ? callback(null, socket) : callback(error, null),
       );
       return;
     }
+    const handshake = (context: tls.SecureContext, done: HandshakeDone): void => {
+      const over = (way: net.Socket | null): void => {
+        const socket = tls.connect({
+          host,
+          port,
+          ...(way === null ? {} : { socket: way }),
+          ...(net.isIP(host) === 0 ? { servername: host } : {}),
+          ALPNProtocols: ['http/1.1'],
+          // Trust is judged below: a handshake that fails by itself could not show the offered certificate.
+          rejectUnauthorized: false,
+          secureContext: context,
+        });
+        whenOpen(socket, 'secureConnect', connectTimeoutMs, (error) =>
+          error === null ? done(null, socket) : done(error, null),
+        );
+      };
+      if (proxy === null) over(null);
+      else
+        isReachedDirectly(host, port, variables)
+          .then((isDirect) => (isDirect ? null : connectThrough(proxy, host, port, connectTimeoutMs)))
+          .then(over)
+          .catch((error: Error) => done(error, null));
+    };
     const attempt = (tried: number, refusal: CertificateRefused | null): void => {
       const index = (first + tried) % proofs.length;
       const proof = proofs[index];
@@ -81,16 +113,7 @@ export function createConnector(trust: TlsTrust, connectTimeoutMs: number): buil
         attempt(tried + 1, refusal);
         return;
       }
-      const socket = tls.connect({
-        host,
-        port,
-        ...(net.isIP(host) === 0 ? { servername: host } : {}),
-        ALPNProtocols: ['http/1.1'],
-        // Trust is judged below: a handshake that fails by itself could not show the offered certificate.
-        rejectUnauthorized: false,
-        secureContext: context,
-      });
-      open(socket, 'secureConnect', connectTimeoutMs, (error) => {
+      handshake(context, (...[error, socket]) => {
         if (error !== null) {
           callback(error, null);
           return;
@@ -113,28 +136,7 @@ export function createConnector(trust: TlsTrust, connectTimeoutMs: number): buil
   };
 }
 
-/** Calls back once, when the socket is open or has failed. */
-function open(
-  socket: net.Socket,
-  event: 'connect' | 'secureConnect',
-  timeoutMs: number,
-  callback: (error: Error | null) => void,
-): void {
-  let settled = false;
-  const finish = (error: Error | null): void => {
-    if (settled) return;
-    settled = true;
-    socket.setTimeout(0);
-    if (error !== null) socket.destroy();
-    callback(error);
-  };
-  socket.setKeepAlive(true, 30_000);
-  socket.setTimeout(timeoutMs, () => finish(timeoutError()));
-  socket.once('error', finish);
-  // Every socket closes some day, and making an error takes a moment.
-  socket.once('close', () => (settled ? undefined : finish(resetError())));
-  socket.once(event, () => finish(null));
-}
+type HandshakeDone = (...result: [error: null, socket: tls.TLSSocket] | [error: Error, socket: null]) => void;
 
 /** One way for a server to prove who it is. */
 interface Proof {
@@ -207,12 +209,4 @@ function judgeAuthorized(socket: tls.TLSSocket): CertificateRefused | null {
 
 function offeredCertificate(socket: tls.TLSSocket): OfferedCertificate | null {
   return certificateFacts(socket.getPeerCertificate());
-}
-
-function timeoutError(): Error {
-  return Object.assign(new Error('connecting took too long'), { code: 'ETIMEDOUT' });
-}
-
-function resetError(): Error {
-  return Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' });
 }

@@ -1,6 +1,7 @@
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
 import { HttpFailure, type HttpFailureCode } from './httpFailure.ts';
+import { NoWayThroughProxy } from './proxyTunnel.ts';
 import { CertificateRefused, type TlsTrust } from './tlsConnect.ts';
 
 /**
@@ -20,6 +21,7 @@ export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust)
       { certificate: cause.certificate, ...(pinned === undefined ? {} : { expectedFingerprint: pinned }) },
     );
   }
+  if (cause instanceof NoWayThroughProxy) return new HttpFailure('unreachable', endpoint, cause.message);
   const systemCode = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
   const code = systemCodes[systemCode] ?? tlsCode(systemCode) ?? 'connectionReset';
   const message =

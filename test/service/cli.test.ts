@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { TunnelProxy } from '../support/tunnelProxy.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
 import { configFor, request, serviceKey } from './harness.ts';
 
@@ -206,6 +207,30 @@ apiKeys:
       assert.equal(code, 0);
       assert.equal(stdout.trim().split('\n').length, 1);
       assert.ok(!stderr.includes(serviceKey));
+    });
+
+    it('reads through the proxy of its parent, not that of its environment', async () => {
+      const proxy = new TunnelProxy();
+      const place = await proxy.start();
+      try {
+        // It knows no names, and asks no name server.
+        const noNames = join(folder, 'noNames.cjs');
+        writeFileSync(
+          noNames,
+          `const dns = require('node:dns'), { lookup } = dns;
+          dns.lookup = (name, ...rest) => name === '127.0.0.1' ? lookup(name, ...rest) : rest.at(-1)(new Error('not known'));`,
+        );
+        const child = start(['--embedded'], { NODE_OPTIONS: `--require=${noNames}`, no_proxy: '*' });
+        const { apiKeys: _apiKeys, ...config } = configFor(simulator.clusters);
+        const input = { config, apiKey: serviceKey, proxy: { HTTPS_PROXY: place, NO_PROXY: '' } };
+        child.process.stdin.write(`${JSON.stringify(input).replaceAll('https://127.0.0.1', 'https://pve.test')}\n`);
+        const { url } = JSON.parse(await child.firstLine) as { url: string };
+        const { text } = await request(`${url}/proxmox/cluster/status`);
+        assert.match(text, /"quorate":(?:1|true)/);
+        assert.match(proxy.asked[0]?.target ?? '', /^pve\.test:\d+$/);
+      } finally {
+        await proxy.stop();
+      }
     });
 
     it('ends the run that was begun before its parent went away', async () => {

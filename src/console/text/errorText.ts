@@ -147,7 +147,7 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
   }),
   unreachable: (error) => ({
     what: `no way to the server${at(error)}.`,
-    why: null,
+    why: error.message.startsWith('the proxy ') ? `T${error.message.slice(1)}.` : null,
     next: 'Check network, VPN and firewall.',
     verbs: [testVerb],
   }),

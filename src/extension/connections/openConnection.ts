@@ -16,6 +16,7 @@ import type { AggregatorConfigInput } from '../../contract/aggregatorConfig.ts';
 import { toActor } from '../../contract/intent/actorName.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
 import type { AggregatorSetting, ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
+import type { ProxySetting } from '../settings/proxySetting.ts';
 import type { SecretReading } from '../storage/connectionSecrets.ts';
 import { EmbeddedClient } from './embeddedClient.ts';
 
@@ -54,6 +55,7 @@ export interface OpenConnectionOptions {
   /** Folder for the stores of embedded connections; `null`: none is kept. */
   readonly storeFolder: string | null;
   readonly pollIntervalMs: () => number;
+  readonly proxy: () => ProxySetting;
   /** How long embedded connections keep their timeline, days. */
   readonly timelineDays: () => number;
   /** The NetBox that an embedded connection keeps; `null` for none. */
@@ -123,8 +125,8 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
       dispose: release,
     };
   }
-  const host = { programFolder: options.programFolder, logger: options.logger };
   const start = async (): Promise<EmbeddedAggregator> => {
+    const host = { programFolder: options.programFolder, logger: options.logger, proxy: options.proxy() };
     const { startDemo, startEmbeddedAggregator } = await import('../aggregatorHost.ts');
     return setting.kind === 'demo'
       ? startDemo(host)
@@ -201,6 +203,7 @@ async function connectAggregator(
       fingerprint: setting.fingerprint ?? null,
       caFile: setting.caFile === undefined ? null : await readCaFile(setting.caFile),
     },
+    proxy: options.proxy(),
     clock: systemClock,
     logger: options.logger,
   });

@@ -26,6 +26,12 @@ describe('error text', () => {
     });
   }
 
+  it('tells what a proxy answered', () => {
+    const message = 'the proxy squid:3128 answered 403, and the direct way failed (ETIMEDOUT)';
+    const sentence = errorSentence(buildError({ code: 'unreachable', message }), { connectionName: 'a' });
+    assert.match(sentence, /The proxy squid:3128 answered 403/);
+  });
+
   it('offers the remedy that fits', () => {
     const verbs = (code: FleetErrorCode) =>
       explainFleetError(buildError({ code }), { connectionName: 'a', connectionId: 'a' }).buttons.map(

@@ -1,0 +1,41 @@
+import http from 'node:http';
+import net, { type AddressInfo } from 'node:net';
+import type { Duplex } from 'node:stream';
+
+/** An HTTP proxy on loopback, for which every name means this machine. */
+export class TunnelProxy {
+  /** `host:port` and the credential of every tunnel that was asked for. */
+  readonly asked: { readonly target: string; readonly authorization: string | undefined }[] = [];
+  /** What it says in place of opening a tunnel. */
+  refusal: string | null = null;
+  /** Everything that clients sent through tunnels. */
+  passed = '';
+  readonly #sockets = new Set<Duplex>();
+  readonly #server = http.createServer().on('connect', ({ url = '', headers }, client) => {
+    this.asked.push({ target: url, authorization: headers['proxy-authorization'] });
+    this.#sockets.add(client.on('error', () => undefined));
+    if (this.refusal !== null) {
+      client.end(this.refusal);
+      return;
+    }
+    const server = net.connect(Number(url.slice(url.lastIndexOf(':') + 1)), '127.0.0.1', () => {
+      client.write('HTTP/1.1 200 Connection established\r\n\r\n');
+      client.on('data', (chunk: Buffer) => {
+        this.passed += chunk.toString('latin1');
+      });
+      client.pipe(server).pipe(client);
+    });
+    this.#sockets.add(server.on('error', () => client.destroy()));
+  });
+
+  /** Resolves with its `host:port`. */
+  async start(): Promise<string> {
+    await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
+    return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  async stop(): Promise<void> {
+    for (const socket of this.#sockets) socket.destroy();
+    await new Promise((resolve) => this.#server.close(resolve));
+  }
+}

@@ -1,0 +1,191 @@
+import assert from 'node:assert/strict';
+import dns from 'node:dns';
+import https from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { mock } from 'node:test';
+import { WebSocketServer } from 'ws';
+import { HttpConnection } from '../../../src/http/httpConnection.ts';
+import type { HttpFailure } from '../../../src/http/httpFailure.ts';
+import { isReachedDirectly, type ProxyVariables } from '../../../src/http/proxyChoice.ts';
+import type { TlsTrust } from '../../../src/http/tlsConnect.ts';
+import { openWebSocket } from '../../../src/http/webSocket.ts';
+import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
+import { TunnelProxy } from '../../support/tunnelProxy.ts';
+
+/** Answers the look-ups of names in turn, and with the last answer from then on; `null`: not known. No name server is asked. */
+function namesAre(...answers: readonly (string | null)[]): void {
+  let asked = 0;
+  mock.method(
+    dns,
+    'lookup',
+    (name: string, options: dns.LookupOptions, done: (...result: unknown[]) => void) => {
+      const address = name === '127.0.0.1' ? name : (answers[Math.min(asked++, answers.length - 1)] ?? null);
+      if (address === null)
+        process.nextTick(done, Object.assign(new Error('not known'), { code: 'ENOTFOUND' }));
+      else process.nextTick(done, null, options.all === true ? [{ address, family: 4 }] : address, 4);
+    },
+  );
+}
+
+describe('whether a server is reached without the proxy', () => {
+  afterEach(() => mock.restoreAll());
+
+  it('is so for private addresses, also behind a name', async () => {
+    for (const host of ['127.0.0.1', '10.1.2.3', '172.31.0.1', '192.168.1.5', '100.64.0.9', '::1', 'fd00::5'])
+      assert.equal(await isReachedDirectly(host, 8006, {}), true, host);
+    for (const host of ['172.32.0.1', '203.0.113.7', '2001:db8::5'])
+      assert.equal(await isReachedDirectly(host, 8006, {}), false, host);
+    namesAre('10.1.2.3', '203.0.113.7', null);
+    for (const isDirect of [true, false, false])
+      assert.equal(await isReachedDirectly('pve.corp.test', 8006, {}), isDirect);
+  });
+
+  it('follows NO_PROXY', async () => {
+    namesAre('203.0.113.7');
+    const isDirect = (host: string, list: string) => isReachedDirectly(host, 8006, { no_proxy: list });
+    const naming = [
+      '*',
+      'corp.test',
+      '.corp.test',
+      '*.Corp.test',
+      'a, pve.corp.test:8006',
+      '203.0.113.0/24',
+      '203.0.113.7',
+    ];
+    for (const list of naming) assert.equal(await isDirect('pve.corp.test', list), true, list);
+    for (const list of [
+      ',',
+      '.',
+      'orp.test',
+      'corp.test:443',
+      '203.0.114.0/24',
+      '203.0.113.7/99',
+      '203.0.113.8/',
+    ])
+      assert.equal(await isDirect('pve.corp.test', list), false, list);
+    for (const list of ['2001:db8::5', '[2001:db8::5]:8006', '2001:db8::/32'])
+      assert.equal(await isDirect('2001:db8::5', list), true, list);
+    assert.equal(await isDirect('203.0.113.7', '113.7'), false);
+  });
+});
+
+describe('a server behind a proxy', () => {
+  const key = 'the-key-that-must-not-leak';
+  let server: https.Server;
+  let port: number;
+  let trust: TlsTrust;
+  let proxy: TunnelProxy;
+  let place: string;
+
+  before(async () => {
+    const authority = await createAuthority('test');
+    const certificate = await createNodeCertificate(authority, 'pve.test', []);
+    trust = { mode: 'customCa', caPem: authority.cert };
+    server = https.createServer(certificate, ({ headers }, response) =>
+      response.end(JSON.stringify([headers['x-key'], headers['proxy-authorization']])),
+    );
+    new WebSocketServer({ server }).on('connection', (socket) =>
+      socket.on('message', (data) => socket.send(data)),
+    );
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    port = (server.address() as AddressInfo).port;
+  });
+  after(() => {
+    server.close();
+    server.closeAllConnections();
+  });
+  beforeEach(async () => {
+    proxy = new TunnelProxy();
+    place = await proxy.start();
+  });
+  afterEach(async () => {
+    mock.restoreAll();
+    await proxy.stop();
+  });
+
+  const ask = async (variables: ProxyVariables, origin = `https://pve.test:${port}`): Promise<string> => {
+    const http = new HttpConnection({ origin, trust, proxy: variables, maxSockets: 1, maxBodyBytes: 1_000 });
+    try {
+      return (await http.request({ method: 'GET', path: '/', headers: { 'x-key': key }, deadlineMs: 8_000 }))
+        .body;
+    } finally {
+      http.dispose();
+    }
+  };
+  const answer = JSON.stringify([key, null]);
+
+  it('is reached through a tunnel, and each of the two sees its own credential only', async () => {
+    namesAre(null);
+    assert.equal(await ask({ HTTPS_PROXY: `http://mira:p%40ss@${place}` }), answer);
+    assert.deepEqual(proxy.asked, [
+      { target: `pve.test:${port}`, authorization: `Basic ${btoa('mira:p@ss')}` },
+    ]);
+    assert.ok(proxy.passed.length > 0 && !proxy.passed.includes(key));
+  });
+
+  it('has to prove its name all the same', async () => {
+    namesAre(null);
+    await assert.rejects(ask({ https_proxy: place }, `https://other.test:${port}`), { code: 'tlsUntrusted' });
+  });
+
+  it('is reached directly with a private address, or by NO_PROXY', async () => {
+    namesAre('127.0.0.1');
+    assert.equal(await ask({ HTTPS_PROXY: place }), answer);
+    mock.restoreAll();
+    namesAre(null);
+    await assert.rejects(ask({ HTTPS_PROXY: place, NO_PROXY: 'pve.test' }), { code: 'hostNotFound' });
+    assert.deepEqual(proxy.asked, []);
+  });
+
+  it('is never asked in plain HTTP through it', async () => {
+    namesAre(null);
+    await assert.rejects(ask({ HTTPS_PROXY: place }, `http://pve.test:${port}`), { code: 'hostNotFound' });
+    assert.deepEqual(proxy.asked, []);
+  });
+
+  it('is reached directly when the proxy refuses its port', async () => {
+    namesAre(null, '127.0.0.1');
+    proxy.refusal = 'HTTP/1.1 403 Forbidden\r\n\r\n';
+    assert.equal(await ask({ HTTPS_PROXY: place }), answer);
+    assert.equal(proxy.asked.length, 1);
+  });
+
+  it('fails with what the proxy said when no way leads there, without its password', async () => {
+    namesAre(null);
+    const failureOf = (url: string) =>
+      ask({ HTTPS_PROXY: url }).then(assert.fail, ({ code, message }: HttpFailure) => `${code}: ${message}`);
+    const expected = (said: string) =>
+      `unreachable: the proxy ${said}, and the direct way failed (ENOTFOUND)`;
+    for (const [refusal, said] of [
+      ['HTTP/1.1 407 Who\r\n\r\n', 'wants a user and password that it knows (407)'],
+      ['HTTP/1.0 503 No\r\nvia: squid\r\n\r\n<html>', 'answered 503'],
+      ['HTTP/1.1 200 Cut off', 'gave no answer in HTTP'],
+      ['x'.repeat(100_000), 'gave no answer in HTTP'],
+    ] as const) {
+      proxy.refusal = refusal;
+      assert.equal(await failureOf(`http://mira:secret@${place}`), expected(`${place} ${said}`));
+    }
+    assert.equal(
+      await failureOf(`socks5://mira:secret@${place}`),
+      expected('is not of the form http://host:port'),
+    );
+    await proxy.stop();
+    assert.equal(await failureOf(place), expected(`${place} failed (ECONNREFUSED)`));
+  });
+
+  it('carries a console, by the variables of this process', async () => {
+    namesAre(null);
+    const { env } = process;
+    process.env = { HTTPS_PROXY: place };
+    const opening = openWebSocket({
+      ...{ origin: `https://pve.test:${port}`, trust, path: '/', headers: {}, protocol: 'binary' },
+      ...{ deadlineMs: 8_000, maxMessageBytes: 100 },
+    });
+    process.env = env;
+    const socket = await opening;
+    socket.send('ls');
+    assert.equal(String(await new Promise((resolve) => socket.once('message', resolve))), 'ls');
+    socket.terminate();
+    assert.equal(proxy.asked.length, 1);
+  });
+});
