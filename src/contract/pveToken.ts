@@ -7,7 +7,8 @@ export interface PveToken {
 
 /** The user's name may hold "@" itself, as mail addresses do: the realm begins at the last one. */
 const idPattern = /^\S+@[^\s@!=]+![^\s@!=]+$/;
-const wholePattern = /^(\S+?@[^\s@!=]+![^\s@!=]+)=(\S+)$/;
+/** Blanks are looked for first, so that it does not come upon one from every "=". */
+const wholePattern = /^(?=\S+$)(\S+?@[^\s@!=]+![^\s@!=]+)=(\S+)$/;
 
 /** Whether a text is the id of a token: `user@realm!name`. */
 export function isPveTokenId(text: string): boolean {

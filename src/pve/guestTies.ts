@@ -33,7 +33,7 @@ const deviceKeys = {
 } as const;
 
 /** `local-lvm:base-900-disk-0/vm-105-disk-0`, in files `local:900/base-900-disk-0.qcow2/105/vm-105-disk-0.qcow2`. */
-const standsOnBase = /[:/]base-\d+-[^/]+\//;
+const standsOnBase = /[:/]base(?:vol)?-\d+-[^:/]+\//;
 
 /** Devices that every node has. */
 const everyNodeHas = /^\/(?:proc|sys)(?:\/|$)|^\/dev\/(?:fuse|kvm|net\/tun|null|random|urandom|zero)$/;

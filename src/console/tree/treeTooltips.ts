@@ -233,7 +233,7 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
 /** What an LRM reports without the time, which it writes in the zone of its node. */
 function lrmText(lrm: ClusterNode['lrm']): string | null {
   const text = lrm?.rawStatus ?? null;
-  return /\((.+), \w{3} \w{3} +\d+ [\d:]+ \d{4}\)$/.exec(text ?? '')?.[1] ?? text;
+  return /^[^(]*\((.+), \w{3} \w{3} +\d+ [\d:]+ \d{4}\)$/.exec(text ?? '')?.[1] ?? text;
 }
 
 function resourceLines(

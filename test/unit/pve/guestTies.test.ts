@@ -58,6 +58,7 @@ describe("what a guest's configuration ties it to", () => {
       'local:900/base-900-disk-0.qcow2/105/vm-105-disk-0.qcow2,size=8G',
     ])
       assert.equal(tiesOf('qemu', { scsi0 })?.isLinkedClone, true, scsi0);
+    assert.equal(tiesOf('lxc', { rootfs: 'zfs:basevol-900-disk-0/subvol-105-disk-0' })?.isLinkedClone, true);
     assert.equal(tiesOf('qemu', { scsi0: 'local-lvm:base-900-disk-0,size=8G' })?.isLinkedClone, false);
     assert.equal(tiesOf('qemu', { parent: 'before-upgrade' })?.hasSnapshot, true);
   });

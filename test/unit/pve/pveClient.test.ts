@@ -33,6 +33,11 @@ describe('a call to Proxmox that fails', () => {
     server.closeAllConnections();
   });
 
+  it('reads a reason with a million blanks once', async () => {
+    reply = { status: 500, body: { message: `got${' '.repeat(900_000)}timeout` } };
+    await assert.rejects(client.get('/cluster/status'), { message: 'got timeout' });
+  });
+
   it('tells the reason on one line, however many Proxmox took', async () => {
     reply = {
       status: 400,

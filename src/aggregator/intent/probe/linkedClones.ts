@@ -22,7 +22,7 @@ export async function linkedClones(
   api: ClusterApi,
   { vmid, kind, node, config }: TemplateDisks,
 ): Promise<readonly number[]> {
-  const linked = new RegExp(`[:/]base(?:vol)?-${vmid}-[^/]+/(?:\\d+/)?(?:vm|base|subvol|basevol)-(\\d+)-`);
+  const linked = new RegExp(`[:/]base(?:vol)?-${vmid}-[^:/]+/(?:\\d+/)?(?:vm|base|subvol|basevol)-(\\d+)-`);
   const storages = config.template === '1' ? new Set(volumesOf(kind, config).map(storageOf)) : [];
   const found = new Set<number>();
   for (const storage of storages)

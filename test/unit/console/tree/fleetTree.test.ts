@@ -223,6 +223,19 @@ describe('clusters tree', () => {
     assert.equal(description(), 'lost 3 min 15 s · fencing is due · recovery is due');
   });
 
+  it('shows what an LRM reports without its time, and reads a long report once', async () => {
+    const lrmOf = (rawStatus: string) => ({ lrm: buildLrm({ rawStatus }) });
+    const nodes = [
+      buildNode('pve1', lrmOf('pve1 (active, watchdog active, Fri Jan  2 10:00:00 2026)')),
+      buildNode('pve2', lrmOf('('.repeat(900_000))),
+    ];
+    const { tree } = await openTree({ demo: { ...buildFleet('prod'), nodes } });
+    unfold(tree);
+    const hoverOf = (node: string) => JSON.stringify(tree.tooltip(`node:demo.prod/${node}`));
+    assert.match(hoverOf('pve1'), /active, watchdog active(?!,)/);
+    assert.match(hoverOf('pve2'), /LRM/);
+  });
+
   it('says of a node that came back that the HA manager has not seen it yet, in every place', async () => {
     const bench = await openTree({
       demo: {
