@@ -1,5 +1,12 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 
+/** What people let the plugin write of a cluster. */
+export interface PluginChoices {
+  readonly overwrite: Partial<OverwriteFlags>;
+  /** Names of the modes (`sync_mode_mac`) that are switched off. */
+  readonly off: readonly string[];
+}
+
 /** A Proxmox endpoint of the plugin, with what people set there for the objects of its cluster. */
 export interface PluginEndpoint {
   readonly id: number;
@@ -8,6 +15,8 @@ export interface PluginEndpoint {
   readonly tenantId: number | null;
   /** Name of a node's device, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}` in it; `null`: that of the node. */
   readonly deviceName: string | null;
+  /** Left out where the configuration decides. */
+  readonly choices?: PluginChoices;
 }
 
 /** What the wanted objects depend on beside the fleet. */

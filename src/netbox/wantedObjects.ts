@@ -8,11 +8,13 @@ import type { FleetSource } from './source.ts';
 import { WantedObjects } from './wanted.ts';
 
 /** What NetBox is to hold of these clusters. Clusters that were not read now are left out, whatever was known before. */
-export function wantedObjects(source: FleetSource, settings: NetBoxSettings): WantedObjects {
+export function wantedObjects(source: FleetSource, general: NetBoxSettings): WantedObjects {
   const objects = new WantedObjects();
   const shared = new SharedObjects(objects);
   for (const cluster of source.records.clusters) {
     if (whyNotRead(cluster) !== null) continue;
+    const chosen = general.endpoints?.get(cluster.key)?.choices?.overwrite;
+    const settings = { ...general, overwrite: { ...general.overwrite, ...chosen } };
     const place = addCluster(cluster, source, objects, shared, settings);
     const guests = source.records.guests
       .filter((guest) => guest.cluster === cluster.key)

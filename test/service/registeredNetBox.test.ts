@@ -17,7 +17,9 @@ describe('a NetBox that only its plugin has registered', () => {
 
   beforeEach(async () => {
     setting = await PluginSetting.start();
-    netbox = await startStandIn();
+    netbox = await startStandIn({ hasPlugin: true });
+    await netbox.put('/plugins/proxbox/endpoints/proxmox/', { name: 'lab' });
+    choose({}, {});
     backend = await setting.open(['lab'], { netboxPlugin });
   });
   afterEach(async () => {
@@ -25,6 +27,18 @@ describe('a NetBox that only its plugin has registered', () => {
     await netbox.stop();
   });
 
+  /** What people have chosen in the plugin's settings, and on the endpoint of lab. */
+  const choose = (general: object, own: object): void => {
+    const { ip_address: domain, port } = setting.endpoint('lab', 1);
+    const rows: Readonly<Record<string, object>> = {
+      '/plugins/proxbox/settings/': general,
+      '/plugins/proxbox/endpoints/proxmox/': { name: 'lab', domain, port, ...own },
+    };
+    (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
+      path in rows
+        ? { status: 200, body: JSON.stringify({ next: null, results: [{ id: 1, ...rows[path] }] }) }
+        : null;
+  };
   const register = async ({ url, token }: NetBoxUnderTest = netbox): Promise<void> => {
     const { status } = await backend.plugin.call('POST', '/netbox/endpoint', pushedNetBox(url, token));
     assert.equal(status, 200);
@@ -66,11 +80,51 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal((await state()).lastUpdate?.run, lastUpdate?.run);
   });
 
+  it('keeps what the flags of the plugin protect, those of an endpoint before the general ones', async () => {
+    await register();
+    const web = { subjects: ['vm:lab/101'] };
+    await update(web);
+    await netbox.change(vms, Number((await netbox.named(vms, 'web-1')).id), { description: 'ours' });
+    const isKeptWith = async (general: boolean, own: boolean | null): Promise<boolean> => {
+      choose({ overwrite_vm_description: general }, { overwrite_vm_description: own });
+      assert.equal((await update(web)).lastError, null);
+      return (await netbox.named(vms, 'web-1')).description === 'ours';
+    };
+    assert.equal(await isKeptWith(false, null), true);
+    assert.equal(await isKeptWith(true, false), true);
+    assert.equal(await isKeptWith(false, true), false);
+  });
+
+  it('neither shows nor writes what is switched off in the plugin', async () => {
+    await register();
+    choose(
+      { sync_mode_vm: 'disabled', sync_mode_vm_template: 'disabled' },
+      { sync_mode_vm_template: 'always' },
+    );
+    assert.deepEqual((await update()).lastUpdate?.failed, []);
+    assert.deepEqual((await netbox.all(vms)).map(({ name }) => name).sort(), [
+      'debian-12-template',
+      'ubuntu-24.04-template',
+    ]);
+    assert.ok(!(await netbox.all('/extras/tags/')).some(({ name }) => name === 'web'));
+    const { changes } = (await backend.operator.call('GET', '/netbox/difference')).body as NetBoxReport;
+    assert.deepEqual(changes, []);
+  });
+
+  it('is not written while the flags of the plugin cannot be read', async () => {
+    await register();
+    (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
+      path.endsWith('/settings/') ? { status: 403, body: '{"detail":"You do not have permission."}' } : null;
+    assert.match((await update()).lastError ?? '', /what may be overwritten.*Let the token view them/);
+    assert.deepEqual(await netbox.all(vms), []);
+  });
+
   it('is updated only with the permission for that', async () => {
     await register();
+    const before = netbox.standIn?.requests.length;
     for (const other of [backend.plugin, backend.admin])
       assert.equal((await other.call('POST', '/netbox/updates', {})).status, 403);
-    assert.deepEqual(netbox.standIn?.requests, []);
+    assert.equal(netbox.standIn?.requests.length, before);
   });
 
   it('is followed to its new address', async () => {

@@ -3,13 +3,14 @@ import type { Adopts } from '../../netbox/matching.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { reconcile } from '../../netbox/reconcile.ts';
 import type { FleetSource } from '../../netbox/source.ts';
+import { withoutSwitchedOff } from '../../netbox/syncModes.ts';
 import { wantedObjects, whyNotRead } from '../../netbox/wantedObjects.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
 import { endpointsOfClusters, readPluginEndpoints } from './pluginEndpoints.ts';
 import { knowsGuests, lookUpOthers, readGuests, readMembers, readShared } from './readNetBox.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
-import { recordsOf } from './subjects.ts';
+import { recordsOf, subjectOfGuest } from './subjects.ts';
 
 /** Steps of an update, in their order. */
 export type SyncStep = 'waiting' | 'clusters' | 'guests' | 'netbox' | 'writing';
@@ -35,7 +36,7 @@ export interface FleetAccess {
 
 export interface ComparisonOptions {
   readonly client: NetBoxClient;
-  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites'>;
+  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsPluginChoices'>;
   /** Asked once NetBox turned out to be one that can be kept. */
   readonly fleet: FleetAccess;
   /**
@@ -69,7 +70,9 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   const [all, present, registered] = await settled([
     fleet.refresh(),
     readShared(client, release.hasVmTypes),
-    release.hasPlugin ? readPluginEndpoints(client) : Promise.resolve(null),
+    release.hasPlugin
+      ? readPluginEndpoints(client, config.readsPluginChoices === true)
+      : Promise.resolve(null),
   ]);
   const only = knowsGuests(present) ? changed : null;
   const records = only === null ? all : recordsOf(all, only);
@@ -100,8 +103,10 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     return why === null ? [] : [{ cluster: cluster.key, why }];
   });
   const readClusters = new Set(only === null ? clusters.filter(isWhole).map(({ key }) => key) : []);
+  const plan = reconcile(wanted, present, { adopts: options.adopts, readClusters });
+  const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {
-    plan: reconcile(wanted, present, { adopts: options.adopts, readClusters }),
+    plan: withoutSwitchedOff(plan, (key) => settings.endpoints?.get(key)?.choices?.off ?? [], templates),
     unread,
     version: release.version,
   };

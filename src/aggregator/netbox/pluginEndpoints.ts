@@ -2,6 +2,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { fieldOf, isRecord, type PresentObjects, textOf } from '../../netbox/present.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { choiceFields, choicesOf, readGeneralChoices } from './pluginChoices.ts';
 import { readClusterRecords } from './readNetBox.ts';
 
 /** A Proxmox endpoint that the plugin netbox-proxbox has, with its addresses (`host:port`). */
@@ -9,16 +10,31 @@ export interface RegisteredEndpoint extends PluginEndpoint {
   readonly addresses: readonly string[];
 }
 
-/** The plugin's Proxmox endpoints. */
-export async function readPluginEndpoints(client: NetBoxClient): Promise<RegisteredEndpoint[]> {
+/** The plugin's Proxmox endpoints. @param withChoices whether what may be written of each is wanted too */
+export async function readPluginEndpoints(
+  client: NetBoxClient,
+  withChoices = false,
+): Promise<RegisteredEndpoint[]> {
   const text = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null);
-  return (await listEndpoints(client)).map(
-    ({ id, name, domain, ip_address: ip, port, site, tenant, node_device_name_template: template }) => ({
+  const general = withChoices ? await readGeneralChoices(client) : null;
+  return (await listEndpoints(client, withChoices ? choiceFields : [])).map(
+    ({
+      id,
+      name,
+      domain,
+      ip_address: ip,
+      port,
+      site,
+      tenant,
+      node_device_name_template: template,
+      ...rest
+    }) => ({
       id: Number(id),
       name: text(name) ?? '',
       siteSlug: isRecord(site) ? text(site.slug) : null,
       tenantId: isRecord(tenant) && typeof tenant.id === 'number' ? tenant.id : null,
       deviceName: text(template),
+      ...(general === null ? {} : { choices: choicesOf(rest, general) }),
       addresses: [text(domain), isRecord(ip) ? text(ip.address) : null].flatMap((host) =>
         host === null ? [] : `${host.split('/', 1)[0]?.toLowerCase()}:${port ?? 8006}`,
       ),
@@ -57,9 +73,12 @@ export async function endpointsOfClusters(
 }
 
 /** None for a token that may not see them, which keeps the rest of NetBox all the same. */
-async function listEndpoints(client: NetBoxClient): Promise<Readonly<Record<string, unknown>>[]> {
+async function listEndpoints(
+  client: NetBoxClient,
+  more: readonly string[],
+): Promise<Readonly<Record<string, unknown>>[]> {
   try {
-    const fields = 'id,name,domain,ip_address,port,site,tenant,node_device_name_template';
+    const fields = ['id,name,domain,ip_address,port,site,tenant,node_device_name_template', ...more].join();
     return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
     if (error instanceof NetBoxRefusal) return [];

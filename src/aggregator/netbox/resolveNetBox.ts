@@ -3,6 +3,8 @@ import type { NetBoxConfig } from '../../contract/netboxConfig.ts';
 /** How NetBox is reached and kept, the token at hand. */
 export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'> {
   readonly token: string;
+  /** True for a NetBox that no configuration has: what may be written is as people chose it in the plugin. */
+  readonly readsPluginChoices?: boolean;
 }
 
 /** @param variable value of an environment variable; notes that it is missing under the path of the field */

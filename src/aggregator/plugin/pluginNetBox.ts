@@ -86,7 +86,7 @@ export class PluginNetBoxPlace {
       verifyTls: fields.verify_ssl !== false,
     });
     return {
-      config: resolveNetBox(config, () => token ?? ''),
+      config: { ...resolveNetBox(config, () => token ?? ''), readsPluginChoices: true },
       fault:
         token === null
           ? `The token for ${url} cannot be read any more. Save the NetBox endpoint in NetBox once more.`

@@ -5,6 +5,7 @@ import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { stagePaths } from '../../../contract/plugin/stageRoutes.ts';
 import { kindFacts } from '../../../netbox/kinds.ts';
 import type { AdoptionQuestion, Change, NetBoxPlan } from '../../../netbox/plan.ts';
+import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type FleetAccess, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import { nameOfKey } from '../../netbox/nameOfKey.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
@@ -15,7 +16,6 @@ import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { stageOf } from './stageScope.ts';
-import { withoutSwitchedOff } from './syncModes.ts';
 
 /** A part of a cluster's objects. */
 export interface StageChoice {
@@ -181,10 +181,7 @@ export class StageRunner {
     const comparison: Comparison = {
       run: randomBytes(4).toString('hex'),
       plan,
-      staged: new StagedPlan({
-        ...plan,
-        changes: withoutSwitchedOff(plan.changes, off, templates),
-      }),
+      staged: new StagedPlan(withoutSwitchedOff(plan, () => off, templates)),
       done: new Set(),
       usedAtMs: clock.monotonicMs(),
     };

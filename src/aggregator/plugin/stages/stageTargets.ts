@@ -1,10 +1,10 @@
 import type { OverwriteFlags } from '../../../contract/netboxConfig.ts';
 import { overwriteParameters, type StageQuery } from '../../../contract/plugin/stageRoutes.ts';
+import { switchedOff } from '../../../netbox/syncModes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { Plugin } from '../plugin.ts';
 import { RegistrationRefusal } from '../registrationRefusal.ts';
 import type { StageRequest } from './stageRunner.ts';
-import { switchedOff } from './syncModes.ts';
 
 /**
  * The clusters that a request of the plugin is about, each with the NetBox that it is written to and how.
@@ -35,6 +35,8 @@ export async function stageTargets(
     off: switchedOff(query),
     netbox: {
       ...netbox,
+      // They come with the request.
+      readsPluginChoices: false,
       overwrite: overwritesOf(netbox.overwrite, query),
       sites: typeof site === 'string' && site !== '' ? { ...netbox.sites, [cluster]: site } : netbox.sites,
     },

@@ -1,7 +1,8 @@
-import { type StageQuery, syncModes } from '../../../contract/plugin/stageRoutes.ts';
-import type { NetBoxKind } from '../../../netbox/kinds.ts';
-import type { Change } from '../../../netbox/plan.ts';
-import { isRef } from '../../../netbox/wanted.ts';
+import { type StageQuery, syncModes } from '../contract/plugin/stageRoutes.ts';
+import type { NetBoxKind } from './kinds.ts';
+import type { Change, NetBoxPlan } from './plan.ts';
+import { keepNeeded } from './selection.ts';
+import { isRef } from './wanted.ts';
 
 /** Parts of guests by what switches them off, each with what belongs to it. */
 const modesOfParts: Partial<Record<NetBoxKind, readonly string[]>> = {
@@ -23,25 +24,34 @@ export function switchedOff(query: StageQuery): string[] {
 }
 
 /**
- * The changes without what is switched off, and without the fields that name an object which is not made then.
+ * The plan without what is switched off, without the fields that name an object which is not made then, and without the tags and
+ * types that only those would have named.
  *
+ * @param offIn what is switched off for a cluster
  * @param templates keys of the machines (`vm:prod/900`) that are templates
  */
 export function withoutSwitchedOff(
-  changes: readonly Change[],
-  off: readonly string[],
+  plan: NetBoxPlan,
+  offIn: (cluster: string) => readonly string[],
   templates: ReadonlySet<string>,
-): Change[] {
-  const isOff = (change: Change): boolean => isSwitchedOff(change, off, templates);
-  const unmade = new Set(
-    changes.filter((change) => change.action === 'create' && isOff(change)).map(({ key }) => key),
+): NetBoxPlan {
+  const left = new Set(
+    plan.changes.filter(
+      (change) => change.cluster !== null && isSwitchedOff(change, offIn(change.cluster), templates),
+    ),
   );
-  return changes
-    .filter((change) => !isOff(change))
+  if (left.size === 0) return plan;
+  const unmade = new Set([...left].filter(({ action }) => action === 'create').map(({ key }) => key));
+  const rest = plan.changes
+    .filter((change) => !left.has(change))
     .map((change) => ({
       ...change,
       fields: change.fields.filter(({ after }) => !isRef(after) || !unmade.has(after.ref)),
-    }));
+    }))
+    .filter(({ action, fields }) => action !== 'update' || fields.length > 0);
+  const changes = keepNeeded(rest, ({ action, cluster }) => action !== 'create' || cluster !== null);
+  const addresses = new Set(changes.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
+  return { ...plan, changes, releases: plan.releases.filter(({ addressId }) => addresses.has(addressId)) };
 }
 
 function isSwitchedOff(
