@@ -1,4 +1,4 @@
-// Bundles the extension, the two programs it starts and the pages into dist/.
+// Bundles the extension, the programs it starts and the pages into dist/.
 import {
   copyFileSync,
   existsSync,
@@ -150,11 +150,12 @@ function configurations({ production, tests, outdir }) {
       },
     });
   }
-  for (const program of ['aggregator', 'simulator']) {
-    if (present(`src/${program}/cli.ts`)) {
+  for (const folder of ['aggregator', 'simulator', 'extension/demo']) {
+    if (present(`src/${folder}/cli.ts`)) {
+      const program = path.basename(folder);
       list.push({
         name: program,
-        options: { ...node, entryPoints: { [program]: `src/${program}/cli.ts` }, outdir },
+        options: { ...node, entryPoints: { [program]: `src/${folder}/cli.ts` }, outdir },
       });
     }
   }

@@ -1,12 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import * as z from 'zod';
 import type { Logger } from '../base/logger.ts';
 import type { AggregatorConfigInput } from '../contract/aggregatorConfig.ts';
 import { permissions } from '../contract/intent/permissions.ts';
-import { type ChildService, startChildService } from './childService.ts';
+import { startChildService } from './childService.ts';
 import type { ProxySetting } from './settings/proxySetting.ts';
 
 /** Somebody who may act on an embedded aggregator, with a key that lives only as long as the child. */
@@ -20,6 +17,10 @@ export interface EmbeddedAggregator {
   readonly url: string;
   /** At least one; the first is who acts unless somebody switches. */
   readonly identities: readonly [EmbeddedIdentity, ...EmbeddedIdentity[]];
+  /** Present for the demo: who was chosen last, in any window or before a reload. */
+  readonly lastActor?: string;
+  /** Present for the demo: notes who was chosen. */
+  readonly noteActor?: (actor: string) => void;
   /** Present for the demo: how to reach the simulator's admin listener. */
   readonly simulatorAdmin: { readonly url: string; readonly token: string } | null;
   /** Resolves when a child ended, expected or not. */
@@ -28,45 +29,29 @@ export interface EmbeddedAggregator {
 }
 
 export interface AggregatorHostOptions {
-  /** Folder with the bundled `aggregator.js` and `simulator.js`. */
+  /** Folder with the bundled `aggregator.js`, `simulator.js` and `demo.js`. */
   readonly programFolder: string;
   /** Left out: that of the environment. */
   readonly proxy?: ProxySetting;
   readonly logger: Logger;
 }
 
-const readyDeadlineMs = 20_000;
+/** How long one of our programs may take to start, milliseconds. */
+export const readyDeadlineMs = 20_000;
 
 /** An aggregator ends the runs that it began, which may outlive a window; somewhat longer than it allows itself. */
 const finishWithinMs = 31 * 60_000;
 
-/** Two people, so that the whole chain of asking, refusing, approving and executing can be tried. */
-const demoActors = ['mira', 'tom'] as const;
-
 const aggregatorReadySchema = z.object({ ready: z.literal(true), url: z.url() });
-
-const simulatorReadySchema = z.object({
-  ready: z.literal(true),
-  clusters: z
-    .array(
-      z.object({
-        name: z.string(),
-        token: z.string(),
-        endpoints: z.array(z.object({ url: z.url(), fingerprint: z.string().nullable() })).min(1),
-      }),
-    )
-    .min(1),
-  admin: z.object({ url: z.url(), token: z.string() }),
-});
 
 /**
  * Starts the aggregator as a child of the extension host, on loopback with a free port and a random key. Nothing else in
- * the extension knows that an embedded aggregator exists.
+ * the extension knows that an embedded aggregator exists. Once disposed it finishes its runs, unless `finishesRuns` is `false`.
  */
 export async function startEmbeddedAggregator(
   config: AggregatorConfigInput,
   actors: readonly [string, ...string[]],
-  options: AggregatorHostOptions,
+  options: AggregatorHostOptions & { readonly finishesRuns?: boolean },
 ): Promise<EmbeddedAggregator> {
   const identify = (actor: string): EmbeddedIdentity => ({
     actor,
@@ -91,7 +76,7 @@ export async function startEmbeddedAggregator(
     logger: options.logger,
     label: 'aggregator',
     readyDeadlineMs,
-    politeEndMs: finishWithinMs,
+    ...(options.finishesRuns === false ? {} : { politeEndMs: finishWithinMs }),
   });
   const ready = aggregatorReadySchema.safeParse(child.ready);
   if (!ready.success) {
@@ -105,51 +90,4 @@ export async function startEmbeddedAggregator(
     ended: child.ended,
     dispose: () => child.dispose(),
   };
-}
-
-/** Starts the simulated clusters and an aggregator over them, with a store that goes when the demo ends. */
-export async function startDemo(options: AggregatorHostOptions): Promise<EmbeddedAggregator> {
-  const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-demo-'));
-  const simulator: ChildService = await startChildService({
-    script: `${options.programFolder}/simulator.js`,
-    // Every node answers, so that a cluster stays in sight whichever of them loses its power.
-    args: ['--exit-with-parent', '--listeners-per-cluster', '5'],
-    input: undefined,
-    logger: options.logger,
-    label: 'simulator',
-    readyDeadlineMs,
-  });
-  try {
-    const ready = simulatorReadySchema.safeParse(simulator.ready);
-    if (!ready.success) throw new Error('the simulator said something unexpected when it started');
-    const aggregator = await startEmbeddedAggregator(
-      {
-        clusters: ready.data.clusters.map(({ name, token, endpoints }) => ({
-          name,
-          endpoints: endpoints.map(({ url, fingerprint }) => ({
-            url,
-            token,
-            ...(fingerprint === null ? {} : { fingerprint }),
-          })),
-        })),
-        pollIntervalMs: 2_000,
-        store: { sqlite: path.join(folder, 'store.db') },
-      },
-      demoActors,
-      options,
-    );
-    return {
-      ...aggregator,
-      simulatorAdmin: ready.data.admin,
-      ended: Promise.race([aggregator.ended, simulator.ended]),
-      dispose() {
-        aggregator.dispose();
-        simulator.dispose();
-        void aggregator.ended.then(() => rmSync(folder, { recursive: true, force: true }));
-      },
-    };
-  } catch (error) {
-    simulator.dispose();
-    throw error;
-  }
 }

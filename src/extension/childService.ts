@@ -23,6 +23,8 @@ export interface ChildServiceOptions {
   readonly readyDeadlineMs: number;
   /** How long it may take to end by itself after its input was closed, milliseconds. Default 2 000. */
   readonly politeEndMs?: number;
+  /** For a program that takes no notice of its input being closed, and decides by itself when to end. */
+  readonly outlivesParent?: boolean;
 }
 
 const usualEndMs = 2_000;
@@ -36,6 +38,8 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
     stdio: ['pipe', 'pipe', 'pipe'],
     env: childEnvironment(),
     windowsHide: true,
+    // Windows ends children with their parent. Elsewhere they stay in its group, where Ctrl-C reaches them.
+    detached: options.outlivesParent === true && process.platform === 'win32',
   });
   const ended = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
@@ -63,7 +67,7 @@ function readyLine(child: ChildProcess, options: ChildServiceOptions): Promise<u
       options.readyDeadlineMs,
     );
     child.once('error', (error) => fail(`could not be started: ${error.message}`));
-    child.once('exit', (code, signal) => fail(`ended before it was ready (${signal ?? `code ${code}`})`));
+    child.once('close', (code, signal) => fail(`ended before it was ready (${signal ?? `code ${code}`})`));
     if (child.stdout === null) return fail('has no output');
     createInterface({ input: child.stdout }).once('line', (line) => {
       clearTimeout(deadline);

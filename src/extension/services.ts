@@ -49,6 +49,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
     logger,
     programFolder: vscode.Uri.joinPath(context.extensionUri, 'dist').fsPath,
     storeFolder: vscode.Uri.joinPath(context.globalStorageUri, 'stores').fsPath,
+    userFolder: context.globalStorageUri.fsPath,
     pollIntervalMs: pollIntervalMs,
     timelineDays: timelineDays,
     proxy: () => proxySetting((name) => vscode.workspace.getConfiguration('http').get(name), process.env),
@@ -62,7 +63,8 @@ export function createServices(context: vscode.ExtensionContext): Services {
       return {
         parse: parseConnectionSettings,
         keepUnusable,
-        open: (setting) => openConnection(setting, { ...openOptions, secrets }),
+        open: (setting, onRemovedElsewhere) =>
+          openConnection(setting, { ...openOptions, secrets, onRemovedElsewhere }),
       };
     }),
   );

@@ -54,7 +54,7 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       tone: 'calm',
       icon: 'beaker',
       what: 'Demo data: these clusters are simulated on this machine.',
-      why: 'They start over when the window is reloaded.',
+      why: 'Nothing here reaches a real Proxmox.',
       next: null,
       buttons: [{ label: 'Remove Demo', action: { kind: 'removeDemo' } }],
       sinceMs: null,

@@ -16,7 +16,7 @@ export function treeMessage(model: FleetModel, matches: TreeMatches): string {
   }).length;
   const parts: string[] = [];
   if (clusters.length > 0 && model.connections.every(({ kind }) => kind === 'demo'))
-    parts.push('Simulated clusters; a reload resets them.');
+    parts.push('Demo: these clusters are simulated.');
   if (live < clusters.length) parts.push(`${live} of ${plural(clusters.length, 'cluster')} live.`);
   if (matches.isFiltering) {
     const total = clusters.reduce(

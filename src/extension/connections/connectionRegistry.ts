@@ -30,7 +30,7 @@ export interface ActiveConnection {
 export interface ConnectionParts {
   parse(value: unknown): ParsedConnections;
   keepUnusable(before: unknown, setting: ConnectionSetting): unknown;
-  open(setting: ConnectionSetting): OpenedConnection;
+  open(setting: ConnectionSetting, onRemovedElsewhere: () => void): OpenedConnection;
 }
 
 /**
@@ -46,6 +46,8 @@ export class ConnectionRegistry implements Disposable {
   #isDisposed = false;
   #needs = 0;
   readonly #watches = new Map<string, Disposable>();
+  /** Demos that another window has ended. A tab of a browser may learn of the changed settings only when it is loaded anew. */
+  readonly #removedElsewhere = new Set<string>();
   #settings: readonly ConnectionSetting[] = [];
   #problems: readonly SettingProblem[] = [];
 
@@ -60,7 +62,9 @@ export class ConnectionRegistry implements Disposable {
     this.#secrets = secrets;
     this.#owned.add(
       vscode.workspace.onDidChangeConfiguration((event) => {
-        if (event.affectsConfiguration(`${section}.${listKey}`)) this.#read();
+        if (!event.affectsConfiguration(`${section}.${listKey}`)) return;
+        this.#removedElsewhere.clear();
+        this.#read();
       }),
     );
     this.#owned.add(secrets.onDidChange((connectionId) => this.#active.get(connectionId)?.opened.renew()));
@@ -107,6 +111,7 @@ export class ConnectionRegistry implements Disposable {
     if (index === -1) list.push(setting);
     else list[index] = this.#parts?.keepUnusable(list[index], setting) ?? setting;
     await writeList(list);
+    if (this.#removedElsewhere.delete(setting.id)) this.#read();
   }
 
   /** Starts the built-in aggregators anew with what they are to be configured with now. */
@@ -131,18 +136,33 @@ export class ConnectionRegistry implements Disposable {
 
   #read(): void {
     if (this.#parts === null) return;
-    const { connections, problems } = this.#parts.parse(userValue(listKey));
+    const { connections: listed, problems } = this.#parts.parse(userValue(listKey));
+    const connections = listed.filter(({ id }) => !this.#removedElsewhere.has(id));
     const before = new Map(this.#settings.map((setting) => [setting.id, JSON.stringify(setting)]));
     this.#settings = connections;
     this.#problems = problems;
     const wanted = new Map(connections.filter((entry) => entry.enabled).map((entry) => [entry.id, entry]));
-    for (const id of [...this.#active.keys()]) if (!wanted.has(id)) this.#close(id);
+    for (const [id, { setting, opened }] of [...this.#active]) {
+      if (wanted.get(id)?.kind === setting.kind) continue;
+      this.#close(id);
+      opened.end();
+    }
     for (const [id, setting] of wanted) {
       if (this.#active.has(id) && before.get(id) === JSON.stringify(setting)) continue;
       this.#close(id);
-      this.#openNow(this.#parts.open(setting), setting);
+      this.#openNow(
+        this.#parts.open(setting, () => this.#drop(id)),
+        setting,
+      );
     }
     this.#changed.fire();
+  }
+
+  #drop(connectionId: string): void {
+    if (!this.#active.has(connectionId)) return;
+    this.#removedElsewhere.add(connectionId);
+    this.#close(connectionId);
+    this.#read();
   }
 
   #openNow(opened: OpenedConnection, setting: ConnectionSetting): void {

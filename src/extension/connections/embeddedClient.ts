@@ -64,7 +64,7 @@ export class EmbeddedClient implements HttpClient {
     return (await this.#ensureRunning()).client.openSocket(path, protocol, handlers);
   }
 
-  /** Ends the server; the next request starts another. */
+  /** Lets the server go; the next request asks for one anew. */
   restart(): void {
     const running = this.#running;
     this.#running = null;

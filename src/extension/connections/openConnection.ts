@@ -15,6 +15,7 @@ import { createNetBoxClient, type NetBoxClient } from '../../client/netboxClient
 import type { AggregatorConfigInput } from '../../contract/aggregatorConfig.ts';
 import { toActor } from '../../contract/intent/actorName.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
+import { demoAddress } from '../demo/demoAddress.ts';
 import type { AggregatorSetting, ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
 import type { ProxySetting } from '../settings/proxySetting.ts';
 import type { SecretReading } from '../storage/connectionSecrets.ts';
@@ -30,6 +31,8 @@ export interface OpenedConnection extends Disposable {
   readonly consoles: ConsoleClient;
   /** Takes a changed secret into use; the picture stays. */
   readonly renew: () => void;
+  /** Ends what would outlive the window, for a connection that was removed or switched off. */
+  readonly end: () => void;
   readonly simulatorAdmin: () => Promise<{ readonly url: string; readonly token: string } | null>;
   /** Who may act on an embedded server; `null` for other servers and before it runs. */
   readonly identities: () => Promise<Identities | null>;
@@ -54,6 +57,10 @@ export interface OpenConnectionOptions {
   readonly programFolder: string;
   /** Folder for the stores of embedded connections; `null`: none is kept. */
   readonly storeFolder: string | null;
+  /** The folder that all windows of the user have in common; by it they find the same demo. */
+  readonly userFolder: string;
+  /** Called when another window has removed the demo or switched it off. */
+  readonly onRemovedElsewhere?: () => void;
   readonly pollIntervalMs: () => number;
   readonly proxy: () => ProxySetting;
   /** How long embedded connections keep their timeline, days. */
@@ -82,6 +89,12 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
     renew() {
       client.renew();
       connection.reconnect();
+    },
+    end() {
+      if (setting.kind !== 'demo') return;
+      import('../demo/sharedDemo.ts')
+        .then(({ endDemo }) => endDemo(addressOfDemo(setting, options)))
+        .catch((error: unknown) => options.logger.warn('the demo could not be ended', { error }));
     },
     dispose() {
       connection.dispose();
@@ -127,23 +140,26 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
   }
   const start = async (): Promise<EmbeddedAggregator> => {
     const host = { programFolder: options.programFolder, logger: options.logger, proxy: options.proxy() };
-    const { startDemo, startEmbeddedAggregator } = await import('../aggregatorHost.ts');
-    return setting.kind === 'demo'
-      ? startDemo(host)
-      : startEmbeddedAggregator(
-          {
-            ...(await proxmoxConfig(setting, options.secrets)),
-            ...storeOf(setting, options),
-            ...(await netboxPart(setting, options)),
-            history: { retentionDays: options.timelineDays() },
-          },
-          [toActor(userInfo().username)],
-          host,
-        );
+    if (setting.kind === 'demo')
+      return (await import('../demo/sharedDemo.ts')).joinDemo(addressOfDemo(setting, options), {
+        ...host,
+        onRemoved: () => options.onRemovedElsewhere?.(),
+      });
+    const { startEmbeddedAggregator } = await import('../aggregatorHost.ts');
+    return startEmbeddedAggregator(
+      {
+        ...(await proxmoxConfig(setting, options.secrets)),
+        ...storeOf(setting, options),
+        ...(await netboxPart(setting, options)),
+        history: { retentionDays: options.timelineDays() },
+      },
+      [toActor(userInfo().username)],
+      host,
+    );
   };
   let acting: string | null = null;
-  const identityOf = ({ identities }: EmbeddedAggregator): EmbeddedIdentity =>
-    identities.find(({ actor }) => actor === acting) ?? identities[0];
+  const identityOf = ({ identities, lastActor }: EmbeddedAggregator): EmbeddedIdentity =>
+    identities.find(({ actor }) => actor === (acting ?? lastActor)) ?? identities[0];
   const embedded = new EmbeddedClient(start, (server) =>
     connectEmbedded(server.url, () => identityOf(server).apiKey, options.logger),
   );
@@ -157,6 +173,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
         current: identityOf(server).actor,
         use(actor) {
           acting = actor;
+          server.noteActor?.(actor);
         },
       };
     },
@@ -164,6 +181,14 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
     renew: () => embedded.restart(),
     dispose: () => embedded.dispose(),
   };
+}
+
+/** All windows of a user share it. Another version of the extension has other programs, and a demo of its own. */
+function addressOfDemo(
+  { id }: ConnectionSetting,
+  { userFolder, programFolder }: OpenConnectionOptions,
+): string {
+  return demoAddress([userFolder, programFolder, id]);
 }
 
 /** The part of an aggregator's configuration that is about NetBox. */

@@ -1,0 +1,136 @@
+import { rmSync } from 'node:fs';
+import { createServer, type Server, type Socket } from 'node:net';
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import { type Logger, nullLogger } from '../../base/logger.ts';
+import { makeFolderOf, reach, removeFolderOf } from './demoAddress.ts';
+import { hear, say, windowMessageSchema } from './demoMessages.ts';
+import type { DemoServices } from './demoServices.ts';
+
+/** How long a demo waits for a window after the last one left, milliseconds: a reload on a busy machine takes up to a minute. */
+export const lingerMs = 2 * 60_000;
+
+/**
+ * Holds one demo for all windows of a user. A window is there as long as its socket is open, which the operating system
+ * closes however the window ends. The keys are in memory only, and are handed to whoever joins.
+ */
+export class DemoKeeper {
+  readonly #server: Server;
+  readonly #address: string;
+  readonly #clock: Clock;
+  readonly #services: Promise<DemoServices>;
+  readonly #sockets = new Set<Socket>();
+  readonly #windows = new Set<Socket>();
+  #linger: Disposable | null = null;
+  /** Who was chosen last in any window: a reloaded one goes on as that person. */
+  #actor: string | null = null;
+
+  /** Resolves when the demo has ended and nothing is left of it. */
+  readonly ended: Promise<void>;
+
+  /** Listens at the address and starts the demo; `null` when another keeper is there already. */
+  static async open(
+    address: string,
+    clock: Clock,
+    start: (logger: Logger) => Promise<DemoServices>,
+  ): Promise<DemoKeeper | null> {
+    const server = await claim(address);
+    return server === null ? null : new DemoKeeper(server, address, clock, start);
+  }
+
+  private constructor(
+    server: Server,
+    address: string,
+    clock: Clock,
+    start: (logger: Logger) => Promise<DemoServices>,
+  ) {
+    this.#server = server;
+    this.#address = address;
+    this.#clock = clock;
+    server.on('connection', (socket) => this.#accept(socket));
+    this.#services = start({ ...nullLogger, debug: (line) => this.#log(line) });
+    this.#services.then(
+      ({ ended }) => ended.then(() => this.end()),
+      // The window that asks is told why.
+      () => undefined,
+    );
+    this.ended = new Promise((resolve) => server.once('close', resolve))
+      .then(() => this.#services)
+      .then(
+        (services) => services.stop(),
+        () => undefined,
+      );
+    this.#waitForWindow();
+  }
+
+  /** Ends the demo for all windows. The address is free at once. */
+  end(): void {
+    if (!this.#server.listening) return;
+    this.#server.close();
+    removeFolderOf(this.#address);
+    this.#linger?.dispose();
+    for (const socket of this.#sockets) socket.destroySoon();
+  }
+
+  #accept(socket: Socket): void {
+    this.#sockets.add(socket);
+    socket.once('close', () => {
+      this.#sockets.delete(socket);
+      if (this.#windows.delete(socket) && this.#windows.size === 0) this.#waitForWindow();
+    });
+    hear(socket, windowMessageSchema, (message) => {
+      if (message.kind === 'join') void this.#join(socket);
+      else if (message.kind === 'actAs') this.#actor = message.actor;
+      else this.#remove();
+    });
+  }
+
+  async #join(socket: Socket): Promise<void> {
+    this.#windows.add(socket);
+    this.#linger?.dispose();
+    try {
+      const { access } = await this.#services;
+      say(socket, { kind: 'joined', access, actor: this.#actor ?? access.identities[0].actor });
+    } catch (error) {
+      say(socket, { kind: 'failed', reason: error instanceof Error ? error.message : String(error) });
+      this.end();
+    }
+  }
+
+  #remove(): void {
+    for (const socket of this.#windows) say(socket, { kind: 'removed' });
+    this.end();
+  }
+
+  #waitForWindow(): void {
+    if (this.#server.listening) this.#linger = this.#clock.setTimeout(() => this.end(), lingerMs);
+  }
+
+  #log(line: string): void {
+    for (const socket of this.#windows) say(socket, { kind: 'log', line });
+  }
+}
+
+/** A server at the address; `null` when another one answers there. */
+async function claim(address: string): Promise<Server | null> {
+  makeFolderOf(address);
+  const server = await listen(address);
+  if (server !== null) return server;
+  const other = await reach(address);
+  other?.destroy();
+  if (other !== null) return null;
+  // A keeper that was killed leaves its socket behind.
+  rmSync(address, { force: true });
+  return listen(address);
+}
+
+/** `null` when the address is taken. */
+function listen(address: string): Promise<Server | null> {
+  return new Promise((resolve, reject) => {
+    const server = createServer();
+    server.once('error', (error: NodeJS.ErrnoException) =>
+      error.code === 'EADDRINUSE' ? resolve(null) : reject(error),
+    );
+    server.listen(address, () => resolve(server));
+  });
+}

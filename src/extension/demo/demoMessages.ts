@@ -1,0 +1,55 @@
+// What a window and the keeper of the demo say to each other: one JSON value a line.
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import * as z from 'zod';
+
+const loopbackUrl = z.url({ protocol: /^https?$/, hostname: /^127\.0\.0\.1$/ });
+const identity = z.object({ actor: z.string(), apiKey: z.string() });
+
+const accessSchema = z.object({
+  url: loopbackUrl,
+  identities: z.tuple([identity], identity).readonly(),
+  simulatorAdmin: z.object({ url: loopbackUrl, token: z.string() }),
+});
+
+/** How to reach the aggregator and the simulator of a demo. */
+export type DemoAccess = z.infer<typeof accessSchema>;
+
+export const windowMessageSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('join') }),
+  z.object({ kind: z.literal('actAs'), actor: z.string() }),
+  z.object({ kind: z.literal('end') }),
+]);
+export type WindowMessage = z.infer<typeof windowMessageSchema>;
+
+export const keeperMessageSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('joined'), access: accessSchema, actor: z.string() }),
+  z.object({ kind: z.literal('failed'), reason: z.string() }),
+  z.object({ kind: z.literal('removed') }),
+  z.object({ kind: z.literal('log'), line: z.string() }),
+]);
+export type KeeperMessage = z.infer<typeof keeperMessageSchema>;
+
+/** Sends a message, unless the other side has left. */
+export function say(socket: Socket, message: WindowMessage | KeeperMessage): void {
+  if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
+}
+
+/** Calls back with every message that arrives. Whoever says anything else is hung up on. */
+export function hear<T>(socket: Socket, schema: z.ZodType<T>, listener: (message: T) => void): void {
+  createInterface({ input: socket })
+    .on('error', () => socket.destroy())
+    .on('line', (line) => {
+      const parsed = schema.safeParse(parseJson(line));
+      if (parsed.success) listener(parsed.data);
+      else socket.destroy();
+    });
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

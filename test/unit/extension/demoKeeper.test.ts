@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { chmodSync, existsSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { waitUntil } from '../../../scripts/lib/processes.ts';
+import { nullLogger } from '../../../src/base/logger.ts';
+import { demoAddress, makeFolderOf } from '../../../src/extension/demo/demoAddress.ts';
+import { DemoKeeper, lingerMs } from '../../../src/extension/demo/demoKeeper.ts';
+import type { DemoServices } from '../../../src/extension/demo/demoServices.ts';
+import { endDemo, joinDemo } from '../../../src/extension/demo/sharedDemo.ts';
+import { FakeClock } from '../../support/fakeClock.ts';
+
+describe('the keeper of the demo', () => {
+  let address: string;
+  let clock: FakeClock;
+  let keepers: DemoKeeper[];
+  let running: number;
+  let removals: number;
+  let crash: () => void;
+
+  const startServices = async (): Promise<DemoServices> => {
+    running += 1;
+    return {
+      access: {
+        url: 'http://127.0.0.1:1',
+        identities: [
+          { actor: 'mira', apiKey: randomUUID() },
+          { actor: 'tom', apiKey: randomUUID() },
+        ],
+        simulatorAdmin: { url: 'http://127.0.0.1:2', token: randomUUID() },
+      },
+      ended: new Promise((resolve) => {
+        crash = resolve;
+      }),
+      stop: async () => {
+        running -= 1;
+      },
+    };
+  };
+  const open = async (start = startServices): Promise<DemoKeeper> => {
+    const keeper = await DemoKeeper.open(address, clock, start);
+    assert.ok(keeper !== null);
+    keepers.push(keeper);
+    return keeper;
+  };
+  const join = () =>
+    joinDemo(address, {
+      programFolder: path.dirname(address),
+      logger: nullLogger,
+      onRemoved: () => {
+        removals += 1;
+      },
+    });
+  const waitForLingering = () => waitUntil('the keeper to wait', () => clock.pendingTimers === 1, 5_000, 5);
+
+  beforeEach(() => {
+    address = demoAddress([randomUUID()]);
+    clock = new FakeClock();
+    keepers = [];
+    running = 0;
+    removals = 0;
+  });
+  afterEach(async () => {
+    for (const keeper of keepers) keeper.end();
+    await Promise.all(keepers.map(({ ended }) => ended));
+    rmSync(path.dirname(address), { recursive: true, force: true });
+  });
+
+  it('gives a window that comes back the same keys, and the person who was chosen', async () => {
+    await open();
+    const before = await join();
+    assert.equal(before.lastActor, 'mira');
+    before.noteActor?.('tom');
+    before.dispose();
+    await waitForLingering();
+    await clock.advance(lingerMs - 1);
+    const after = await join();
+    assert.deepEqual(after.identities, before.identities);
+    assert.equal(after.lastActor, 'tom');
+    assert.equal(clock.pendingTimers, 0);
+  });
+
+  it('stays while one window does, and leaves nothing some time after the last', async () => {
+    const keeper = await open();
+    const [first, second] = [await join(), await join()];
+    first.dispose();
+    await first.ended;
+    await clock.advance(10 * lingerMs);
+    (await join()).dispose();
+    second.dispose();
+    await waitForLingering();
+    await clock.advance(lingerMs);
+    await keeper.ended;
+    assert.equal(running, 0);
+    assert.ok(!existsSync(path.dirname(address)));
+  });
+
+  it('ends when no window ever joins', async () => {
+    const keeper = await open();
+    await clock.advance(lingerMs);
+    await keeper.ended;
+    assert.equal(running, 0);
+  });
+
+  it('ends for all windows when one removes the demo, and makes room for the next at once', async () => {
+    await open();
+    const other = await join();
+    await endDemo(address);
+    await open();
+    await other.ended;
+    assert.equal(removals, 1);
+    assert.notDeepEqual((await join()).identities, other.identities);
+  });
+
+  it('ends when its simulator or aggregator does', async () => {
+    const keeper = await open();
+    const joined = await join();
+    crash();
+    await Promise.all([joined.ended, keeper.ended]);
+    assert.equal(removals, 0);
+    assert.equal(running, 0);
+  });
+
+  it('tells the window why the demo did not start', async () => {
+    const keeper = await open(() => Promise.reject(new Error('simulator ended before it was ready')));
+    await assert.rejects(join(), /simulator ended before it was ready/);
+    await keeper.ended;
+  });
+
+  it('starts no second demo where one runs', async () => {
+    await open();
+    assert.equal(await DemoKeeper.open(address, clock, startServices), null);
+    assert.equal(running, 1);
+  });
+
+  it('takes the place of one that was killed', async () => {
+    makeFolderOf(address);
+    const listenAndDie =
+      "require('node:net').createServer().listen(process.argv[1], () => process.kill(process.pid, 'SIGKILL'))";
+    spawnSync(process.execPath, ['-e', listenAndDie, address]);
+    assert.ok(existsSync(address));
+    await open();
+    assert.equal((await join()).lastActor, 'mira');
+  });
+
+  it('hands out no keys in a folder that others can open', async () => {
+    makeFolderOf(address);
+    chmodSync(path.dirname(address), 0o755);
+    await assert.rejects(open(), /not a folder that only you can open/);
+    await assert.rejects(join(), /not a folder that only you can open/);
+    assert.equal(running, 0);
+  });
+});
