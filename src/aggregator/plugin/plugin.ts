@@ -6,7 +6,7 @@ import type { PveClusterReader } from '../collect/clusterReader.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { IntentService } from '../intent/intentService.ts';
 import { fleetAccess } from '../netbox/fleetAccess.ts';
-import { openNetBox } from '../netbox/openNetBox.ts';
+import { clientOptionsOf, openNetBox } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import type { Store } from '../store/store.ts';
 import { AddedClusters } from './addedClusters.ts';
@@ -16,6 +16,7 @@ import { NetBoxDeletions } from './netboxDeletions.ts';
 import { PluginEndpoints } from './pluginEndpoints.ts';
 import { PluginNetBoxPlace } from './pluginNetBox.ts';
 import { readAnew } from './stages/readAnew.ts';
+import { SharingClient } from './stages/sharingClient.ts';
 import { StageRunner } from './stages/stageRunner.ts';
 
 export interface PluginOptions {
@@ -75,7 +76,7 @@ export class Plugin implements Disposable {
     });
     this.stages = new StageRunner({
       clock,
-      openClient: (place) => openNetBox(place, readFileSync),
+      openClient: (place) => new SharingClient(clientOptionsOf(place, readFileSync), clock),
       openFleet: (cluster, onProgress) => {
         const own = clusters.readers.filter(({ key }) => key === cluster);
         const only = {
@@ -117,6 +118,7 @@ export class Plugin implements Disposable {
   dispose(): void {
     this.#isDisposed = true;
     this.#following?.dispose();
+    this.stages.dispose();
   }
 
   #follow(): void {

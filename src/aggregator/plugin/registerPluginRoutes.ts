@@ -1,7 +1,11 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { PluginNetBoxRow, PluginProxmoxRow } from '../../contract/plugin/pluginEndpoints.ts';
+import type {
+  PluginNetBox,
+  PluginNetBoxRow,
+  PluginProxmoxRow,
+} from '../../contract/plugin/pluginEndpoints.ts';
 import { pluginNetBoxSchema, pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import type { SelectorQuery } from '../../contract/routes.ts';
@@ -57,12 +61,13 @@ export function registerPluginRoutes(
     const record = await netbox.find();
     return record === null ? [] : [toNetBoxRow(record)];
   });
-  registrar.route(pluginRoutes.registerNetBox, ({ body }, request) =>
-    refusing(async () => toNetBoxRow(await netbox.save(body, changerOf(request)))),
-  );
-  registrar.route(pluginRoutes.changeNetBox, ({ body }, request) =>
-    refusing(async () => toNetBoxRow(await netbox.save(body, changerOf(request)))),
-  );
+  // Every job begins with this, and writes records of the plugin itself before its first stage.
+  const saveNetBox = ({ body }: { readonly body: Partial<PluginNetBox> }, request: FastifyRequest) => {
+    plugin.stages.noteNewJob();
+    return refusing(async () => toNetBoxRow(await netbox.save(body, changerOf(request))));
+  };
+  registrar.route(pluginRoutes.registerNetBox, saveNetBox);
+  registrar.route(pluginRoutes.changeNetBox, saveNetBox);
 
   registrar.route(pluginRoutes.encryptionStatus, async () => ({
     attestation_version: 1,

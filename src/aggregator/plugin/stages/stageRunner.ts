@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { type Clock, delay } from '../../../base/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { stagePaths } from '../../../contract/plugin/stageRoutes.ts';
@@ -8,12 +8,12 @@ import type { AdoptionQuestion, Change, NetBoxPlan } from '../../../netbox/plan.
 import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type FleetAccess, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import { nameOfKey } from '../../netbox/nameOfKey.ts';
-import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { subjectOfGuest } from '../../netbox/subjects.ts';
-import { takeUpdateLock } from '../../netbox/updateLock.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
+import { type HeldNetBox, JobHold } from './jobHold.ts';
+import type { SharingClient } from './sharingClient.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { stageOf } from './stageScope.ts';
 
@@ -31,6 +31,8 @@ export interface StageRequest {
   readonly stage: StageName;
   /** Key of the cluster. */
   readonly cluster: string;
+  /** Keys of all clusters that the job may be about. */
+  readonly registered: readonly string[];
   readonly netbox: ResolvedNetBox;
   /** Schema of the branch of NetBox that is read and written instead; `null` for none. */
   readonly branch: string | null;
@@ -46,7 +48,7 @@ export interface StageRequest {
 export class ClusterFailure extends Error {}
 
 export interface StageRunnerOptions {
-  readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
+  readonly openClient: (netbox: ResolvedNetBox) => SharingClient;
   /** One cluster alone. */
   readonly openFleet: (cluster: string, onProgress: (progress: SyncProgress) => void) => FleetAccess;
   readonly clock: Clock;
@@ -58,29 +60,39 @@ interface Comparison {
   readonly plan: NetBoxPlan;
   readonly staged: StagedPlan;
   readonly done: Set<StageName>;
-  /** When its last stage ended, on the monotonic clock. */
-  usedAtMs: number;
 }
 
-/** How long the next stage of a job may go on with the comparison of the one before, milliseconds. */
-const keptMs = 60_000;
-
-/** How long another update of the same NetBox is waited for, and the pause between looks, milliseconds. */
-const lockWaitMs = 30 * 60_000;
-const lockPauseMs = 500;
+/** What the stages of a job leave for the next. */
+interface JobMemory {
+  /** By what was compared, and how. */
+  readonly comparisons: Map<string, Comparison>;
+  /** Keys of the clusters that were compared, and of those whose last stage has ended. */
+  readonly compared: Set<string>;
+  readonly ended: Set<string>;
+}
 
 const order = Object.keys(stagePaths) as StageName[];
 
 /**
  * Writes the difference between a cluster and NetBox in the stages of the plugin's jobs. Both sides are read once for a job: each
- * stage goes on with what the one before has left. One that comes again, because it failed, begins with a new comparison.
+ * stage goes on with what the one before has left, and each cluster with the lists that the one before has read. A stage that comes
+ * again, because it failed, begins with a new comparison.
  */
-export class StageRunner {
+export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
-  readonly #comparisons = new Map<string, Comparison>();
+  readonly #hold: JobHold<JobMemory>;
 
   constructor(options: StageRunnerOptions) {
     this.#options = options;
+    this.#hold = new JobHold({
+      ...options,
+      newMemory: () => ({ comparisons: new Map(), compared: new Set(), ended: new Set() }),
+    });
+  }
+
+  /** Nothing that was read so far is used for the stages that follow. */
+  noteNewJob(): void {
+    this.#hold.outdate();
   }
 
   /**
@@ -92,71 +104,88 @@ export class StageRunner {
     onProgress: (progress: SyncProgress) => void,
     signal: AbortSignal,
   ): Promise<StageResult> {
-    const { clock, openClient } = this.#options;
-    const lock = await this.#lock(request.netbox.url, onProgress, signal);
-    const client = openClient(request.netbox);
-    const stop = (): void => client.dispose();
+    const { stage, cluster, registered, netbox, branch, choice } = request;
+    const onWaiting = (): void => onProgress({ step: 'waiting', done: 0, of: null });
+    const held = await this.#hold.take(netbox, branch, onWaiting, signal);
+    const stop = (): void => held.client.dispose();
     signal.addEventListener('abort', stop, { once: true });
+    let mayGoOn = false;
     try {
-      const { stage, choice, branch, off } = request;
-      if (branch !== null) client.useBranch(branch);
-      const key = JSON.stringify([request.cluster, request.netbox, branch, off, choice?.name]);
-      const { comparison, isNew } = await this.#comparisonFor(key, request, client, onProgress);
-      const { run, plan } = comparison;
-      const { ids } = comparison.staged;
-      const part = comparison.staged.take((change) =>
-        choice === null ? stageOf(change) === stage : choice.isWanted(change, ids),
-      );
-      const outcome = await writePlan(part, client, {
-        clock,
-        message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,
-        onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
-      });
-      comparison.staged.note(outcome.ids);
-      comparison.done.add(stage);
-      comparison.usedAtMs = clock.monotonicMs();
-      if (outcome.failed.length > 0) this.#comparisons.delete(key);
-      const count = (action: Change['action']): number =>
-        outcome.written.filter((change) => change.action === action).length;
-      const missing =
-        choice === null || choice.object === null || outcome.ids.has(choice.object)
-          ? []
-          : [whyMissing(choice.object, plan)];
-      return {
-        created: count('create'),
-        updated: count('update'),
-        deleted: count('remove'),
-        failed: [
-          ...outcome.failed.map(
-            ({ change, why }) => `${kindFacts[change.kind].noun} ${change.label}: ${why}`,
-          ),
-          ...missing,
-        ],
-        hasFailed: hasFailed(outcome),
-        warnings: isNew ? warningsOf(plan) : [],
-      };
+      const result = await this.#write(request, held, onProgress);
+      const { ended } = held.memory;
+      if (stage === order.at(-1)) ended.add(cluster);
+      const isOver = (choice?.object ?? null) !== null || registered.every((key) => ended.has(key));
+      mayGoOn = !isOver && !signal.aborted;
+      return result;
     } finally {
       signal.removeEventListener('abort', stop);
-      client.dispose();
-      lock.dispose();
+      this.#hold.leave(mayGoOn);
     }
   }
 
-  /** The comparison that a stage goes on with, and whether it is a new one. */
-  async #comparisonFor(
-    key: string,
-    { stage, cluster, netbox, off }: StageRequest,
-    client: NetBoxClient,
+  dispose(): void {
+    this.#hold.dispose();
+  }
+
+  async #write(
+    request: StageRequest,
+    held: HeldNetBox<JobMemory>,
     onProgress: (progress: SyncProgress) => void,
-  ): Promise<{ readonly comparison: Comparison; readonly isNew: boolean }> {
-    const { clock, openFleet } = this.#options;
-    for (const [old, { usedAtMs }] of this.#comparisons)
-      if (clock.monotonicMs() - usedAtMs > keptMs) this.#comparisons.delete(old);
-    const known = this.#comparisons.get(key);
+  ): Promise<StageResult> {
+    const { stage, choice } = request;
+    const { comparisons } = held.memory;
+    const key = JSON.stringify([request.cluster, request.netbox, request.off, choice?.name]);
+    const known = comparisons.get(key);
     const isNext =
       known !== undefined && [...known.done].every((done) => order.indexOf(done) < order.indexOf(stage));
-    if (isNext) return { comparison: known, isNew: false };
-    this.#comparisons.delete(key);
+    const comparison = isNext ? known : await this.#compare(request, held, onProgress);
+    const { run, plan, staged } = comparison;
+    const { ids } = staged;
+    const part = staged.take((change) =>
+      choice === null ? stageOf(change) === stage : choice.isWanted(change, ids),
+    );
+    const outcome = await writePlan(part, held.client, {
+      clock: this.#options.clock,
+      message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,
+      onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
+    });
+    staged.note(outcome.ids);
+    comparison.done.add(stage);
+    // Other plans may want to make what was made now, if only a tag.
+    if (part.changes.length > 0) comparisons.clear();
+    if (outcome.failed.length === 0) comparisons.set(key, comparison);
+    const count = (action: Change['action']): number =>
+      outcome.written.filter((change) => change.action === action).length;
+    const missing =
+      choice === null || choice.object === null || outcome.ids.has(choice.object)
+        ? []
+        : [whyMissing(choice.object, plan)];
+    return {
+      created: count('create'),
+      updated: count('update'),
+      deleted: count('remove'),
+      failed: [
+        ...outcome.failed.map(({ change, why }) => `${kindFacts[change.kind].noun} ${change.label}: ${why}`),
+        ...missing,
+      ],
+      hasFailed: hasFailed(outcome),
+      warnings: isNext ? [] : warningsOf(plan),
+    };
+  }
+
+  async #compare(
+    { cluster, netbox, off, choice }: StageRequest,
+    { client, memory }: HeldNetBox<JobMemory>,
+    onProgress: (progress: SyncProgress) => void,
+  ): Promise<Comparison> {
+    const { openFleet } = this.#options;
+    // Whoever asks for a cluster once more, or for one object, means NetBox as it is now.
+    if (memory.compared.has(cluster) || choice !== null) {
+      client.forget();
+      memory.compared.clear();
+      memory.ended.clear();
+    }
+    memory.compared.add(cluster);
     const fleet = openFleet(cluster, onProgress);
     const templates = new Set<string>();
     const { plan, unread } = await compareWithNetBox({
@@ -178,33 +207,12 @@ export class StageRunner {
     });
     const [missing] = unread;
     if (missing !== undefined) throw new ClusterFailure(`${missing.cluster} ${missing.why}`);
-    const comparison: Comparison = {
+    return {
       run: randomBytes(4).toString('hex'),
       plan,
       staged: new StagedPlan(withoutSwitchedOff(plan, () => off, templates)),
       done: new Set(),
-      usedAtMs: clock.monotonicMs(),
     };
-    this.#comparisons.set(key, comparison);
-    return { comparison, isNew: true };
-  }
-
-  async #lock(
-    url: string,
-    onProgress: (progress: SyncProgress) => void,
-    signal: AbortSignal,
-  ): Promise<Disposable> {
-    const { clock } = this.#options;
-    const untilMs = clock.monotonicMs() + lockWaitMs;
-    for (;;) {
-      const lock = takeUpdateLock(url, clock);
-      if (lock !== null) return lock;
-      if (clock.monotonicMs() > untilMs)
-        throw new Error('another update of this NetBox runs and does not end');
-      onProgress({ step: 'waiting', done: 0, of: null });
-      await delay(clock, lockPauseMs);
-      signal.throwIfAborted();
-    }
   }
 }
 

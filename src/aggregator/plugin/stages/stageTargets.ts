@@ -14,7 +14,7 @@ import type { StageRequest } from './stageRunner.ts';
 export async function stageTargets(
   plugin: Plugin,
   query: StageQuery,
-): Promise<Pick<StageRequest, 'cluster' | 'netbox' | 'branch' | 'off'>[]> {
+): Promise<Pick<StageRequest, 'cluster' | 'registered' | 'netbox' | 'branch' | 'off'>[]> {
   const netbox = await plugin.netbox.resolve().catch((error: unknown) => {
     throw error instanceof RegistrationRefusal ? ReplyError.application(422, error.message) : error;
   });
@@ -31,6 +31,7 @@ export async function stageTargets(
     throw ReplyError.application(422, 'No Proxmox endpoint of these numbers is registered and enabled.');
   return [...chosen].map(([cluster, site]) => ({
     cluster,
+    registered: [...clusters.values()],
     branch: query.netbox_branch_schema_id || null,
     off: switchedOff(query),
     netbox: {

@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict';
+import { clientOptionsOf } from '../../../../src/aggregator/netbox/openNetBox.ts';
+import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
+import { nextStageMs } from '../../../../src/aggregator/plugin/stages/jobHold.ts';
+import { SharingClient } from '../../../../src/aggregator/plugin/stages/sharingClient.ts';
+import { type StageChoice, StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';
+import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
+import { type StageName, stagePaths } from '../../../../src/contract/plugin/stageRoutes.ts';
+import type { FleetSource } from '../../../../src/netbox/source.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
+import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
+import { type NetBoxUnderTest, startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
+
+const vms = '/virtualization/virtual-machines/';
+const stages = Object.keys(stagePaths) as StageName[];
+
+const fleetAt = (key: string, vmid: number, tags = ['web']): FleetSource =>
+  fleetOf({
+    key,
+    cluster: { name: key },
+    nodes: [{ ip: `192.0.2.${vmid}` }],
+    guests: { [vmid]: { name: `${key}-web`, tags } },
+  });
+
+describe("the stages of one of the plugin's jobs", () => {
+  let netbox: NetBoxUnderTest;
+  let clock: FakeClock;
+  let runner: StageRunner;
+  let fleets: Record<string, FleetSource>;
+
+  beforeEach(async () => {
+    netbox = await startStandIn();
+    clock = new FakeClock();
+    fleets = { east: fleetAt('east', 101), west: fleetAt('west', 102) };
+    runner = new StageRunner({
+      clock,
+      openClient: (place) =>
+        new SharingClient(
+          clientOptionsOf(place, () => new Uint8Array()),
+          clock,
+        ),
+      openFleet: (cluster) => {
+        const source = fleets[cluster] ?? assert.fail();
+        return { refresh: async () => source.records, readParts: async () => source };
+      },
+    });
+  });
+  afterEach(async () => {
+    runner.dispose();
+    await netbox.stop();
+  });
+
+  const run = async (cluster: string, own = stages, choice: StageChoice | null = null): Promise<void> => {
+    const { url, token } = netbox;
+    const place = { ...netboxConfigSchema.parse({ url, token }), token };
+    const request = { cluster, registered: ['east', 'west'], netbox: place, branch: null, off: [], choice };
+    for (const stage of own) {
+      const signal = new AbortController().signal;
+      const { failed } = await runner.run(
+        { ...request, stage, startedBy: 'netbox' },
+        () => undefined,
+        signal,
+      );
+      assert.deepEqual(failed, []);
+    }
+  };
+  const runBoth = async (): Promise<void> => {
+    for (const cluster of ['east', 'west']) await run(cluster);
+  };
+  /** What NetBox was asked during some work. */
+  const sentBy = async (work: () => Promise<void>): Promise<string[]> => {
+    const { requests } = netbox.standIn ?? assert.fail();
+    const before = requests.length;
+    await work();
+    return requests.slice(before).map(({ method, path }) => `${method} ${path}`);
+  };
+  const isFree = (): boolean => {
+    const lock = takeUpdateLock(netbox.url, clock);
+    lock?.dispose();
+    return lock !== null;
+  };
+  const editWest = async (): Promise<void> =>
+    netbox.change(vms, Number((await netbox.named(vms, 'west-web')).id), { vcpus: 99 });
+  const isWestMended = async (): Promise<boolean> => (await netbox.named(vms, 'west-web')).vcpus !== 99;
+
+  it('ask NetBox for no list for the second cluster when nothing has changed', async () => {
+    await runBoth();
+    assert.ok((await sentBy(() => run('east'))).length > 0);
+    assert.deepEqual(
+      (await sentBy(() => run('west'))).filter((request) => request !== 'GET /status/'),
+      [],
+    );
+  });
+
+  it('know for the second cluster the tags and types that the first has made, without asking again', async () => {
+    await run('east');
+    const sent = await sentBy(() => run('west'));
+    assert.deepEqual(
+      sent.filter((request) => /tags|device-types|device-roles|platforms|manufacturers/.test(request)),
+      [],
+    );
+    for (const fleet of Object.values(fleets))
+      assert.deepEqual((await update(netbox, fleet, { isDryRun: true })).plan.changes, []);
+  });
+
+  it('read machines anew for the second cluster once the first has written any', async () => {
+    await runBoth();
+    fleets.east = fleetAt('east', 101, ['shop']);
+    await run('east');
+    assert.ok((await sentBy(() => run('west'))).includes(`GET ${vms}`));
+  });
+
+  const ends: [string, () => unknown][] = [
+    ['a new job has begun', () => runner.noteNewJob()],
+    ['no stage came for a while', () => clock.advance(nextStageMs)],
+    ['a cluster is asked for once more', () => run('east')],
+  ];
+  for (const [when, end] of ends)
+    it(`see what people changed in NetBox when ${when}`, async () => {
+      await runBoth();
+      await run('east');
+      await editWest();
+      await end();
+      await run('west');
+      assert.equal(await isWestMended(), true);
+    });
+
+  it('use no list that is older than a minute, however long the job goes on', async () => {
+    await runBoth();
+    await run('east', ['devices']);
+    await editWest();
+    for (const stage of stages.slice(1)) {
+      await clock.advance(nextStageMs - 1);
+      await run('east', [stage]);
+    }
+    await run('west');
+    assert.equal(await isWestMended(), true);
+  });
+
+  it('keep other updates away until the last one has ended, or none follows', async () => {
+    await run('east', ['devices']);
+    assert.equal(isFree(), false);
+    await clock.advance(nextStageMs);
+    assert.equal(isFree(), true);
+    await run('east');
+    assert.equal(isFree(), false);
+    await run('west');
+    assert.equal(isFree(), true);
+  });
+
+  it('make nothing twice that a single object has got between two of them', async () => {
+    await run('east', stages.slice(0, 3));
+    const whole: StageChoice = {
+      name: 'one',
+      object: null,
+      isWanted: ({ subject }) => subject === 'vm:east/101',
+    };
+    await run('east', ['virtual-machines'], whole);
+    await run('east', stages.slice(3));
+    assert.equal((await netbox.all('/dcim/mac-addresses/')).length, 1);
+  });
+});
