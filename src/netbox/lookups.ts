@@ -2,6 +2,7 @@ import { hostOf } from './addressObjects.ts';
 import { linkedId, type NotedKind, ownName } from './identities.ts';
 import { type NetBoxKind, pluginKinds } from './kinds.ts';
 import { isSameName } from './matching.ts';
+import { isListNeeded } from './nestedObjects.ts';
 import { fieldOf, isMarked, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
@@ -59,7 +60,7 @@ function unnoted(kind: NotedKind, wanted: WantedObjects, present: PresentObjects
 export function namesNewThings(wanted: WantedObjects, present: PresentObjects): boolean {
   return (
     (['cluster', 'device', 'vm'] as const).some((kind) => namesToLookFor(kind, wanted, present).length > 0) ||
-    wanted.ofKind('deviceType').length > present.all('deviceType').length ||
+    isListNeeded('deviceType', wanted, present) ||
     wanted.ofKind('site').some(({ isExpected }) => isExpected) ||
     wanted.ofKind('vm').some(({ fields }) => fields.platform?.upkeep === 'always')
   );
@@ -81,6 +82,7 @@ const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
   snapshot: 'vm',
   backup: 'vm',
   task: 'vm',
+  replication: 'vm',
 };
 
 /** Kinds of the plugin's records that were not asked for so far, and of which there may be any: none is without its owner. */

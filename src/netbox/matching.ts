@@ -1,6 +1,7 @@
 import { hostOf } from './addressObjects.ts';
 import { Identities, type NotedKind, ownName } from './identities.ts';
 import { kindFacts, type NetBoxKind } from './kinds.ts';
+import { isInUse } from './nestedObjects.ts';
 import { PartsByHand } from './partsByHand.ts';
 import {
   fieldOf,
@@ -227,6 +228,9 @@ export class Matching {
   }
 
   #customField(wanted: WantedObject): Match {
+    // Nothing names a custom field by its number.
+    if (!this.#present.wasAsked('customField') && isInUse(wanted, this.#present))
+      return this.#found({ kind: 'customField', id: 0, row: {} });
     const { name, type, object_types: types } = wanted.fields;
     const object = this.#present.all('customField').find((field) => textOf(field, 'name') === name?.value);
     if (object === undefined) return missing;

@@ -12,22 +12,32 @@ export interface PresentObject {
 /** What was read of NetBox, by kind and number. */
 export class PresentObjects {
   readonly #kinds = new Map<NetBoxKind, Map<number, PresentObject>>();
+  readonly #asked = new Set<NetBoxKind>();
   /** Kinds that could not be read, and why. Nothing is written of them: it might be there. */
   readonly unread = new Map<NetBoxKind, string>();
 
   /** Adds rows of a list; what has no number is left out, and what is there already is replaced. */
   add(kind: NetBoxKind, rows: readonly unknown[]): void {
+    this.#asked.add(kind);
+    this.#take(kind, rows, true);
+  }
+
+  /** Adds what rows of other kinds say of objects; that is less than a list says, and not all there are. */
+  addNested(kind: NetBoxKind, rows: readonly unknown[]): void {
+    this.#take(kind, rows, false);
+  }
+
+  #take(kind: NetBoxKind, rows: readonly unknown[], replaces: boolean): void {
     const objects = this.#kinds.get(kind) ?? new Map<number, PresentObject>();
     this.#kinds.set(kind, objects);
-    for (const row of rows) {
-      if (!isRecord(row) || typeof row.id !== 'number') continue;
-      objects.set(row.id, { kind, id: row.id, row });
-    }
+    for (const row of rows)
+      if (isRecord(row) && typeof row.id === 'number' && (replaces || !objects.has(row.id)))
+        objects.set(row.id, { kind, id: row.id, row });
   }
 
   /** Whether NetBox was asked for objects of a kind, whatever it answered. */
   wasAsked(kind: NetBoxKind): boolean {
-    return this.#kinds.has(kind) || this.unread.has(kind);
+    return this.#asked.has(kind) || this.unread.has(kind);
   }
 
   get(kind: NetBoxKind, id: number): PresentObject | undefined {

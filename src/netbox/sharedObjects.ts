@@ -25,6 +25,7 @@ export const goneTagFields = {
 /** Custom field in which an object remembers where it comes from, see `Memory`. */
 export const memoryField = 'proxbox';
 export const vmidField = 'proxmox_vm_id';
+export const customFieldNames = [memoryField, vmidField] as const;
 
 /** Key of the tag that stands for one of Proxmox. Tags that differ in signs only are one in NetBox. */
 export function tagKey(name: string): string {

@@ -1,4 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
+import { HttpFailure } from '../../http/httpFailure.ts';
 import type { Adopts } from '../../netbox/matching.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { reconcile } from '../../netbox/reconcile.ts';
@@ -8,7 +9,14 @@ import { wantedObjects, whyNotRead } from '../../netbox/wantedObjects.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
 import { endpointsOfClusters, readPluginEndpoints } from './pluginEndpoints.ts';
-import { knowsGuests, lookUpOthers, readGuests, readMembers, readShared } from './readNetBox.ts';
+import {
+  knowsGuests,
+  lookUpOthers,
+  readClusters,
+  readFilters,
+  readGuests,
+  readMembers,
+} from './readNetBox.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { recordsOf, subjectOfGuest } from './subjects.ts';
 
@@ -65,14 +73,17 @@ export interface Comparison {
 /** Reads both sides and tells the difference. Writes nothing, to neither. */
 export async function compareWithNetBox(options: ComparisonOptions): Promise<Comparison> {
   const { client, config, fleet, changed, onProgress } = options;
+  const present = await readClusters(client).catch(async (error: unknown) => {
+    // A token that NetBox refuses altogether is not a matter of clusters.
+    if (!(error instanceof HttpFailure)) await client.get('/status/');
+    throw error;
+  });
   const release = await readRelease(client);
   // Both sides take their time, and neither needs the other for the most of it.
-  const [all, present, registered] = await settled([
+  const [all, registered] = await settled([
     fleet.refresh(),
-    readShared(client, release.hasVmTypes),
-    release.hasPlugin
-      ? readPluginEndpoints(client, config.readsPluginChoices === true)
-      : Promise.resolve(null),
+    readPluginEndpoints(client, config.readsPluginChoices === true),
+    readFilters(client, present, changed !== null),
   ]);
   const only = knowsGuests(present) ? changed : null;
   const records = only === null ? all : recordsOf(all, only);
@@ -102,8 +113,8 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     const why = whyNotRead(cluster);
     return why === null ? [] : [{ cluster: cluster.key, why }];
   });
-  const readClusters = new Set(only === null ? clusters.filter(isWhole).map(({ key }) => key) : []);
-  const plan = reconcile(wanted, present, { adopts: options.adopts, readClusters });
+  const wholeClusters = new Set(only === null ? clusters.filter(isWhole).map(({ key }) => key) : []);
+  const plan = reconcile(wanted, present, { adopts: options.adopts, readClusters: wholeClusters });
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {
     plan: withoutSwitchedOff(plan, (key) => settings.endpoints?.get(key)?.choices?.off ?? [], templates),

@@ -49,6 +49,7 @@ export class NetBoxClient implements Disposable {
   readonly #waiting: (() => void)[] = [];
   #underWay = 0;
   #branch: string | null = null;
+  #apiVersion: string | null = null;
   /** Requests that only read, and those that may have changed something. */
   readonly sent = { reads: 0, writes: 0 };
 
@@ -73,6 +74,11 @@ export class NetBoxClient implements Disposable {
   /** Requests that may be under way at once. */
   get maxAtOnce(): number {
     return this.#options.maxAtOnce;
+  }
+
+  /** Release that NetBox named beside its answers so far (`4.7`); `null` when it did not. */
+  get apiVersion(): string | null {
+    return this.#apiVersion;
   }
 
   /** Sends everything from now on to a branch, named by its schema. */
@@ -133,6 +139,7 @@ export class NetBoxClient implements Disposable {
         ...(body === undefined ? {} : { body }),
         deadlineMs: this.#options.deadlineMs,
       });
+      this.#apiVersion = reply.headers['api-version'] ?? this.#apiVersion;
       return this.#data(reply);
     } finally {
       this.#underWay -= 1;

@@ -38,22 +38,27 @@ export interface NetBoxRelease {
   readonly version: string;
   /** Types of virtual machines came with 4.6. */
   readonly hasVmTypes: boolean;
-  /** Whether the plugin netbox-proxbox is installed. */
-  readonly hasPlugin: boolean;
 }
 
 /** Oldest release whose objects have the form that is written here. */
 const oldest = [4, 5] as const;
 
-/** @throws Error when the release is too old. */
+/**
+ * The release that NetBox named beside its answers. It is asked where a proxy has left that out.
+ *
+ * @throws Error when the release is too old.
+ */
 export async function readRelease(client: NetBoxClient): Promise<NetBoxRelease> {
-  const status = await client.get('/status/');
-  const version = isRecord(status) ? String(status['netbox-version'] ?? '') : '';
+  const version = client.apiVersion ?? (await askForVersion(client));
   const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10) || 0);
   if (major < oldest[0] || (major === oldest[0] && minor < oldest[1]))
     throw new Error(
       `is release ${version === '' ? 'unknown' : version}; ${oldest.join('.')} is the oldest that can be kept`,
     );
-  const plugins = isRecord(status) && isRecord(status.plugins) ? status.plugins : {};
-  return { version, hasVmTypes: major > 4 || minor >= 6, hasPlugin: 'netbox_proxbox' in plugins };
+  return { version, hasVmTypes: major > 4 || minor >= 6 };
+}
+
+async function askForVersion(client: NetBoxClient): Promise<string> {
+  const status = await client.get('/status/');
+  return isRecord(status) ? String(status['netbox-version'] ?? '') : '';
 }

@@ -1,4 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
+import { HttpFailure } from '../../http/httpFailure.ts';
 import { fieldOf, isRecord, type PresentObjects, textOf } from '../../netbox/present.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
@@ -10,14 +11,20 @@ export interface RegisteredEndpoint extends PluginEndpoint {
   readonly addresses: readonly string[];
 }
 
-/** The plugin's Proxmox endpoints. @param withChoices whether what may be written of each is wanted too */
+/**
+ * The plugin's Proxmox endpoints; `null` where NetBox has no such plugin.
+ *
+ * @param withChoices whether what may be written of each is wanted too
+ */
 export async function readPluginEndpoints(
   client: NetBoxClient,
   withChoices = false,
-): Promise<RegisteredEndpoint[]> {
+): Promise<RegisteredEndpoint[] | null> {
   const text = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null);
+  const rows = await listEndpoints(client, withChoices ? choiceFields : []);
+  if (rows === null) return null;
   const general = withChoices ? await readGeneralChoices(client) : null;
-  return (await listEndpoints(client, withChoices ? choiceFields : [])).map(
+  return rows.map(
     ({
       id,
       name,
@@ -76,12 +83,14 @@ export async function endpointsOfClusters(
 async function listEndpoints(
   client: NetBoxClient,
   more: readonly string[],
-): Promise<Readonly<Record<string, unknown>>[]> {
+): Promise<Readonly<Record<string, unknown>>[] | null> {
   try {
     const fields = ['id,name,domain,ip_address,port,site,tenant,node_device_name_template', ...more].join();
     return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
-    if (error instanceof NetBoxRefusal) return [];
+    if (error instanceof NetBoxRefusal) return error.status === 404 ? null : [];
+    // NetBox answers a route that it has not with a web page.
+    if (error instanceof HttpFailure && error.httpStatus === 404) return null;
     throw error;
   }
 }

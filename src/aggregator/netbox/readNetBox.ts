@@ -9,9 +9,10 @@ import {
   recordsToLookFor,
   wantedIds,
 } from '../../netbox/lookups.ts';
+import { isListNeeded, takeNestedObjects } from '../../netbox/nestedObjects.ts';
 import { type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
-import { markSlug, memoryField, SharedObjects, vmidField } from '../../netbox/sharedObjects.ts';
-import { type WantedObject, WantedObjects } from '../../netbox/wanted.ts';
+import { customFieldNames, markSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
+import type { WantedObject, WantedObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 
@@ -83,25 +84,34 @@ export async function readClusterRecords(
   return present.all('pluginCluster');
 }
 
-/** Reads the short lists that are wanted whatever the fleet has. */
-export async function readShared(client: NetBoxClient, hasVmTypes: boolean): Promise<PresentObjects> {
-  const shared = new WantedObjects();
-  new SharedObjects(shared).deviceType();
+/** Reads NetBox's clusters, which every comparison begins with. */
+export async function readClusters(client: NetBoxClient): Promise<PresentObjects> {
   const present = new PresentObjects();
+  await new Reading(client, present).all('cluster');
+  takeNestedObjects(present);
+  return present;
+}
+
+/**
+ * Reads what tells how our objects can be asked for: NetBox refuses a filter by a tag that it has not, and ignores one by such a
+ * custom field.
+ *
+ * @param forSingleGuests whether guests are to be found by their number
+ */
+export async function readFilters(
+  client: NetBoxClient,
+  present: PresentObjects,
+  forSingleGuests: boolean,
+): Promise<void> {
   const read = new Reading(client, present);
   await Promise.all([
-    read.all('tag'),
-    read.all('cluster'),
-    read.any(
-      'customField',
-      'name',
-      shared.ofKind('customField').map(({ label }) => label),
-    ),
-    read.any('deviceType', 'slug', slugsOf('deviceType', shared)),
-    read.all('role'),
-    ...(hasVmTypes ? [read.all('vmType')] : []),
+    isMarkKnown(present) ? null : read.all('tag'),
+    read.any('customField', 'name', forSingleGuests ? customFieldNames : []),
   ]);
-  return present;
+}
+
+function isMarkKnown(present: PresentObjects): boolean {
+  return present.all('tag').some((tag) => textOf(tag, 'slug') === markSlug);
 }
 
 /**
@@ -120,8 +130,7 @@ export async function readMembers(
   if (wanted.ofKind('pluginCluster').length > 0 && namesToLookFor('cluster', wanted, present).length > 0)
     await readClusterRecords(client, present);
   const clusters = clusterIds(wanted, present);
-  const isMarkKnown = present.all('tag').some((tag) => textOf(tag, 'slug') === markSlug);
-  const marked = isMarkKnown ? [markSlug] : [];
+  const marked = isMarkKnown(present) ? [markSlug] : [];
   // What takes NetBox longest comes first, so that nothing long is left for the end.
   await Promise.all([
     read.any('vmInterface', 'cluster_id', clusters),
@@ -175,7 +184,17 @@ export async function lookUpOthers(
   present: PresentObjects,
 ): Promise<void> {
   const read = new Reading(client, present);
+  takeNestedObjects(present);
   await Promise.all([
+    ...(['tag', 'role', 'vmType'] as const)
+      .filter((kind) => isListNeeded(kind, wanted, present))
+      .map((kind) => read.all(kind)),
+    read.any('customField', 'name', isListNeeded('customField', wanted, present) ? customFieldNames : []),
+    read.any(
+      'deviceType',
+      'slug',
+      isListNeeded('deviceType', wanted, present) ? slugsOf('deviceType', wanted) : [],
+    ),
     read.any('device', 'name__ie', namesToLookFor('device', wanted, present)),
     read.any(
       'device',
@@ -199,6 +218,7 @@ export async function lookUpOthers(
     read.any('vmInterface', 'virtual_machine_id', ownersOfUnreadParts('vmInterface', wanted, present)),
     read.any('deviceInterface', 'device_id', ownersOfUnreadParts('deviceInterface', wanted, present)),
   ]);
+  takeNestedObjects(present);
 }
 
 function slugsOf(kind: NetBoxKind, wanted: WantedObjects): string[] {

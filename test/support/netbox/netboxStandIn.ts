@@ -11,6 +11,8 @@ export interface StandInOptions {
   readonly hasPlugin?: boolean;
   /** Whether netbox-branching is installed. All branches share one set of objects here. */
   readonly hasBranches?: boolean;
+  /** False plays a proxy that leaves out the header `API-Version`. */
+  readonly namesRelease?: boolean;
   readonly token?: string;
 }
 
@@ -65,10 +67,11 @@ export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<
       const foreign = standIn.interfere(logged);
       const answer =
         foreign ??
-        asJson(
+        asSent(
           request.headers.authorization === `Bearer ${token}`
             ? answerTo(logged, url.searchParams, tables, release, options)
             : { status: 403, body: { detail: 'Invalid v2 token' } },
+          options.namesRelease === false ? {} : { 'api-version': release },
         );
       response.writeHead(answer.status, { 'content-type': 'application/json', ...answer.headers });
       response.end(answer.body);
@@ -95,8 +98,14 @@ interface Answer {
   readonly body: unknown;
 }
 
-function asJson({ status, body }: Answer) {
-  return { status, body: body === null ? '' : JSON.stringify(body), headers: {} };
+function asSent({ status, body }: Answer, headers: Record<string, string>) {
+  if (status === 404)
+    return {
+      status,
+      body: '<!DOCTYPE html><title>Page Not Found</title>',
+      headers: { 'content-type': 'text/html' },
+    };
+  return { status, body: body === null ? '' : JSON.stringify(body), headers };
 }
 
 function answerTo(
@@ -118,7 +127,7 @@ function answerTo(
   const isMissing =
     (request.path.includes('machine-types') && release === '4.5') ||
     (request.path.startsWith(pluginPath) && !hasPlugin);
-  if (fields === undefined || isMissing) return { status: 404, body: { detail: 'Not found.' } };
+  if (fields === undefined || isMissing) return { status: 404, body: null };
   try {
     switch (request.method) {
       case 'GET':

@@ -4,6 +4,15 @@ import { checkRules } from './netboxRules.ts';
 
 type FieldErrors = Record<string, unknown>;
 
+/** NetBox's names of types of objects, by route. */
+const objectTypes: Readonly<Record<string, string>> = {
+  '/virtualization/clusters/': 'virtualization.cluster',
+  '/virtualization/virtual-machines/': 'virtualization.virtualmachine',
+  '/virtualization/interfaces/': 'virtualization.vminterface',
+  '/dcim/devices/': 'dcim.device',
+  '/dcim/interfaces/': 'dcim.interface',
+};
+
 /** The objects of a NetBox, as they are written: relations and tags as numbers. */
 export class NetBoxTables implements TableView {
   readonly release: string;
@@ -97,10 +106,7 @@ export class NetBoxTables implements TableView {
   /** With what belongs to it; what only names it forgets it. */
   #removeOne(path: string, id: number): void {
     this.rows.get(path)?.delete(id);
-    const type = {
-      '/dcim/interfaces/': 'dcim.interface',
-      '/virtualization/interfaces/': 'virtualization.vminterface',
-    }[path];
+    const type = objectTypes[path];
     for (const [otherPath, fields] of Object.entries(netboxFields))
       for (const row of this.all(otherPath)) {
         const isAssigned =
@@ -178,14 +184,16 @@ export class NetBoxTables implements TableView {
     }
   }
 
+  /** Names of the custom fields that objects of a route have. */
+  #customFieldsOf(path: string): string[] {
+    return this.all('/extras/custom-fields/')
+      .filter((field) => (field.object_types as string[]).includes(objectTypes[path] ?? ''))
+      .map(({ name }) => String(name));
+  }
+
   #customFieldProblem(path: string, values: Row): unknown {
-    const type =
-      { '/virtualization/clusters/': 'virtualization.cluster', '/dcim/devices/': 'dcim.device' }[path] ??
-      'virtualization.virtualmachine';
-    const known = this.all('/extras/custom-fields/').filter((field) =>
-      (field.object_types as string[]).includes(type),
-    );
-    const unknown = Object.keys(values).filter((name) => !known.some((field) => field.name === name));
+    const known = this.#customFieldsOf(path);
+    const unknown = Object.keys(values).filter((name) => !known.includes(name));
     return unknown.length === 0
       ? null
       : [`Custom field '${unknown[0]}' does not exist for this object type.`];
@@ -202,12 +210,20 @@ export class NetBoxTables implements TableView {
           id: value,
           name: target?.name ?? null,
           slug: target?.slug,
+          model: target?.model,
           // Not in NetBox: lets the list be filtered by the cluster.
           ...(facts.to === '/virtualization/virtual-machines/' ? { clusterId: target?.cluster ?? null } : {}),
           ...(facts.to === '/dcim/mac-addresses/' ? { mac_address: target?.mac_address } : {}),
         };
       } else if (facts.type === 'tags')
-        shown[name] = (value as number[]).map((id) => ({ id, slug: this.get('/extras/tags/', id)?.slug }));
+        shown[name] = (value as number[]).map((id) => {
+          const { name: tagName, slug, color } = this.get('/extras/tags/', id) ?? {};
+          return { id, name: tagName, slug, color };
+        });
+      else if (name === 'custom_fields')
+        shown[name] = Object.fromEntries(
+          this.#customFieldsOf(path).map((field) => [field, (value as Row)[field] ?? null]),
+        );
     }
     return shown;
   }

@@ -33,6 +33,19 @@ describe('a NetBox that does not do as asked', function () {
     );
   });
 
+  it('is asked for its release when a proxy leaves that out of its answers', async () => {
+    await netbox.stop();
+    netbox = await startStandIn({ release: '4.5', namesRelease: false });
+    const { outcome } = await update(netbox, fleetOf({ guests }));
+    assert.deepEqual(outcome?.failed, []);
+    assert.partialDeepStrictEqual((await netbox.all(vms))[0], { role: { slug: 'virtual-machine-qemu' } });
+  });
+
+  it('is too old by the release that it names beside its answers', async () => {
+    interfere(answering(200, '{"results":[]}', { 'api-version': '4.4' }));
+    await assert.rejects(update(netbox, fleetOf()), /is release 4\.4; 4\.5 is the oldest/);
+  });
+
   it('has removed nothing when a proxy answers with an error and no text', async () => {
     await update(netbox, fleetOf({ guests: { 101: {} } }));
     interfere(({ method }) => (method === 'DELETE' ? { status: 503, body: '' } : null));

@@ -64,7 +64,8 @@ for (const [place, start] of places())
 
       const again = await update(netbox, fleet);
       assert.deepEqual(again.plan.changes, []);
-      assert.equal(again.sent.writes, 0);
+      // Tags, types, roles and custom fields are known from the rows that name them.
+      assert.deepEqual(again.sent, { reads: 8, writes: 0 });
     });
 
     it('writes nothing in a dry run', async () => {

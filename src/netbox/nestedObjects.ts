@@ -1,0 +1,66 @@
+import type { NetBoxKind } from './kinds.ts';
+import { isRecord, memoryOf, type PresentObjects, textOf } from './present.ts';
+import { goneTag } from './sharedObjects.ts';
+import type { WantedObject, WantedObjects } from './wanted.ts';
+
+/** Fields in which NetBox tells all that is compared of another object, by the kind of that. */
+const nestingFields = {
+  tag: 'tags',
+  deviceType: 'device_type',
+  role: 'role',
+  vmType: 'virtual_machine_type',
+} as const satisfies Partial<Record<NetBoxKind, string>>;
+
+/** Kinds whose rows name tags, types and roles. */
+const nestingKinds = ['cluster', 'device', 'vm', 'deviceInterface', 'vmInterface', 'disk'] as const;
+
+/** Kinds that carry our custom fields, by NetBox's name of their type. */
+const kindsOfTypes: Readonly<Record<string, NetBoxKind>> = {
+  'virtualization.cluster': 'cluster',
+  'dcim.device': 'device',
+  'virtualization.virtualmachine': 'vm',
+};
+
+/** Takes tags, types and roles out of the rows that name them, which saves asking for their lists. */
+export function takeNestedObjects(present: PresentObjects): void {
+  const rows = nestingKinds.flatMap((kind) => present.all(kind).map(({ row }) => row));
+  for (const [kind, field] of Object.entries(nestingFields))
+    present.addNested(
+      kind as NetBoxKind,
+      rows.flatMap((row) => row[field]),
+    );
+}
+
+/** Whether the list of a kind is still to be read: something is wanted of it that no row has shown. */
+export function isListNeeded(
+  kind: keyof typeof nestingFields | 'customField',
+  wanted: WantedObjects,
+  present: PresentObjects,
+): boolean {
+  if (present.wasAsked(kind)) return false;
+  if (kind === 'customField') return !wanted.ofKind(kind).every((field) => isInUse(field, present));
+  const slugs = new Set<unknown>(present.all(kind).map((object) => textOf(object, 'slug')));
+  return wanted
+    .ofKind(kind)
+    .some(
+      ({ key, fields }) =>
+        !slugs.has(fields.slug?.value) && (key !== goneTag || mayHaveGoneGuests(wanted, present)),
+    );
+}
+
+/** Whether rows show that a custom field is as wanted: all of its types of objects have it, and one holds a value of its type. */
+export function isInUse({ label, fields }: WantedObject, present: PresentObjects): boolean {
+  const types = fields.object_types?.value;
+  const values = (Array.isArray(types) ? types : []).map((type) => {
+    const kind = kindsOfTypes[type];
+    return (kind === undefined ? [] : present.all(kind)).flatMap(({ row }) =>
+      isRecord(row.custom_fields) && label in row.custom_fields ? [row.custom_fields[label]] : [],
+    );
+  });
+  const hasType = fields.type?.value === 'json' ? isRecord : Number.isInteger;
+  return values.every(({ length }) => length > 0) && values.some((own) => own.some(hasType));
+}
+
+function mayHaveGoneGuests(wanted: WantedObjects, present: PresentObjects): boolean {
+  return present.all('vm').some((vm) => !wanted.has(`vm:${memoryOf(vm)?.id}`));
+}
