@@ -18,6 +18,7 @@ import {
   readMembers,
 } from './readNetBox.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
+import { settled } from './settled.ts';
 import { recordsOf, subjectOfGuest } from './subjects.ts';
 
 /** Steps of an update, in their order. */
@@ -121,14 +122,6 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     unread,
     version: release.version,
   };
-}
-
-/** All results once everything has ended, also what fails: a run that is over must not report progress. */
-async function settled<T extends readonly Promise<unknown>[]>(
-  parts: readonly [...T],
-): Promise<{ -readonly [Index in keyof T]: Awaited<T[Index]> }> {
-  await Promise.allSettled(parts);
-  return Promise.all(parts);
 }
 
 /** Whether a cluster's list of guests is all there is: one without quorum remembers what was. */

@@ -13,8 +13,11 @@ export interface ListFailure {
 /** Objects of one request at the most, as NetBox was measured to take them. */
 const listSizes = { POST: 100, PATCH: 100, DELETE: 50 } as const;
 
-/** A list is split among the requests that may be under way at once, as far as about so many objects are left for each. */
-const aimedShare = 20;
+/**
+ * A list is split among the requests that may be under way at once, as far as about so many objects are left for each. Beside other
+ * kinds NetBox has enough to do.
+ */
+const aimedShares = { alone: 20, beside: 50 } as const;
 
 /** A list is one transaction, and servers in front of NetBox end requests after half a minute, milliseconds. */
 const aimedDurationMs = 10_000;
@@ -37,11 +40,20 @@ export class ListWriter {
     this.#clock = clock;
   }
 
-  /** For each object its number in NetBox, or why it was not written. Rejects when NetBox cannot be talked to. */
-  async send(method: Method, path: string, objects: readonly Body[]): Promise<(number | ListFailure)[]> {
+  /**
+   * For each object its number in NetBox, or why it was not written. Rejects when NetBox cannot be talked to.
+   *
+   * @param isAlone whether nothing else is written meanwhile
+   */
+  async send(
+    method: Method,
+    path: string,
+    objects: readonly Body[],
+    isAlone = true,
+  ): Promise<(number | ListFailure)[]> {
     const outcome: (number | ListFailure)[] = [];
     await forEachBounded(
-      this.#lists(method, path, objects),
+      this.#lists(method, path, objects, isAlone ? aimedShares.alone : aimedShares.beside),
       this.#client.maxAtOnce,
       async ({ start, list }) => {
         const startedMs = this.#clock.monotonicMs();
@@ -55,16 +67,16 @@ export class ListWriter {
   }
 
   /** The objects in lists that are cut when somebody is free to send them, by what is known of NetBox's pace then. */
-  *#lists(method: Method, path: string, objects: readonly Body[]) {
+  *#lists(method: Method, path: string, objects: readonly Body[], share: number) {
     for (let start = 0; start < objects.length; ) {
-      const list = objects.slice(start, start + this.#sizeOf(method, path, objects.length));
+      const list = objects.slice(start, start + this.#sizeOf(method, path, objects.length, share));
       yield { start, list };
       start += list.length;
     }
   }
 
-  #sizeOf(method: Method, path: string, count: number): number {
-    const lists = Math.min(this.#client.maxAtOnce, Math.max(1, Math.round(count / aimedShare)));
+  #sizeOf(method: Method, path: string, count: number, share: number): number {
+    const lists = Math.min(this.#client.maxAtOnce, Math.max(1, Math.round(count / share)));
     const inTime = Math.max(1, Math.floor(aimedDurationMs / (this.#pace.get(path) ?? 1)));
     return Math.min(listSizes[method], Math.ceil(count / lists), inTime);
   }

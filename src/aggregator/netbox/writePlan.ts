@@ -6,6 +6,8 @@ import { memoryField } from '../../netbox/sharedObjects.ts';
 import { isRef } from '../../netbox/wanted.ts';
 import { type ListFailure, ListWriter } from './listWriter.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { settled } from './settled.ts';
+import { inWritingOrder, isWrittenAlone } from './writingOrder.ts';
 
 export interface WriteOptions {
   readonly clock: Clock;
@@ -69,8 +71,9 @@ class PlanWriter {
         own.map(({ id, field }) => this.#body({ id, [field]: null })),
       );
     }
-    for (const kind of netBoxKinds) {
-      const own = changes.filter((change) => change.kind === kind);
+    const ofKind = (kind: NetBoxKind): Change[] => changes.filter((change) => change.kind === kind);
+    await inWritingOrder(changes, async (kind) => {
+      const own = ofKind(kind);
       await this.#write(own.filter(({ action }) => action === 'create').map(earlyPart));
       await this.#write(
         own
@@ -79,20 +82,16 @@ class PlanWriter {
           .filter(hasFields),
       );
       this.#report();
-    }
-    for (const kind of netBoxKinds)
-      await this.#write(
-        changes
-          .filter((change) => change.kind === kind)
-          .map(latePart)
-          .filter(hasFields),
-        true,
-      );
+    });
+    await settled(netBoxKinds.map((kind) => this.#write(ofKind(kind).map(latePart).filter(hasFields), true)));
     for (const kind of [...netBoxKinds].reverse())
-      await this.#remove(changes.filter((change) => change.kind === kind && change.action === 'remove'));
+      await this.#remove(ofKind(kind).filter(({ action }) => action === 'remove'));
     return {
       written: changes.filter((change) => this.#done.has(change) && !this.#failed.has(change)),
-      failed: [...this.#failed].map(([change, failure]) => ({ change, ...failure })),
+      failed: changes.flatMap((change) => {
+        const failure = this.#failed.get(change);
+        return failure === undefined ? [] : [{ change, ...failure }];
+      }),
       ids: this.#ids,
     };
   }
@@ -110,6 +109,7 @@ class PlanWriter {
       isCreation ? 'POST' : 'PATCH',
       kindFacts[first.change.kind].path,
       sendable.map(({ body }) => body),
+      !isLate && isWrittenAlone(first.change.kind),
     );
     for (const [index, { part }] of sendable.entries()) {
       const answer = outcome[index];

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { setImmediate as turn } from 'node:timers/promises';
+import { inWritingOrder } from '../../../../src/aggregator/netbox/writingOrder.ts';
+import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
+import type { Change } from '../../../../src/netbox/plan.ts';
+
+function creation(kind: NetBoxKind, ...named: NetBoxKind[]): Change {
+  return {
+    action: 'create',
+    kind,
+    key: kind,
+    id: null,
+    cluster: 'prod',
+    subject: null,
+    label: kind,
+    reason: 'is not in NetBox',
+    fields: named.map((ref) => ({ field: ref, before: null, after: { ref }, afterText: ref, isLate: false })),
+  };
+}
+
+const changes = [
+  creation('device'),
+  creation('vm'),
+  creation('vmInterface', 'vm'),
+  creation('ipAddress', 'vmInterface'),
+  creation('disk', 'vm'),
+  creation('snapshot', 'vm'),
+];
+
+/** Writes the changes, each kind until the test ends it. */
+function write() {
+  const underWay = new Map<NetBoxKind, { resolve(): void; reject(error: Error): void }>();
+  const whole = inWritingOrder(changes, async (kind) => {
+    if (!changes.some((change) => change.kind === kind)) return;
+    const work = new Promise<void>((resolve, reject) => underWay.set(kind, { resolve, reject }));
+    await work.finally(() => underWay.delete(kind));
+  });
+  /** Ends a kind; tells which are under way then. */
+  const end = async (kind: NetBoxKind, failure?: Error): Promise<NetBoxKind[]> => {
+    await turn();
+    const work = underWay.get(kind) ?? assert.fail(`${kind} is not being written`);
+    if (failure === undefined) work.resolve();
+    else work.reject(failure);
+    await turn();
+    return [...underWay.keys()].sort();
+  };
+  return { whole, end };
+}
+
+describe('the order of writing to NetBox', () => {
+  it('takes one kind at a time up to the machines, and then each as soon as what it names is there', async () => {
+    const { end } = write();
+    assert.deepEqual(await end('device'), ['vm']);
+    assert.deepEqual(await end('vm'), ['snapshot', 'vmInterface']);
+    assert.deepEqual(await end('vmInterface'), ['disk', 'ipAddress', 'snapshot']);
+  });
+
+  it('starts nothing after a failure, and tells of it when nothing is under way any more', async () => {
+    const { whole, end } = write();
+    const told: unknown[] = [];
+    whole.catch((error: unknown) => told.push(error));
+    const failure = new Error('no answer');
+    await end('device');
+    await end('vm');
+    assert.deepEqual([await end('snapshot', failure), told], [['vmInterface'], []]);
+    assert.deepEqual([await end('vmInterface'), told], [[], [failure]]);
+  });
+});
