@@ -6,8 +6,9 @@ import { steadyNews } from './alarmText.ts';
 import { nameIn } from './guestNames.ts';
 import { placedNews, placeName } from './placedNews.ts';
 
-/** About eight lines of a narrow side bar. */
-const meaningLength = 260;
+/** About ten lines of a narrow side bar, and six. */
+const meaningLength = 300;
+const crowdedLength = 180;
 const namedAtMost = 4;
 
 /**
@@ -31,16 +32,19 @@ export function alarmBrief(model: FleetModel): string {
   return news.length === 0 ? brief : `${brief} Also: ${firstNames(news, 2)}.`;
 }
 
+/** Without what has failed, which the status bar and the row below say. */
 function meaningOf(model: FleetModel, alarm: Alarm): string {
-  const { subject, what, meaning } = alarm;
+  const { subject, meaning } = alarm;
   const place = placeName(model, alarm);
   const where = subject !== null && model.clusters().length > 1 ? ` in ${place}` : '';
-  return `${subject ?? place} ${what.replace(/ at least$/, '')}${where}: ${plainText(meaning, meaningLength)}`;
+  return `${subject ?? place}${where}: ${plainText(meaning, meaningLength)}`;
 }
 
-/** Those that suffer, unless the alarm has named them. */
+/** Those that suffer and that the alarm has not named, where there is room. */
 function guestsOf({ subject, meaning, guests }: Alarm): string {
   const names = guests.map(({ label }) => nameIn(label));
   const said = new Set(`${subject} ${meaning}`.split(/[\s,:;()]+/));
-  return names.every((name) => said.has(name)) ? '' : ` Affected: ${firstNames(names, namedAtMost)}.`;
+  const rest = names.filter((name) => !said.has(name));
+  if (rest.length === 0 || meaning.length > crowdedLength) return '';
+  return ` ${rest.length < names.length ? 'Others affected' : 'Affected'}: ${firstNames(rest, namedAtMost)}.`;
 }

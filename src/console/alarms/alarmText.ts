@@ -13,22 +13,25 @@ export function newsText(alarm: Alarm, nowMs: number): string {
   return join(alarm, `${what} ${formatDuration(nowMs - alarm.sinceMs)}`);
 }
 
-/**
- * News of the loudest alarm together with the others that belong to it: nodes that are lost at once are one outage, and all of
- * them have to be named where there is little room.
- */
-export function joinedNews(
-  alarms: readonly Alarm[],
-): { readonly alarm: Alarm; readonly count: number } | null {
+/** The first of these alarms and those that belong to it: nodes that are lost at once are one outage. */
+export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
   const [first] = alarms;
-  if (first === undefined) return null;
-  const same = alarms.filter(
+  if (first?.kind !== 'nodeLost') return alarms.slice(0, 1);
+  return alarms.filter(
     ({ kind, clusterId, acknowledged }) =>
-      kind === 'nodeLost' &&
       kind === first.kind &&
       clusterId === first.clusterId &&
       (acknowledged === null) === (first.acknowledged === null),
   );
+}
+
+/** News of the leading alarms as one, because all of them have to be named where there is little room. */
+export function joinedNews(
+  alarms: readonly Alarm[],
+): { readonly alarm: Alarm; readonly count: number } | null {
+  const same = leadingAlarms(alarms);
+  const [first] = same;
+  if (first === undefined) return null;
   if (same.length < 2) return { alarm: first, count: 1 };
   const names = same.flatMap(({ subject }) => subject ?? []);
   const since = same.flatMap(({ sinceMs }) => sinceMs ?? []);

@@ -139,7 +139,15 @@ class ModelTree implements FleetTree {
     }
     for (const id of change.removed) this.#touch(id, true, rows, parents);
     for (const id of change.changed) this.#touch(id, false, rows, parents);
+    for (const id of [...rows]) if (id.startsWith('cluster:')) this.#touchSubjects(id, rows);
     this.#announce(parents, rows);
+  }
+
+  /** What an alarm is about reads otherwise once that alarm leads its cluster, or leads it no more. */
+  #touchSubjects(clusterId: string, rows: Set<string>): void {
+    if (!this.#children.has(categoryId(clusterId, 'attention'))) return;
+    for (const { about } of this.#model.alarms.of(clusterId))
+      if (about !== clusterId) rows.add(attentionId(this.#model.resourceIdOf(about) ?? about));
   }
 
   #touch(id: string, removed: boolean, rows: Set<string>, parents: Set<string | null>): void {

@@ -17,7 +17,9 @@ export function treeMessage(model: FleetModel, matches: TreeMatches): string {
   const parts: string[] = [];
   if (clusters.length > 0 && model.connections.every(({ kind }) => kind === 'demo'))
     parts.push('Demo: these clusters are simulated.');
-  if (live < clusters.length) parts.push(`${live} of ${plural(clusters.length, 'cluster')} live.`);
+  // Of one cluster its row says that.
+  if (clusters.length > 1 && live < clusters.length)
+    parts.push(`${live} of ${plural(clusters.length, 'cluster')} live.`);
   if (matches.isFiltering) {
     const total = clusters.reduce(
       (sum, { id }) => sum + memberKinds.reduce((inner, kind) => inner + model.index(id).ids[kind].size, 0),

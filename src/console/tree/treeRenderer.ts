@@ -2,14 +2,14 @@ import type { Clock } from '../../base/clock.ts';
 import { plural } from '../../base/format.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { missingRightFor } from '../../ha/findings/hiddenParts.ts';
-import { steadyNews } from '../alarms/alarmText.ts';
 import { clusterDisplayName } from '../model/clusterNames.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
 import { categoryRow, noteRow } from '../table/plainRows.ts';
+import { attentionRow } from './attentionRows.ts';
 import { clusterRow, connectionRow } from './clusterRows.ts';
 import { guestGroupLabel } from './guestGrouping.ts';
 import { memberRow } from './memberRows.ts';
-import { edgeLetter, rollUpIcon, spoken, toneWords } from './rowWords.ts';
+import { rollUpIcon } from './rowWords.ts';
 import { categories, categoryNames, hiddenIn, type NoteKind, renderNote } from './treeCategories.ts';
 import { attentionTarget, branchOfMore, clusterKeyOf } from './treeIds.ts';
 import { branchLimit, noMatchId, type TreeLists } from './treeLists.ts';
@@ -57,34 +57,11 @@ export class TreeRenderer {
     const recordId = id.startsWith('attention:') ? attentionTarget(id) : id;
     const clusterId = recordId === null ? undefined : this.#model.clusterIdOf(recordId);
     if (recordId === null || clusterId === undefined) return undefined;
-    const rendered = memberRow(this.#model, recordId, { rowId: id, clusterId, nowMs });
-    return id === recordId || this.#model.index(clusterId).problems.has(recordId)
-      ? rendered
-      : this.#withAlarm(rendered, recordId, clusterId);
-  }
-
-  /** A record that is well itself needs attention for what its alarm says: its certificate, a backup that failed there. */
-  #withAlarm(
-    rendered: RenderedRow | undefined,
-    recordId: string,
-    clusterId: string,
-  ): RenderedRow | undefined {
-    const alarm = this.#model.alarms.of(clusterId).find(({ about }) => about === recordId);
-    if (rendered === undefined || alarm === undefined) return rendered;
-    const { row } = rendered;
-    // What failed is not the record itself, whose name stands before it already.
-    const description = steadyNews({ ...alarm, subject: alarm.subject === row.label ? null : alarm.subject });
-    return {
-      ticks: false,
-      row: {
-        ...row,
-        description,
-        icon: alarm.icon,
-        tone: alarm.tone,
-        edge: edgeLetter(alarm.tone, false),
-        accessibleLabel: spoken([row.label, description, toneWords[alarm.tone]]),
-      },
-    };
+    return (id === recordId ? memberRow : attentionRow)(this.#model, recordId, {
+      rowId: id,
+      clusterId,
+      nowMs,
+    });
   }
 
   /** Decided once, so that a refresh never folds or unfolds anything. */

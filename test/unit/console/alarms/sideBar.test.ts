@@ -26,7 +26,7 @@ describe('alarms in the side bar', () => {
     const brief = alarmBrief(bench.model);
     assert.match(
       brief,
-      /^pve3 lost: 2 guests restart from about .* Affected: cad-licence, web-1, ci-runner\. Also: storage ceph 100 % full/,
+      /^pve3: 2 guests restart from about .*\(ci-runner\)\. Others affected: cad-licence, web-1\. Also: storage ceph 100 % full/,
     );
     await bench.change({});
     assert.equal(alarmBrief(bench.model), brief);
@@ -64,7 +64,7 @@ describe('alarms in the side bar', () => {
     await bench.change({}, { storages: [{ ...full, usedRatio: 0.92 }] });
     assert.equal(alarmBrief(bench.model), '');
     await bench.change({}, { storages: [full] });
-    assert.match(alarmBrief(bench.model), /^storage ceph 100 % full: /);
+    assert.match(alarmBrief(bench.model), /^storage ceph: With nothing free/);
   });
 
   it('say at a loss of quorum which guests may be down already, and which will stop', async () => {
@@ -93,6 +93,18 @@ describe('alarms in the side bar', () => {
     );
     assert.match(bench.news()[0] ?? '', /^network split.* · 4 guests cut off$/);
     assert.match(alarmBrief(bench.model), /Out of sight too: pve3\./);
+  });
+
+  it('say under what needs attention what comes next for what leads, and the state of the rest', async () => {
+    const tree = createFleetTree(bench.model, bench.clock);
+    const shown = () => tree.children('cat:c0.prod/attention').map((id) => tree.row(id)?.description);
+    await bench.change({}, { storages: [full] });
+    assert.match(shown().join('|'), /^free space or extend it[^|]*$/);
+    await bench.change({}, { nodes: lost('pve3') });
+    assert.match(shown().join('|'), /^fence after 1 min · check power and network\|100 % full/);
+    await bench.change({}, { nodes: [buildNode('pve3')] });
+    assert.match(shown().join('|'), /^free space or extend it[^|]*$/);
+    tree.dispose();
   });
 
   it('put what needs attention in their order, a guest with HA once', async () => {

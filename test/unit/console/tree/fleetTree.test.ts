@@ -73,7 +73,7 @@ describe('clusters tree', () => {
     const listed = () =>
       lines(bench.tree.children('cat:demo.prod/attention').flatMap((id) => bench.tree.row(id) ?? []));
     assert.deepEqual(listed(), [
-      '201 guest-201 | stopped by itself · pve1 · not HA-managed',
+      '201 guest-201 | start it, or acknowledge that it is to stay off',
       '202 guest-202 | did not start with its node · pve1 · not HA-managed',
     ]);
     only(bench).change({ clusters: [buildCluster('prod', { missedStarts: [202] })] });
@@ -87,7 +87,8 @@ describe('clusters tree', () => {
     const { tree } = await openTree({ demo: buildFleet('prod', cluster) });
     const row = tree.row('attention:demo.prod/node/pve2') ?? assert.fail();
     assert.equal(row.tone, 'fail');
-    assert.deepEqual(lines([row]), ['pve2 | certificate of pve2 expired 12 h ago · clients refuse it']);
+    assert.match(lines([row]).join(), /^pve2 \| renew it: /);
+    assert.match(row.accessibleLabel, /^pve2, certificate of pve2 expired 12 h ago, clients refuse it/);
     assert.match(tree.row('node:demo.prod/pve2')?.description ?? '', /^active/);
   });
 
@@ -153,7 +154,7 @@ describe('clusters tree', () => {
     assert.deepEqual(lines(rows).slice(0, 4), [
       'prod | pve2 lost 42 s · 1 guest down · quorate 3/3',
       'Needs attention | 2',
-      'pve2 | lost 42 s · 1 HA',
+      'pve2 | check power and network',
       'vm:102 guest-102 | error · pve2 · requested: started',
     ]);
     assert.match(
@@ -287,7 +288,7 @@ describe('clusters tree', () => {
     assert.equal(cluster?.description, 'no data 2 min 10 s · state of 3 guests unknown · was quorate 3/3');
     assert.equal(cluster?.edge, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
-    assert.match(bench.tree.message, /^0 of 1 cluster live\. prod no data: No new data arrives\./);
+    assert.match(bench.tree.message, /^prod: No new data arrives\./);
     assert.deepEqual(bench.tree.badge, { count: 1, tooltip: 'prod no data · state of 3 guests unknown' });
   });
 
@@ -637,11 +638,7 @@ describe('refreshes of the tree', () => {
     unfold(bench.tree);
     bench.announced();
     await bench.clock.advance(5_300);
-    assert.deepEqual(bench.announced(), [
-      'attention:demo.prod/node/pve2',
-      'cluster:demo.prod',
-      'node:demo.prod/pve2',
-    ]);
+    assert.deepEqual(bench.announced(), ['cluster:demo.prod', 'node:demo.prod/pve2']);
   });
 
   it('reach every shown row of a cluster that lost quorum, which comes first now', async () => {

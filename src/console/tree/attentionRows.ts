@@ -1,0 +1,67 @@
+import { type Alarm, isStanding } from '../alarms/alarm.ts';
+import { leadingAlarms, steadyNews } from '../alarms/alarmText.ts';
+import type { FleetModel } from '../model/fleetModel.ts';
+import { failoverFacts, failoverOf } from '../quorum/failover.ts';
+import { type MemberPlace, memberRow } from './memberRows.ts';
+import { edgeLetter, spoken, threeFacts, toneWords } from './rowWords.ts';
+import type { RenderedRow } from './treeRowParts.ts';
+
+/**
+ * A record under "Needs attention". What the row of its cluster has just said is not repeated: the record then says what comes next.
+ * Those who listen hear one row at a time, and still get its state.
+ */
+export function attentionRow(
+  model: FleetModel,
+  recordId: string,
+  place: MemberPlace,
+): RenderedRow | undefined {
+  const own = memberRow(model, recordId, place);
+  if (own === undefined) return undefined;
+  const alarms = model.alarms.of(place.clusterId);
+  const isWell = !model.index(place.clusterId).problems.has(recordId);
+  const alarm = isWell ? alarms.find(({ about }) => about === recordId) : undefined;
+  const rendered = alarm === undefined ? own : withAlarm(own, alarm);
+  const next = nextOf(model, recordId, alarms, place);
+  if (next === '') return rendered;
+  const { row } = rendered;
+  return { ...rendered, row: { ...row, description: next } };
+}
+
+/** A record that is well itself needs attention for what its alarm says: its certificate, a backup that failed there. */
+function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
+  // What failed is not the record itself, whose name stands before it already.
+  const description = steadyNews({ ...alarm, subject: alarm.subject === row.label ? null : alarm.subject });
+  return {
+    ticks: false,
+    row: {
+      ...row,
+      description,
+      icon: alarm.icon,
+      tone: alarm.tone,
+      edge: edgeLetter(alarm.tone, false),
+      accessibleLabel: spoken([row.label, description, toneWords[alarm.tone]]),
+    },
+  };
+}
+
+/** What HA does next about a record that the news of its cluster name, or else what people have to; empty for any other. */
+function nextOf(
+  model: FleetModel,
+  recordId: string,
+  alarms: readonly Alarm[],
+  { clusterId, nowMs }: MemberPlace,
+): string {
+  const news = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isStanding(alarm)));
+  const alarm = news.find(({ about }) => about === recordId || model.resourceIdOf(about) === recordId);
+  const isCutOff =
+    model.lossOf(recordId) !== undefined &&
+    news.some(({ kind }) => kind === 'quorumLost' || kind === 'splitView');
+  const entry = model.clusterEntry(clusterId);
+  if (entry === undefined || (alarm === undefined && !isCutOff)) return '';
+  const failover = failoverOf(model, entry, recordId);
+  const step = (alarm?.nextStep ?? model.state(recordId)?.nextStep ?? '').replace(/\.$/, '');
+  return threeFacts([
+    ...(failover === null ? [] : failoverFacts(failover, nowMs)),
+    step.charAt(0).toLowerCase() + step.slice(1),
+  ]);
+}
