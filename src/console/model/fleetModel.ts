@@ -13,6 +13,7 @@ import { AlarmBook } from '../alarms/alarmBook.ts';
 import type { Survival } from '../foresight/survival.ts';
 import type { NetBoxNote } from '../inventory/netboxNote.ts';
 import type { Rights } from '../operate/rights.ts';
+import { withoutQuorum } from '../states/nodeStates.ts';
 import { isProblemTone, lastKnownState } from '../states/states.ts';
 import { BackgroundNotes } from './backgroundNotes.ts';
 import { BackgroundWork } from './backgroundWork.ts';
@@ -269,7 +270,14 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     const judgement = this.judgement(id);
     const clusterId = this.#clusterOf.get(id);
     if (judgement === undefined || clusterId === undefined) return undefined;
-    return this.isMemory(id) ? lastKnownState(judgement.state) : judgement.state;
+    if (!this.isMemory(id)) return judgement.state;
+    const node = this.node(id);
+    const isMembershipKnown =
+      this.lastKnown(clusterId) === 'noQuorum' && this.cluster(clusterId)?.sections.status.state === 'read';
+    return (
+      (node !== undefined && isMembershipKnown ? withoutQuorum(node) : null) ??
+      lastKnownState(judgement.state)
+    );
   }
 
   /** Whether a record's state is a memory: its cluster cannot be judged, or the part that reported it could not be read. */

@@ -97,6 +97,28 @@ export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
 }
 
 /**
+ * A node as a node without quorum sees it. Whom that one reaches is the only thing that it still knows for sure. `null` when even
+ * that is not reported.
+ */
+export function withoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateView | null {
+  if (online === null) return null;
+  return online
+    ? stateView(
+        'online, in the minority',
+        'warn',
+        'warning',
+        'It runs, in a part of the cluster that has no quorum.',
+      )
+    : stateView(
+        'out of sight',
+        'fail',
+        'debug-disconnect',
+        'The answering node does not reach it: it is off, or runs on in another part of the network.',
+        'Check power and network.',
+      );
+}
+
+/**
  * A member of which Proxmox has no figures: it marks such a node `unknown` beside those that are online. `null` for any
  * other.
  */

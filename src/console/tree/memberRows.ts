@@ -52,7 +52,7 @@ function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: M
       id: rowId,
       icon: state.icon === 'blank' ? null : state.icon,
       tone: state.tone,
-      isMemory: model.isMemory(recordId),
+      isMemory: state.tone === 'unknown' && model.isMemory(recordId),
       collapsible: 'none',
       clusterName: clusterDisplayName(model, entry),
     } as const,
@@ -80,7 +80,7 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const quiet = state.tone === 'calm' && state.icon === 'server';
   const facts = quiet
     ? [isMaster ? 'master' : null, lrm ?? 'online', hasHa, load]
-    : [stopwatch, ...steps, isMaster && !lost ? 'master' : null, hasHa];
+    : [stopwatch, ...steps, isMaster && !lost && !model.isMemory(id) ? 'master' : null, hasHa];
   const maintained = isInMaintenance(node) === true ? '+maintenance' : '';
   return {
     ticks: state.sinceMs !== null,

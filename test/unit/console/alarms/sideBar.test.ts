@@ -77,6 +77,13 @@ describe('alarms in the side bar', () => {
       alarmBrief(bench.model),
       /pve2, pve3, with 4 guests that may be down already\. .* resets pve1, which stops 1 guest\./,
     );
+    const tree = createFleetTree(bench.model, bench.clock);
+    const nodes = tree.children('cat:c0.prod/nodes').map((id) => tree.row(id));
+    assert.deepEqual(
+      nodes.map((row) => `${row?.edge} ${row?.description.split(' · ')[0]}`),
+      ['W online, in the minority', 'E out of sight', 'E out of sight'],
+    );
+    tree.dispose();
   });
 
   it('count at a split the guests of nodes that have no address of their own', async () => {

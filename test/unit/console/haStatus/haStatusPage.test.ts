@@ -190,13 +190,13 @@ describe('HA status page', () => {
     assert.equal(rule?.cells.strict?.text, '–', 'only a node rule can be strict');
   });
 
-  it('marks every row as last known without quorum', () => {
+  it('marks every row as last known without quorum, except for whom the answering node reaches', () => {
     const model = page(buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }));
     for (const table of ['nodes', 'resources', 'rules'] as const) {
       assert.match(model.tables[table].notice ?? '', /prod: no quorum, so these rows are last known/);
       for (const { tone, cells } of model.tables[table].rows) {
-        assert.equal(tone, 'unknown');
-        assert.match(cells.state?.text ?? '', /^was /);
+        assert.equal(tone, table === 'nodes' ? 'warn' : 'unknown');
+        assert.match(cells.state?.text ?? '', table === 'nodes' ? /^online, in the minority$/ : /^was /);
       }
     }
     assert.match(words(banner(model, 'quorumLost')), /no quorum 1\/3.*Restore network or power/);

@@ -266,11 +266,11 @@ describe('clusters tree', () => {
     assert.equal(bench.tree.row('node:demo.prod/pve2')?.tone, 'calm');
   });
 
-  it('marks every row as memory without quorum, and calls none of them good', async () => {
+  it('marks every row but those of nodes as memory without quorum, and calls none of them good', async () => {
     const { tree } = await openTree({
       demo: buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }),
     });
-    const [cluster, ...rows] = unfold(tree);
+    const [cluster, ...rows] = unfold(tree).filter(({ id }) => !id.startsWith('node:'));
     assert.deepEqual(
       [cluster?.description, cluster?.edge],
       ['no quorum 1/3 · 3 guests at risk · seen by pve1', 'E'],
