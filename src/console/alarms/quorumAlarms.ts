@@ -10,6 +10,8 @@ import { nameText, resourceLabel } from '../tree/rowWords.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
+import { lossSentence } from './lossWords.ts';
+import { lostGuests } from './lostGuests.ts';
 
 /** Quorum that is lost, or seen differently from different nodes. It is reported however old the rest of the picture is. */
 export function quorumAlarms(scene: ClusterScene): Alarm[] {
@@ -37,9 +39,16 @@ function splitAlarm(scene: ClusterScene): Alarm {
   return clusterAlarm(entry, {
     ...common,
     cost: `${guests.length === 0 ? nodesText(minority) : plural(guests.length, 'guest')} cut off`,
-    meaning: `${nodesText(minority)} ${minority.length === 1 ? 'is' : 'are'} up without quorum; the side of ${nodesText(majority)} has it.${unseen}${resetText(scene, minority)}`,
+    meaning: `${nodesText(minority)} ${minority.length === 1 ? 'is' : 'are'} up without quorum; the side of ${nodesText(majority)} has it.${unseen}${resetText(scene, minority)}${recoveryText(scene, [...guardedNodes(scene, minority), ...missing])}`,
     guests,
   });
+}
+
+/** What the quorate side does about the guests of these nodes; empty until it counts them as lost. */
+function recoveryText(scene: ClusterScene, nodes: readonly string[]): string {
+  if (scene.context.lastKnown !== null) return '';
+  const lost = lostGuests(scene, nodes);
+  return lost.down.length + lost.moved.all === 0 ? '' : ` ${lossSentence(lost, scene.nowMs)}`;
 }
 
 function lossAlarm(scene: ClusterScene): Alarm {
@@ -110,7 +119,7 @@ function resetText(scene: ClusterScene, nodes: readonly string[]): string {
   const count = guestsOn(scene, guarded).length;
   return count === 0
     ? ' Nodes with HA guests reset themselves after about 60 s without quorum.'
-    : ` After about 60 s without quorum the watchdog resets ${nodesText(guarded)}, which stops ${plural(count, 'guest')}.`;
+    : ` After about 60 s the watchdog resets ${nodesText(guarded)}, which stops ${plural(count, 'guest')}.`;
 }
 
 const refusedCertificate: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFingerprintMismatch']);

@@ -28,3 +28,19 @@ export function quorumAfter(picture: ClusterPicture, gone: ReadonlySet<string>):
   const after = votes - lost;
   return { votesBefore: votes, votesAfter: after, neededVotes, holds: after >= neededVotes };
 }
+
+/**
+ * Whether the network is split and the picture is that of the side with quorum, where HA goes on: the answering node has it, and
+ * counts every node out that has none. Behind one address the answers may be of either side.
+ */
+export function isQuorateSide({ cluster: { quorum }, nodes }: ClusterPicture): boolean {
+  const { state, views, answeringNode } = quorum;
+  const isOut = (name: string | null): boolean =>
+    nodes.some((node) => node.name === name && node.online === false);
+  return (
+    state === 'split' &&
+    new Set(views.map(({ endpoint }) => endpoint)).size === views.length &&
+    views.some(({ node, quorate }) => quorate === true && node === answeringNode) &&
+    views.every(({ node, quorate }) => quorate !== false || isOut(node))
+  );
+}

@@ -9,7 +9,7 @@ import { targetsAfter } from './loadAfter.ts';
 import { isToRun } from './maintenanceState.ts';
 import { isPlacementUnread, isWishReported, missingInputs } from './missingInputs.ts';
 import { placeAll } from './placedAnew.ts';
-import { quorumAfter } from './quorumAfter.ts';
+import { isQuorateSide, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
 import { brokenRules } from './ruleWords.ts';
 import { startThere, startUnknowns } from './startThere.ts';
@@ -29,9 +29,12 @@ export function whatIf(reported: ClusterPicture, lost: readonly string[]): WhatI
 
 /** Reads a picture once and answers {@link whatIf} for one loss after the other. */
 export function foreseeLosses(reported: ClusterPicture): (lost: readonly string[]) => WhatIf {
-  // A resource that is being removed is nobody's to recover any more.
-  const picture = {
+  const { cluster } = reported;
+  const isSplit = isQuorateSide(reported);
+  const picture: ClusterPicture = {
     ...reported,
+    cluster: isSplit ? { ...cluster, quorum: { ...cluster.quorum, state: 'quorate' } } : cluster,
+    // A resource that is being removed is nobody's to recover any more.
     resources: reported.resources.filter(({ configured }) => configured !== false),
   };
   const ignored = new Set(picture.resources.filter(isIgnored).map(({ sid }) => sid));
@@ -41,6 +44,7 @@ export function foreseeLosses(reported: ClusterPicture): (lost: readonly string[
     services,
     ties: new TiedGuests(picture),
     missing: [
+      ...(isSplit ? ['The network is split; this is what the side with quorum does.'] : []),
       ...missingInputs(picture),
       ...(picture.resources.length > 0 && picture.cluster.master.state === 'unknown'
         ? ['Which node is the HA master was not reported; when it dies, everything takes a minute longer.']

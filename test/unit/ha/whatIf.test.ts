@@ -36,6 +36,30 @@ describe('what happens when a node dies', () => {
     assert.deepEqual(reported.quorum, { votesBefore: 3, votesAfter: 2, neededVotes: 2, holds: true });
   });
 
+  it('tells at a split what the side with quorum does, and nothing where the answers may be of the other side', () => {
+    const fateWith = (answeringNode: string, endpoint: string, online = false) => {
+      const views = [
+        { endpoint: 'a', node: 'pve1', quorate: true, atMs: 0, error: null },
+        { endpoint, node: 'pve3', quorate: false, atMs: 0, error: null },
+      ];
+      const { resources, isExact } = whatIf(
+        pictureWith({
+          cluster: buildCluster('prod', { quorum: { state: 'split', votes: 2, answeringNode, views } }),
+          nodes: [buildNode('pve1'), buildNode('pve2'), buildNode('pve3', { online })],
+          resources: [service(103, 'pve3')],
+          guests: [guest(103, 'pve3')],
+        }),
+        ['pve3'],
+      );
+      assert.equal(isExact, false);
+      return resources[0]?.fate;
+    };
+    assert.equal(fateWith('pve1', 'b'), 'recovers');
+    assert.equal(fateWith('pve3', 'b'), 'unknown');
+    assert.equal(fateWith('pve1', 'a'), 'unknown');
+    assert.equal(fateWith('pve1', 'b', true), 'unknown');
+  });
+
   it('without quorum resets the nodes with a watchdog, and what runs there stays down with or without HA', () => {
     const reported = whatIf(
       pictureWith({ guests: [guest(101, 'pve1'), guest(201, 'pve1', { haManaged: 'notManaged' })] }),

@@ -86,7 +86,7 @@ describe('alarms in the side bar', () => {
     tree.dispose();
   });
 
-  it('count at a split the guests of nodes that have no address of their own', async () => {
+  it('say at a split which guests come back, also of nodes that have no address of their own', async () => {
     const view = (node: string, quorate: boolean) => ({
       endpoint: node,
       node,
@@ -100,6 +100,10 @@ describe('alarms in the side bar', () => {
     );
     assert.match(bench.news()[0] ?? '', /^network split.* · 4 guests cut off$/);
     assert.match(alarmBrief(bench.model), /Out of sight too: pve3\./);
+    assert.match(
+      alarmBrief(bench.model),
+      /resets pve2, which stops 1 guest\. 3 guests restart from about .*; 1 guest without HA stays down/,
+    );
   });
 
   it('say under what needs attention what comes next for what leads, and the state of the rest', async () => {

@@ -32,7 +32,7 @@ describe('notices of quorum', () => {
     assert.deepEqual(none, []);
     assert.equal(
       lost?.text,
-      'prod: no quorum 2/5, 11 guests at risk. pve1 sees no majority: nothing can be changed or started. After about 60 s without quorum the watchdog resets pve1, pve2, pve3, pve4, pve5, which stops 11 guests. Restore network or power to a majority.',
+      'prod: no quorum 2/5, 11 guests at risk. pve1 sees no majority: nothing can be changed or started. After about 60 s the watchdog resets pve1, pve2, pve3, pve4, pve5, which stops 11 guests. Restore network or power to a majority.',
     );
     assert.deepEqual([lost.kind, lost.holds()], ['quorum', true]);
     assert.deepEqual(
