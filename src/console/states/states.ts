@@ -41,10 +41,10 @@ export function notReportedState(explanation = 'This was not reported.'): StateV
 export function lastKnownState(state: StateView): StateView {
   if (state.tone === 'unknown') return state;
   return stateView(
-    `was ${state.label}`,
+    `${state.label.startsWith('no ') ? 'had' : 'was'} ${state.label}`,
     'unknown',
     'history',
-    `This is what was read last; how it is now is not known. Then: ${state.explanation}`,
+    `Not known now. At the last reading: ${state.explanation}`,
     null,
   );
 }
