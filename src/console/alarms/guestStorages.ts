@@ -13,7 +13,7 @@ export function diskStorages({ ties }: Guest): string[] {
  * "ceph-vm (100 % full), nas (41 % used)": where the disks of these guests lie, the worst storage first. Proxmox does not report
  * which disk failed. `null` when none is known.
  *
- * @param tone only storages in such a state
+ * @param tone only storages in such a state, which their own alarms say: these are only named
  */
 export function storagesText(
   { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
@@ -30,7 +30,12 @@ export function storagesText(
     return state !== undefined &&
       state.tone === (tone ?? state.tone) &&
       storage?.nodes.some((node) => places.has(`${storage.name}@${node}`))
-      ? [{ rank: toneRank[state.tone], text: `${storageLabel(storage)} (${state.label})` }]
+      ? [
+          {
+            rank: toneRank[state.tone],
+            text: `${storageLabel(storage)}${tone === undefined ? ` (${state.label})` : ''}`,
+          },
+        ]
       : [];
   });
   used.sort((a, b) => b.rank - a.rank);

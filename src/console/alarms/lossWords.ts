@@ -9,7 +9,7 @@ export interface LossFacts {
   readonly fates: readonly FatedResource[] | null;
   /** Names of the HA resources on it that ran or are to run, by their id. */
   readonly managed: ReadonlyMap<string, string>;
-  /** Storages in trouble that hold disks of them, with their state; `null` without any. */
+  /** Storages in trouble that hold disks of them; `null` without any. */
   readonly failingStorages: string | null;
   /** Names of guests without HA that ran on it. */
   readonly unmanaged: readonly string[];
@@ -51,7 +51,7 @@ function haParts({ fates, managed, recoveryAtMs, failingStorages }: LossFacts, n
   const others = fates.filter(({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver');
   const tried = new Set([...recovering, ...others].map(({ sid }) => sid));
   const untried = [...managed].flatMap(([sid, name]) => (tried.has(sid) ? [] : [name]));
-  const doubt = failingStorages === null ? '' : `, unless storage ${failingStorages} stops them`;
+  const doubt = failingStorages === null ? '' : `, unless the fault of storage ${failingStorages} stops them`;
   return [
     ...(recovering.length === 0 ? [] : [`${restartWords(recovering.length, recoveryAtMs, nowMs)}${doubt}`]),
     ...others.slice(0, namedAtMost).map(strandedWords),

@@ -55,7 +55,7 @@ describe('alarms in the side bar', () => {
       {},
       { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },
     );
-    assert.match(alarmBrief(bench.model), /from about \S+, unless storage ceph \(100 % full\) stops them/);
+    assert.match(alarmBrief(bench.model), /from about \S+, unless the fault of storage ceph stops them/);
   });
 
   it('are quiet once acknowledged, until a storage that was filling up is full', async () => {
