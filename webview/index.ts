@@ -79,7 +79,7 @@ function showHead(head: PageHead): void {
   draw('head', drawHead(head));
   // What turned bad is said at once, everything else politely.
   const bad = head.banners.filter(({ tone }) => tone === 'fail');
-  say('alert', bad.map(({ what, why }) => `${what} ${why ?? ''}`).join(' '));
+  say('alert', bad.map(({ what, why }) => `${what.replace(/\.?$/, '.')} ${why ?? ''}`).join(' '));
   say('status', head.summary);
 }
 

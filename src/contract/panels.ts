@@ -85,8 +85,10 @@ export interface Banner {
   readonly why: string | null;
   readonly next: string | null;
   readonly buttons: readonly ActionButton[];
-  /** Age that ticks behind the first sentence. */
+  /** Age that ticks behind the first fact. */
   readonly sinceMs: number | null;
+  /** Of an alarm: the guests that suffer, each leading to its page, and how many more there are. */
+  readonly guests?: { readonly named: readonly ActionButton[]; readonly more: number };
 }
 
 /** A cell of a table: words first, icon and tone beside them. */

@@ -56,6 +56,19 @@ describe('countdowns on the HA status page', function () {
     assert.match(await row('pve4').innerText(), /lost\s+\d s · 1 guest without HA on it/);
   });
 
+  it('stand below every alarm that fails, whose guests lead to their pages', async () => {
+    await showAt(5);
+    const wrong = shown.page.getByRole('region', { name: 'What is wrong' });
+    const news = await wrong.locator('.edge-fail strong').allInnerTexts();
+    assert.equal(news.length, 3);
+    assert.match(news.join('|'), /pve4 lost \d s · 1 guest down/);
+    await wrong.getByRole('link', { name: '300 guest-300' }).click();
+    assert.deepEqual(await shown.page.evaluate('sentMessages.at(-1).action'), {
+      kind: 'open',
+      id: 'guest:c0.prod/300',
+    });
+  });
+
   it('tick by themselves, become due instead of negative, and say so once to those who listen', async () => {
     await showAt(58);
     await row('pve2').getByText('fence in 1 s').waitFor();

@@ -1,11 +1,11 @@
 import { clockText } from '../../base/clockText.ts';
-import { firstNames, plural } from '../../base/format.ts';
+import { plural } from '../../base/format.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
 import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
 import { unreadParts } from '../model/unreadParts.ts';
 import { whyOff } from '../operate/whyOff.ts';
 import { type Alarm, type AlarmKind, isStanding } from './alarm.ts';
-import { steadyNews } from './alarmText.ts';
+import { pageNews, steadyNews } from './alarmText.ts';
 import { placedNews } from './placedNews.ts';
 
 /** Guests named on a page before the rest is only counted. */
@@ -26,12 +26,15 @@ export function alarmBanners(
 ): Banner[] {
   const alarms = shownAlarms(model, clusters);
   if (guestId !== null)
-    return alarms
-      .filter(({ kind, guests }) => wholeKinds.has(kind) || guests.some(({ id }) => id === guestId))
-      .map((alarm) => alarmBanner(model, alarm));
+    return reasonsOnce(
+      alarms
+        .filter(({ kind, guests }) => wholeKinds.has(kind) || guests.some(({ id }) => id === guestId))
+        .map((alarm) => alarmBanner(model, alarm)),
+    );
   const news = alarms.filter((alarm) => !isStanding(alarm));
   const standing = standingBanner(model, alarms.filter(isStanding), clusters.length > 1);
-  if (news.length > 0) return [...news.map((alarm) => alarmBanner(model, alarm)), ...standing];
+  if (news.length > 0)
+    return [...reasonsOnce(news.map((alarm) => alarmBanner(model, alarm, clusters.length > 1))), ...standing];
   const isKnown = ({ id, record, connection }: ClusterEntry): boolean =>
     model.lastKnown(id) === null &&
     connection.connection.state.kind === 'live' &&
@@ -53,16 +56,27 @@ function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alar
   return model.alarms.all().filter(({ clusterId }) => clusterId !== null && shown.has(clusterId));
 }
 
-/** An alarm with its guests by name, the next step and what helps. */
-export function alarmBanner(model: FleetModel, alarm: Alarm): Banner {
+/** Why buttons are off is said in the first banner that has such a one. */
+function reasonsOnce(banners: readonly Banner[]): Banner[] {
+  const said = new Set<ActionButton['off']>();
+  return banners.map((banner) => {
+    const buttons = banner.buttons.map((button) =>
+      said.has(button.off) ? { ...button, isOffSaid: true } : button,
+    );
+    for (const { off } of buttons) if (off != null) said.add(off);
+    return { ...banner, buttons };
+  });
+}
+
+/**
+ * An alarm with its guests by name, the next step and what helps.
+ *
+ * @param isPlaced whether it names its cluster, which the title of a page about that one alone does.
+ */
+export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): Banner {
   const { id, tone, icon, sinceMs, meaning, nextStep, guests, actions, acknowledged } = alarm;
-  const list =
-    guests.length < 2
-      ? ''
-      : ` Guests: ${firstNames(
-          guests.map(({ label }) => label),
-          namedAtMost,
-        )}.`;
+  // One that the alarm is about is its subject, and has a button.
+  const named = guests.filter((guest) => guest.id !== alarm.about).slice(0, namedAtMost);
   const by =
     acknowledged === null ? '' : ` Acknowledged by ${acknowledged.by} at ${clockText(acknowledged.atMs)}.`;
   const acknowledge = { label: 'Acknowledge', action: { kind: 'acknowledge', id } } as const;
@@ -70,8 +84,12 @@ export function alarmBanner(model: FleetModel, alarm: Alarm): Banner {
     id,
     tone: acknowledged === null ? tone : 'calm',
     icon,
-    what: `${placedNews(model, alarm, steadyNews(alarm))}.`,
-    why: `${meaning}${list}${by}`,
+    what: isPlaced || alarm.subject === null ? placedNews(model, alarm, pageNews(alarm)) : pageNews(alarm),
+    why: `${meaning}${by}`,
+    guests: {
+      named: named.map(({ id: guest, label }) => ({ label, action: { kind: 'open', id: guest } })),
+      more: named.length === 0 ? 0 : guests.length - named.length,
+    },
     next: nextStep === '' ? null : nextStep,
     buttons: buttonsOf(
       actions.map((button) => asItIsNow(model, button)),

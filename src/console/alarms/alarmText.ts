@@ -8,9 +8,17 @@ const namedAtMost = 3;
 /** "px-04 lost 28 s · 11 guests down": what a row, a headline and the status bar begin with. */
 export function newsText(alarm: Alarm, nowMs: number): string {
   if (alarm.sinceMs === null) return steadyNews(alarm);
-  // "2/5 3 s" would read as one figure.
-  const what = /\d$/.test(alarm.what) ? `${alarm.what} for` : alarm.what;
-  return join(alarm, `${what} ${formatDuration(nowMs - alarm.sinceMs)}`);
+  return join(alarm, `${beforeAge(alarm)} ${formatDuration(nowMs - alarm.sinceMs)}`);
+}
+
+/** The same for a page, which puts the stopwatch behind the first fact itself. */
+export function pageNews(alarm: Alarm): string {
+  return join(alarm, alarm.sinceMs === null ? alarm.what : beforeAge(alarm));
+}
+
+/** "2/5 3 s" would read as one figure. */
+function beforeAge({ what }: Alarm): string {
+  return /\d$/.test(what) ? `${what} for` : what;
 }
 
 /** The first of these alarms and those that belong to it: nodes that are lost at once are one outage. */

@@ -46,7 +46,7 @@ export function errorBanner(
     why: text.why,
     next: text.next,
     buttons: text.buttons,
-    sinceMs: tone === 'unknown' ? facts.dataFromMs : null,
+    sinceMs: null,
   };
 }
 

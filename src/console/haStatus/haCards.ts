@@ -74,12 +74,18 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
   const { cpu, memory, storage } = clusterCapacity(model, entry.id);
   const answering = record.endpoints.find(({ state }) => state === 'answering');
   const by = answering === undefined ? null : (answering.node ?? answering.url);
+  const mode = modeBadge(record.mode);
   const transport = connection.tls ?? answering?.tls ?? null;
   return {
     id: 'cluster',
     title: 'Cluster',
     state: versionState(record.pveVersion),
     facts: [
+      {
+        label: 'Mode',
+        value: mode.label,
+        state: stateView(mode.label, mode.tone, 'server', 'As its nodes report it.'),
+      },
       { label: 'Nodes', value: tallyText(model.index(entry.id).tallies.node, context) },
       fact('CPU', cpuText(cpu)),
       fact('Memory', roomText(memory)),
@@ -138,18 +144,16 @@ function survivalCard({ lastKnown }: ClusterContext, clusterId: string, survival
   const unforeseen =
     lastKnown === null
       ? stateView('checking', 'busy', 'sync', 'Being calculated.')
-      : stateView(
-          unknownSurvivalBadge,
-          'unknown',
-          'question',
-          'The rows are last known, so nothing can be foreseen from them.',
-        );
+      : stateView(unknownSurvivalBadge, 'unknown', 'question', 'Nothing can be foreseen from old data.');
   return {
     id: 'survival',
     title: 'If a node fails',
     // The button says what to do next.
     state: survival === undefined ? unforeseen : { ...survival, label: survival.badge, nextStep: null },
-    facts: whySurvival(survival).map((value) => ({ label: '', value })),
+    facts: (lastKnown === null ? whySurvival(survival) : [unforeseen.explanation]).map((value) => ({
+      label: '',
+      value,
+    })),
     buttons: [{ label: 'What If…', action: { kind: 'whatIf', id: clusterId } }],
   };
 }

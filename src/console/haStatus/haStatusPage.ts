@@ -79,10 +79,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
       tab: header.tab,
       title: header.title,
       subtitle: '',
-      state: [
-        ...(only === undefined ? [] : [{ badge: only.mode.label, tone: only.mode.tone }, ' ']),
-        { state: freshness },
-      ],
+      state: [{ state: freshness }],
       choices: [clusterChoice(this.#model, this.#selected, 'Show')],
       buttons: [
         { label: 'Timeline', action: { kind: 'timeline', id: this.#selected } },

@@ -139,7 +139,7 @@ describe('HA status page', () => {
     assert.equal(cell(lost, 'state')?.sinceMs, builtAtMs - 42_000);
     assert.match(
       words(banner(model, 'nodeLost')),
-      /^pve2 lost · 1 guest down · prod\. What HA does about 1 guest is being calculated\. Check power/,
+      /^pve2 lost · 1 guest down What HA does about 1 guest is being calculated\. Check power/,
     );
     assert.equal(model.header.announcement, 'pve2 lost, 1 guest down, prod.');
   });
@@ -251,9 +251,9 @@ describe('HA status page', () => {
     assert.deepEqual(
       model.header.banners.map(({ what }) => what),
       [
-        'pve3 lost · no guest down · prod.',
-        'pve4 lost · no guest down · prod.',
-        'prod HA disarmed · no failover for 2 guests.',
+        'pve3 lost · no guest down',
+        'pve4 lost · no guest down',
+        'prod HA disarmed · no failover for 2 guests',
       ],
     );
     assert.ok(model.header.cardGroups[0]?.cards.every(({ id }) => id !== 'attention'));
@@ -270,7 +270,7 @@ describe('HA status page', () => {
     const lost = page({ ...paused, nodes: [buildNode('pve1'), buildLostNode('pve3', builtAtMs)] });
     assert.deepEqual(
       lost.header.banners.map(({ what }) => what),
-      ['pve3 lost · no guest down · prod.', 'To keep in mind:'],
+      ['pve3 lost · no guest down', 'To keep in mind:'],
     );
     for (const [button] of [quiet[0]?.buttons ?? [], lost.header.banners[1]?.buttons ?? []])
       assert.deepEqual(button, { label: 'Open Guest', action: { kind: 'open', id: 'guest:demo.prod/105' } });
@@ -366,7 +366,7 @@ describe('banners of the HA status page', () => {
       const error = buildError({ code: code as FleetErrorCode });
       const model = page(buildFleet('prod', { freshness: { error, consecutiveFailures: 3 } }));
       const shown = banner(model, isRefusal(code as FleetErrorCode) ? 'connection' : 'unreachable');
-      assert.match(shown.what, /^prod .+ · state of 3 guests unknown\.$/);
+      assert.match(shown.what, /^prod .+ · state of 3 guests unknown$/);
       assert.notEqual(shown.next, null);
       assert.ok(shown.buttons.length <= 3 && shown.buttons.some(({ label }) => label === 'Acknowledge'));
       assert.notEqual(shown.tone, 'ok');

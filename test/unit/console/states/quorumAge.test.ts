@@ -35,7 +35,7 @@ describe('the age of quorum', () => {
     assert.equal(bar.background, 'error');
     assert.equal(context?.lastKnown, 'noQuorum');
     assert.equal(context?.quorum.label, 'no quorum 1/3');
-    assert.ok(banners.includes('prod no quorum 1/3 · 3 guests at risk.'), banners.join());
+    assert.ok(banners.includes('prod no quorum 1/3 · 3 guests at risk'), banners.join());
   });
 
   it('lets a split view outrank another list that fails, and still calls the rows old', () => {
@@ -46,7 +46,7 @@ describe('the age of quorum', () => {
     });
     assert.equal(bar.text, '$(error) prod network split');
     assert.equal(context?.lastKnown, 'stale');
-    assert.ok(banners.includes('prod network split.'), banners.join());
+    assert.ok(banners.includes('prod network split'), banners.join());
   });
 
   it('tells loss of a cluster that never answered whole, and of one that refuses another list', () => {
