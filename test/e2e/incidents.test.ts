@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { connectNodes } from './support/connectNodes.ts';
@@ -39,6 +40,12 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
       waitMs,
     );
 
+  const saysOnceOrTwice = (text: string, fact: RegExp): void =>
+    assert.ok(
+      [1, 2].includes(text.replaceAll('\u2060', '').match(fact)?.length ?? 0),
+      `${fact} in:\n${text}`,
+    );
+
   // First of all: what was reported lately is not reported again.
   it('takes a notice away once its cause has ended', async () => {
     const isReported = async (): Promise<boolean> =>
@@ -54,7 +61,7 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
     await waitUntil('the notice to go', async () => !(await isReported()), waitMs);
   });
 
-  for (const { title, begin, news, meaning, end } of [standingIncident, ...incidents]) {
+  for (const { title, begin, news, fact, meaning, end } of [standingIncident, ...incidents]) {
     it(`says without a click that ${title}, and what that costs`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
@@ -65,7 +72,17 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
           ({ description }) => news.test(description) || news.test(`prod ${description}`),
         );
         await shows('the side bar', () => tree.pane.locator('.message').first().innerText(), meaning);
-        await workbench.screenshot(`incident-${title.replaceAll(/\W+/g, '-')}`);
+        const name = title.replaceAll(/\W+/g, '-');
+        await workbench.screenshot(`incident-${name}`);
+        const rows = (await tree.rows()).map(({ label, description }) => `${label} ${description}`);
+        saysOnceOrTwice([await tree.pane.locator('.message').first().innerText(), ...rows].join('\n'), fact);
+        await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
+        const page = await workbench.webviewFrame('HA status: prod');
+        await page.getByRole('heading', { name: 'What is wrong' }).waitFor();
+        await page.locator('#nodes tbody tr').first().waitFor();
+        saysOnceOrTwice((await page.locator('#head, #blocks').allInnerTexts()).join('\n'), fact);
+        await workbench.screenshot(`page-${name}`);
+        await workbench.runCommand('View: Close All Editors');
       } finally {
         await end(simulator, workbench);
       }

@@ -12,6 +12,8 @@ export interface Incident {
   readonly begin: Step;
   /** In the status bar and the row of the cluster. */
   readonly news: RegExp;
+  /** What has failed, however it is worded: the side bar and a page may each say that twice. */
+  readonly fact: RegExp;
   /** Above the tree. */
   readonly meaning: RegExp;
   readonly end: Step;
@@ -92,7 +94,8 @@ export const standingIncident: Incident = {
   title: 'a rule cannot be held',
   begin: both(),
   news: /rule lonely infeasible · HA places erp-report without it/,
-  meaning: /rule lonely infeasible: HA ignores this rule .* Affected: erp-report\./,
+  fact: /lonely\s+(is )?infeasible/g,
+  meaning: /rule lonely: HA ignores this rule .* Affected: erp-report\./,
   end: both(),
 };
 
@@ -102,27 +105,31 @@ export const incidents: readonly Incident[] = [
     title: 'a certificate has expired',
     begin: certify(-0.5),
     news: /certificate of px-02 expired 12 h ago · clients refuse it/,
-    meaning: /certificate of px-02 expired .*: Guests keep running\./,
+    fact: /px-02 expired/g,
+    meaning: /certificate of px-02: Guests keep running\./,
     end: certify(700),
   },
   {
     title: 'a guest is paused by an I/O error',
     begin: database('io-error'),
     news: /db-01 paused by a storage error .*· 1 guest down/,
-    meaning: /db-01 paused .* Its disks are on ceph-vm/,
+    fact: /db-01\s+(paused|storage error)/g,
+    meaning: /db-01: A disk .* Its disks are on ceph-vm/,
     end: database('running'),
   },
   {
     title: 'a storage is full',
     begin: fill(1),
     news: /storage ceph-vm 100 % full · \d+ guests about to stop/,
-    meaning: /storage ceph-vm 100 % full: \d+ guests still run on it\. With nothing free/,
+    fact: /ceph-vm\W+100 % full/g,
+    meaning: /storage ceph-vm: \d+ guests still run on it\. With nothing free/,
     end: fill(0.5),
   },
   {
     title: 'a backup failed',
     begin: backUp('job errors', (vmid) => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`),
     news: /backup on px-02 failed · 2 guests not backed up/,
+    fact: /px-02 failed/g,
     meaning: /VM is locked.* Affected: \S+, \S+\.$/,
     end: backUp('OK', (vmid) => `INFO: Finished Backup of VM ${vmid} (00:00:09)`),
   },
@@ -130,6 +137,7 @@ export const incidents: readonly Incident[] = [
     title: 'HA is disarmed',
     begin: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs)),
     news: /HA disarm(ing|ed).* · no failover for \d+ guests/,
+    fact: /HA( stack)?\s+disarm(ing|ed)/g,
     meaning: /Guests keep running\. .* HA does not restart it/,
     end: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.arm(nowMs)),
   },
@@ -137,6 +145,7 @@ export const incidents: readonly Incident[] = [
     title: 'the cluster cannot be reached',
     begin: reach(false),
     news: /prod no answer \d+ (s|min)[^·]* · state of \d+ guests unknown/,
+    fact: /prod:? no answer/g,
     meaning: /All 5 addresses fail; whether guests run is not known/,
     end: reach(true),
   },
@@ -144,13 +153,15 @@ export const incidents: readonly Incident[] = [
     title: 'a node is dead',
     begin: power(false, 'px-04'),
     news: /^px-04 lost \d+ (s|min)[^·]* · \d+ guests? down/,
-    meaning: /px-04 lost: \d+ guests .* without HA stays? down \(ci-runner-1/,
+    fact: /px-04\s+(lost|being fenced)/g,
+    meaning: /px-04: \d+ guests .* without HA stays? down \(ci-runner-1/,
     end: power(true, 'px-04'),
   },
   {
     title: 'a guest cannot be recovered',
     begin: power(false, 'px-05'),
     news: /^px-05 lost \d+ (s|min)[^·]* · \d+ guests? down/,
+    fact: /px-05\s+(lost|being fenced)/g,
     meaning: /render-gpu cannot.*: rule gpu allows only px-05/,
     end: power(true, 'px-05'),
   },
@@ -158,20 +169,23 @@ export const incidents: readonly Incident[] = [
     title: 'a node is dead and a storage full at once',
     begin: both(fill(1), power(false, 'px-03')),
     news: /^px-03 lost \d+ (s|min)[^·]* · \d+ guests? down/,
-    meaning: /px-03 lost: \d+ guests .* Also: .*storage ceph-vm 100 % full/,
+    fact: /px-03\s+(lost|being fenced)/g,
+    meaning: /px-03: \d+ guests .* Also: .*storage ceph-vm 100 % full/,
     end: both(fill(0.5), power(true, 'px-03')),
   },
   {
     title: 'two sites are cut from each other',
     begin: isolate(true, 'px-04', 'px-05'),
     news: /prod network split.* · \d+ guests? cut off/,
-    meaning: /px-04, px-05 are up without quorum/,
+    fact: /network split|split view/g,
+    meaning: /px-04, px-05 are up without quorum.* guests? .*(restart|elsewhere)/,
     end: isolate(false, 'px-04', 'px-05'),
   },
   {
     title: 'quorum is lost',
     begin: power(false, 'px-03', 'px-04', 'px-05'),
     news: /prod no quorum \d\/5.* · \d+ guests at risk/,
+    fact: /no quorum \d/g,
     meaning: /Out of sight: .*px-05, with \d+ guests that may be down already/,
     end: power(true, 'px-03', 'px-04', 'px-05'),
   },
