@@ -11,7 +11,16 @@ describe('notices of what fails overnight', () => {
     bench.change(
       {
         failedBackups: [
-          { upid, node: 'pve1', vmid: 101, endMs, status: 'job errors', hasFailed: true, guests: null },
+          {
+            upid,
+            node: 'pve1',
+            vmid: 101,
+            endMs,
+            status: 'job errors',
+            hasFailed: true,
+            guests: null,
+            mayBeFewer: false,
+          },
         ],
       },
       { storages: [buildStorage('local-lvm', { usedRatio: 0.97 })] },
