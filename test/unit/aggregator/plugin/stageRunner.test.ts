@@ -29,7 +29,7 @@ describe("the stages of one of the plugin's jobs", () => {
   let fleets: Record<string, FleetSource>;
 
   beforeEach(async () => {
-    netbox = await startStandIn();
+    netbox = await startStandIn({ hasPlugin: true });
     clock = new FakeClock();
     fleets = { east: fleetAt('east', 101), west: fleetAt('west', 102) };
     runner = new StageRunner({
@@ -83,13 +83,10 @@ describe("the stages of one of the plugin's jobs", () => {
     netbox.change(vms, Number((await netbox.named(vms, 'west-web')).id), { vcpus: 99 });
   const isWestMended = async (): Promise<boolean> => (await netbox.named(vms, 'west-web')).vcpus !== 99;
 
-  it('ask NetBox for no list for the second cluster when nothing has changed', async () => {
+  it('ask NetBox nothing for the second cluster when nothing has changed', async () => {
     await runBoth();
     assert.ok((await sentBy(() => run('east'))).length > 0);
-    assert.deepEqual(
-      (await sentBy(() => run('west'))).filter((request) => request !== 'GET /status/'),
-      [],
-    );
+    assert.deepEqual(await sentBy(() => run('west')), []);
   });
 
   it('know for the second cluster the tags and types that the first has made, without asking again', async () => {
