@@ -61,7 +61,6 @@ export function namesNewThings(wanted: WantedObjects, present: PresentObjects): 
   return (
     (['cluster', 'device', 'vm'] as const).some((kind) => namesToLookFor(kind, wanted, present).length > 0) ||
     isListNeeded('deviceType', wanted, present) ||
-    wanted.ofKind('site').some(({ isExpected }) => isExpected) ||
     wanted.ofKind('vm').some(({ fields }) => fields.platform?.upkeep === 'always')
   );
 }

@@ -179,7 +179,8 @@ export class Matching {
       this.#withText(wanted.kind, 'slug', slug).find((object) => textOf(object, 'slug') === slug) ??
         (typeof name === 'string' ? this.#withText(wanted.kind, field, name)[0] : undefined),
     );
-    return match.state === 'missing' && wanted.isExpected
+    // Sites are read only when something is made in one.
+    return match.state === 'missing' && wanted.isExpected && this.#present.wasAsked(wanted.kind)
       ? {
           state: 'blocked',
           why: `NetBox has no ${wanted.kind} with the slug ${slug}, which the configuration names`,

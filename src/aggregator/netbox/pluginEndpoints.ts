@@ -67,12 +67,23 @@ export async function endpointsOfClusters(
     );
     return registered.filter(({ id }) => records.some((record) => fieldOf(record, 'endpoint') === id));
   };
-  for (const { key, name, endpoints } of clusters) {
-    const places = new Set([
-      ...endpoints.map(({ url }) => addressOf(url)),
-      ...nodes.filter(({ cluster }) => cluster === key).map(({ ip }) => `${ip}:8006`),
-    ]);
-    const there = registered.filter(({ addresses }) => addresses.some((address) => places.has(address)));
+  const at = (places: readonly string[]): RegisteredEndpoint[] =>
+    registered.filter(({ addresses }) => addresses.some((address) => places.includes(address)));
+  const urlsOf = ({ endpoints }: (typeof clusters)[number]): string[] =>
+    endpoints.map(({ url }) => addressOf(url));
+  const byUrl = new Set(at(clusters.flatMap(urlsOf)));
+  const distinct = new Set(clusters.filter(({ duplicateOf }) => duplicateOf === null).map(({ key }) => key));
+  for (const cluster of clusters) {
+    const { key, name } = cluster;
+    // Sites that were set up alike have the same private addresses.
+    const ofOthers = new Set(
+      nodes.filter((node) => node.cluster !== key && distinct.has(node.cluster)).map(({ ip }) => ip),
+    );
+    const ofNodes = nodes
+      .filter((node) => node.cluster === key && !ofOthers.has(node.ip))
+      .map(({ ip }) => `${ip}:8006`);
+    const named = at(urlsOf(cluster));
+    const there = named.length > 0 ? named : at(ofNodes).filter((endpoint) => !byUrl.has(endpoint));
     const [one, other] = there.length > 0 ? there : await byName(name);
     if (one !== undefined && other === undefined) found.set(key, one);
   }
