@@ -234,7 +234,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerConsoleRoutes(registrar, writeSide.consoles, new ConsoleSockets(app));
   }
   if (plugin != null) registerPluginRoutes(registrar, plugin, { clock, logger });
-  if (options.netbox != null) registerNetBoxRoutes(registrar, options.netbox);
+  if (options.netbox != null)
+    registerNetBoxRoutes(registrar, options.netbox, () => plugin?.stages.wroteAtMs ?? null);
   app.setNotFoundHandler((request, reply) => {
     const allowed = methodsOf(request.url, registrar.registered);
     const error =

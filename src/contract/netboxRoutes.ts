@@ -24,6 +24,8 @@ export const netboxStateSchema = z.object({
   lastError: lenientText,
   /** Epoch milliseconds; `null` without a schedule. */
   nextUpdateAtMs: lenientNumber,
+  /** When NetBox's plugin last had this server write something, once its job is over; epoch milliseconds. */
+  pluginWroteAtMs: lenientNumber.optional(),
 });
 export type NetBoxState = z.infer<typeof netboxStateSchema>;
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
+import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
 import { eventually } from './harness.ts';
@@ -117,6 +118,16 @@ describe('a NetBox that only its plugin has registered', () => {
       path.endsWith('/settings/') ? { status: 403, body: '{"detail":"You do not have permission."}' } : null;
     assert.match((await update()).lastError ?? '', /what may be overwritten.*Let the token view them/);
     assert.deepEqual(await netbox.all(vms), []);
+  });
+
+  it('tells when a job of the plugin has written, once that is over', async () => {
+    await register();
+    await backend.plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1));
+    for (const path of Object.values(stagePaths)) {
+      assert.equal((await state()).pluginWroteAtMs, null);
+      await backend.plugin.stage(path, { proxmox_endpoint_ids: '1' });
+    }
+    assert.equal(typeof (await state()).pluginWroteAtMs, 'number');
   });
 
   it('is updated only with the permission for that', async () => {

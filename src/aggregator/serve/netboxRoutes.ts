@@ -1,4 +1,4 @@
-import { netboxRoutes } from '../../contract/netboxRoutes.ts';
+import { type NetBoxState, netboxRoutes } from '../../contract/netboxRoutes.ts';
 import { NetBoxBusy, type NetBoxKeeper } from '../netbox/netboxKeeper.ts';
 import { NetBoxRunFailure } from '../netbox/netboxRun.ts';
 import { identityOf } from './identityRoutes.ts';
@@ -9,7 +9,15 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 export type FindKeeper = () => Promise<NetBoxKeeper | null>;
 
 /** The NetBox that this server keeps; 404 while it keeps none. Reading needs `view`, writing `update_netbox`. */
-export function registerNetBoxRoutes(registrar: RouteRegistrar, findKeeper: FindKeeper): void {
+export function registerNetBoxRoutes(
+  registrar: RouteRegistrar,
+  findKeeper: FindKeeper,
+  pluginWroteAtMs: () => number | null,
+): void {
+  const stateOf = ({ state }: NetBoxKeeper): NetBoxState => ({
+    ...state,
+    pluginWroteAtMs: pluginWroteAtMs(),
+  });
   const kept = async (): Promise<NetBoxKeeper> => {
     const keeper = await findKeeper();
     if (keeper === null)
@@ -20,7 +28,7 @@ export function registerNetBoxRoutes(registrar: RouteRegistrar, findKeeper: Find
     return keeper;
   };
 
-  registrar.route(netboxRoutes.netboxState, async () => (await kept()).state);
+  registrar.route(netboxRoutes.netboxState, async () => stateOf(await kept()));
 
   registrar.route(netboxRoutes.netboxDifference, async () => explained((await kept()).compare()));
 
@@ -44,7 +52,7 @@ export function registerNetBoxRoutes(registrar: RouteRegistrar, findKeeper: Find
       throw error;
     }
     reply.code(202);
-    return keeper.state;
+    return stateOf(keeper);
   });
 }
 

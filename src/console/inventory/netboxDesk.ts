@@ -32,24 +32,44 @@ const restEveryMs = 300_000;
 
 /** A comparison reads every guest, so one that is on screen is renewed only after this time, milliseconds. */
 const comparedForMs = 600_000;
+const failedForMs = 60_000;
+
+/** Cron and people change NetBox without the server, so its objects are read anew after this time, milliseconds. */
+const objectsForMs = 600_000;
+
+/** What was asked of a server last, and when. */
+interface Asked {
+  objectsAtMs: number;
+  /** Whatever came of it. */
+  comparedAtMs: number;
+  /** Why that comparison failed; it stands until one succeeds. */
+  comparisonFailure: string | null;
+}
 
 /** Reads what NetBox has, and how it differs, on every server that keeps one. Compares only while somebody looks. */
 export class NetBoxDesk extends ServerDesk<NetBoxConnection, NetBoxPicture> {
-  /** When each connection was last asked to compare, whatever came of it. */
-  readonly #triedAtMs = new Map<string, number>();
+  readonly #asked = new Map<string, Asked>();
 
   /** Compares both sides anew. Never rejects. */
   async compare(connectionId: string): Promise<void> {
     const connection = this.connection(connectionId);
     const before = this.known.get(connectionId);
     if (connection === undefined || before === undefined || before.isComparing) return;
-    this.#triedAtMs.set(connectionId, this.clock.now());
+    const asked = this.#askedOf(connectionId);
+    asked.comparedAtMs = this.clock.now();
     this.#put({ ...before, isComparing: true });
     const found = await this.#try(connection, async () => ({
       difference: await connection.netbox.difference(),
       comparedAtMs: this.clock.now(),
     }));
+    asked.comparisonFailure = found.failure ?? null;
     this.#put({ ...(this.known.get(connectionId) ?? before), ...found, isComparing: false });
+  }
+
+  /** Reads now, NetBox's objects included. Never rejects. */
+  refreshObjects(): Promise<void> {
+    for (const asked of this.#asked.values()) asked.objectsAtMs = 0;
+    return this.refresh();
   }
 
   /** Starts an update. Rejects when the server refuses. */
@@ -67,6 +87,16 @@ export class NetBoxDesk extends ServerDesk<NetBoxConnection, NetBoxPicture> {
     return isBusy ? busyEveryMs : isWatched ? seenEveryMs : restEveryMs;
   }
 
+  #askedOf(connectionId: string): Asked {
+    const asked = this.#asked.get(connectionId) ?? {
+      objectsAtMs: 0,
+      comparedAtMs: 0,
+      comparisonFailure: null,
+    };
+    this.#asked.set(connectionId, asked);
+    return asked;
+  }
+
   #put(picture: NetBoxPicture): void {
     this.known.set(picture.connectionId, picture);
     this.announce();
@@ -82,28 +112,41 @@ export class NetBoxDesk extends ServerDesk<NetBoxConnection, NetBoxPicture> {
       if (before !== undefined) this.known.set(id, { ...before, failure: intentSentence(error, name) });
       return;
     }
-    if (state === null) {
+    if (state === null || (before !== undefined && before.state.url !== state.url)) {
       this.known.delete(id);
-      return;
+      this.#asked.delete(id);
     }
+    if (state !== null) await this.#take(connection, state);
+  }
+
+  async #take(connection: NetBoxConnection, state: NetBoxState): Promise<void> {
+    const { id, name, netbox } = connection;
+    const before = this.known.get(id);
+    const asked = this.#askedOf(id);
+    const nowMs = this.clock.now();
     // What an update has written since then differs no more.
-    const isUpdated = before !== undefined && before.state.lastUpdate?.run !== state.lastUpdate?.run;
-    const found =
-      before === undefined || before.failure !== null || isUpdated
-        ? await this.#try(connection, async () => ({ objects: await netbox.objects() }))
-        : {};
-    const picture: NetBoxPicture = {
+    const isUpdated = before !== undefined && lastWriteOf(before.state) !== lastWriteOf(state);
+    const isDue =
+      before === undefined ||
+      before.failure !== asked.comparisonFailure ||
+      isUpdated ||
+      nowMs - asked.objectsAtMs > objectsForMs;
+    if (isDue) asked.objectsAtMs = nowMs;
+    const found = isDue ? await this.#try(connection, async () => ({ objects: await netbox.objects() })) : {};
+    const { failure = null } = found;
+    this.known.set(id, {
       ...unknownYet,
       ...this.known.get(id),
       ...(isUpdated ? { difference: null, comparedAtMs: null } : {}),
       ...found,
+      failure: failure ?? asked.comparisonFailure,
       connectionId: id,
       connectionName: name,
       state,
-    };
-    this.known.set(id, picture);
-    const isOld = this.clock.now() - (this.#triedAtMs.get(id) ?? 0) > comparedForMs;
-    const isAsked = this.reading.isWatched && state.running === null && picture.failure === null;
+    });
+    const isOld =
+      nowMs - asked.comparedAtMs > (asked.comparisonFailure === null ? comparedForMs : failedForMs);
+    const isAsked = this.reading.isWatched && state.running === null && failure === null;
     if (isAsked && (isUpdated || isOld)) void this.compare(id);
   }
 
@@ -118,6 +161,11 @@ export class NetBoxDesk extends ServerDesk<NetBoxConnection, NetBoxPicture> {
       return { failure: intentSentence(error, name) };
     }
   }
+}
+
+/** Changes whenever the server has written to NetBox. */
+function lastWriteOf({ lastUpdate, pluginWroteAtMs }: NetBoxState): string {
+  return `${lastUpdate?.run} ${pluginWroteAtMs ?? null}`;
 }
 
 const unknownYet = {

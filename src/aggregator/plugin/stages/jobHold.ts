@@ -75,6 +75,10 @@ export class JobHold<Memory> implements Disposable {
     else this.dispose();
   }
 
+  get isHeld(): boolean {
+    return this.#held !== null;
+  }
+
   /** The next turn begins without what was learnt. */
   outdate(): void {
     this.#isOutdated = true;

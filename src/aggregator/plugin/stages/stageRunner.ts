@@ -81,6 +81,8 @@ const order = Object.keys(stagePaths) as StageName[];
 export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
   readonly #hold: JobHold<JobMemory>;
+  #wroteAtMs: number | null = null;
+  #toldAtMs: number | null = null;
 
   constructor(options: StageRunnerOptions) {
     this.#options = options;
@@ -88,6 +90,12 @@ export class StageRunner implements Disposable {
       ...options,
       newMemory: () => ({ comparisons: new Map(), compared: new Set(), ended: new Set() }),
     });
+  }
+
+  /** When a job that is over has written last, epoch milliseconds; `null` when none has. */
+  get wroteAtMs(): number | null {
+    if (!this.#hold.isHeld) this.#toldAtMs = this.#wroteAtMs;
+    return this.#toldAtMs;
   }
 
   /** Nothing that was read so far is used for the stages that follow. */
@@ -149,6 +157,7 @@ export class StageRunner implements Disposable {
       message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,
       onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
     });
+    if (outcome.written.length > 0) this.#wroteAtMs = this.#options.clock.now();
     staged.note(outcome.ids);
     comparison.done.add(stage);
     // Other plans may want to make what was made now, if only a tag.

@@ -18,7 +18,10 @@ export async function compareNetBox(views: NetBoxViews, argument: unknown): Prom
   const target = await chooseTarget(views, argument);
   if (target === undefined) return;
   const { desk } = views;
-  await withNotice('Comparing Proxmox with NetBox', () => desk.compare(target.connectionId));
+  await withNotice('Comparing Proxmox with NetBox', async () => {
+    await desk.compare(target.connectionId);
+    await desk.refreshObjects();
+  });
   const failure = desk.picture(target.connectionId)?.failure ?? null;
   if (failure !== null) throw new OperatorError(failure);
 }

@@ -11,7 +11,7 @@ export async function openInNetBox(views: NetBoxViews, argument: unknown): Promi
   const guest = model.guestOf(recordId);
   const clusterId = model.clusterIdOf(recordId);
   const id = guest === undefined || clusterId === undefined ? recordId : model.guestId(clusterId, guest.vmid);
-  if (model.netbox(id) === undefined) await views.desk.refresh();
+  if ((model.netbox(id)?.object ?? null) === null) await views.desk.refreshObjects();
   const object = model.netbox(id)?.object ?? null;
   if (object === null)
     throw new OperatorError('NetBox does not have this yet. Look at the difference, then update NetBox.');

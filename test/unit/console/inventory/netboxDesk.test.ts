@@ -12,11 +12,13 @@ class FakeServer {
   state: NetBoxState | null = stateOf();
   isLive = true;
   failure: Error | null = null;
+  comparisonFailure: Error | null = null;
 
   get connection() {
     const answer = <T>(name: string, value: T): Promise<T> => {
       this.asked.push(name);
-      return this.failure === null ? Promise.resolve(value) : Promise.reject(this.failure);
+      const failure = this.failure ?? (name === 'difference' ? this.comparisonFailure : null);
+      return failure === null ? Promise.resolve(value) : Promise.reject(failure);
     };
     const netbox: NetBoxClient = {
       state: () => answer('state', this.state),
@@ -68,6 +70,41 @@ describe('the desk that reads what NetBox has', () => {
     await clock.advance(1_000);
     assert.equal(desk.picture('api')?.state.running, null);
     assert.equal(server.times('difference'), 2);
+    watch.dispose();
+  });
+
+  it('reads the objects anew after ten minutes and when somebody misses one, as cron writes unseen', async () => {
+    await desk.refresh();
+    await clock.advance(590_000);
+    assert.equal(server.times('objects'), 1);
+    await clock.advance(310_000);
+    assert.equal(server.times('objects'), 2);
+    await desk.refreshObjects();
+    assert.equal(server.times('objects'), 3);
+  });
+
+  const news: [string, NetBoxState][] = [
+    ['a job of the plugin has written', stateOf({ pluginWroteAtMs: 1 })],
+    ['the server keeps another NetBox', stateOf({ url: 'https://other.example.net' })],
+  ];
+  for (const [when, state] of news)
+    it(`forgets the difference and reads the objects anew when ${when}`, async () => {
+      await desk.refresh();
+      await desk.compare('api');
+      server.state = state;
+      await desk.refresh();
+      assert.deepEqual([desk.picture('api')?.difference, server.times('objects')], [null, 2]);
+    });
+
+  it('keeps saying why a comparison failed while other readings work, and tries again after a minute', async () => {
+    server.comparisonFailure = new ClientError(fleetError('timeout', 'no answer in time'));
+    const watch = desk.watch();
+    await clock.advance(50_000);
+    assert.match(desk.picture('api')?.failure ?? '', /prod-api/);
+    assert.equal(server.times('difference'), 1);
+    server.comparisonFailure = null;
+    await clock.advance(20_000);
+    assert.deepEqual([desk.picture('api')?.failure, desk.picture('api')?.difference?.unchanged], [null, 10]);
     watch.dispose();
   });
 
