@@ -41,10 +41,10 @@ describe('the console in a workbench', function () {
 
   it('shows the simulated clusters with their quorum in tree and status bar', async () => {
     const tree = workbench.tree('Clusters');
-    await tree.waitForRow('prod', (row) => /^rule lonely infeasible .*quorate 5\/5/.test(row.description));
+    await tree.waitForRow('prod', (row) => /^rule "lonely" infeasible .*quorate 5\/5/.test(row.description));
     await tree.waitForRow('lab', (row) => row.description.includes('quorate 3/3 · can lose 1'));
     await tree.waitForRow('edge-01', (row) => row.description.includes('standalone'));
-    await waitForStatus(/^rule lonely infeasible · .* · prod · demo$/);
+    await waitForStatus(/^rule "lonely" infeasible · .* · prod · demo$/);
     await tree.expand('lab');
     await tree.expand('prod');
     await tree.waitForRow('HA Rules');

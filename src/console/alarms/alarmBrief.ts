@@ -7,7 +7,7 @@ import { nameIn } from './guestNames.ts';
 import { placedNews, placeName } from './placedNews.ts';
 
 /** About ten lines of a narrow side bar, and six. */
-const meaningLength = 300;
+const meaningLength = 340;
 const crowdedLength = 180;
 const namedAtMost = 4;
 
@@ -22,7 +22,9 @@ export function alarmBrief(model: FleetModel): string {
   if (first === undefined) return '';
   const isSameOutage = ({ kind, clusterId }: Alarm): boolean =>
     kind === 'nodeLost' && clusterId === first.clusterId;
-  const beside = others.filter((alarm) => !isRisk(alarm) && !isSameOutage(alarm));
+  // Beside a mere risk, a connection that fails is worth a word: what lies behind it may be worse.
+  const counts = (alarm: Alarm): boolean => !isRisk(alarm) || (isRisk(first) && alarm.kind === 'connection');
+  const beside = others.filter((alarm) => counts(alarm) && !isSameOutage(alarm));
   // The status bar names nodes that are lost together.
   const fellow = first.kind === 'nodeLost' ? others.find(isSameOutage) : undefined;
   const brief = `${meaningOf(model, first)}${fellow === undefined ? guestsOf(first) : ` ${meaningOf(model, fellow)}`}`;
@@ -40,11 +42,11 @@ function meaningOf(model: FleetModel, alarm: Alarm): string {
   return `${subject ?? place}${where}: ${plainText(meaning, meaningLength)}`;
 }
 
-/** Those that suffer and that the alarm has not named, where there is room. */
-function guestsOf({ subject, meaning, guests }: Alarm): string {
+/** Those that suffer, where there is room and the alarm has not named them. That of a lost node does, by what becomes of them. */
+function guestsOf({ kind, subject, meaning, guests }: Alarm): string {
   const names = guests.map(({ label }) => nameIn(label));
   const said = new Set(`${subject} ${meaning}`.split(/[\s,:;()]+/));
-  const rest = names.filter((name) => !said.has(name));
-  if (rest.length === 0 || meaning.length > crowdedLength) return '';
-  return ` ${rest.length < names.length ? 'Others affected' : 'Affected'}: ${firstNames(rest, namedAtMost)}.`;
+  if (kind === 'nodeLost' || meaning.length > crowdedLength || names.every((name) => said.has(name)))
+    return '';
+  return ` Affected: ${firstNames(names, namedAtMost)}.`;
 }

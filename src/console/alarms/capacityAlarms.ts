@@ -29,7 +29,7 @@ export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
         subject: `storage ${storageLabel(storage)}`,
         what: state.label,
         cost: storageCost(storage, state.tone === 'fail', guests.length, unread),
-        meaning: [usersText(guests.length, unread), state.explanation].join(' ').trim(),
+        meaning: [state.explanation, usersText(guests.length, unread)].join(' ').trim(),
         guests,
         actions: [
           ...(isFull && guests.length > 0
@@ -56,7 +56,7 @@ function storageCost(storage: ClusterStorage, isImminent: boolean, count: number
 
 function usersText(count: number, unread: number): string {
   return [
-    ...(count === 0 ? [] : [`${plural(count, 'guest still runs', 'guests still run')} on it.`]),
+    ...(count === 0 ? [] : [`${plural(count, 'running guest has', 'running guests have')} disks on it.`]),
     ...(unread === 0
       ? []
       : [`The disks of ${plural(unread, count === 0 ? 'guest' : 'more guest')} were not read yet.`]),

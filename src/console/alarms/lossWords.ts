@@ -7,8 +7,8 @@ import type { FatedResource } from '../../contract/model/whatIf.ts';
 export interface LossFacts {
   /** HA resources on it that are to run, as What If foresees them; `null` before that was worked out. */
   readonly fates: readonly FatedResource[] | null;
-  /** Names of the HA resources on it that ran or are to run, by their id. */
-  readonly managed: ReadonlyMap<string, string>;
+  /** The HA resources on it that ran or are to run, by their id; `hold` is what keeps HA from starting one. */
+  readonly managed: ReadonlyMap<string, { readonly name: string; readonly hold: string | null }>;
   /** Storages in trouble that hold disks of them; `null` without any. */
   readonly failingStorages: string | null;
   /** Names of guests without HA that ran on it. */
@@ -23,7 +23,7 @@ export interface LossFacts {
 
 const namedAtMost = 3;
 
-/** "2 guests restart from about 21:55; cad-licence cannot: group dongle allows only pve3; 3 guests without HA stay down." */
+/** "2 guests restart from about 21:55 (web-1, web-2); cad-licence cannot: group dongle allows only pve3; …" */
 export function lossSentence(facts: LossFacts, nowMs: number): string {
   const parts = [...movedParts(facts), ...haParts(facts, nowMs), ...restParts(facts)];
   return parts.length === 0 ? 'No guest ran on it.' : `${parts.join('; ')}.`;
@@ -50,10 +50,18 @@ function haParts({ fates, managed, recoveryAtMs, failingStorages }: LossFacts, n
   const recovering = fates.filter(({ fate }) => fate === 'recovers');
   const others = fates.filter(({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver');
   const tried = new Set([...recovering, ...others].map(({ sid }) => sid));
-  const untried = [...managed].flatMap(([sid, name]) => (tried.has(sid) ? [] : [name]));
+  const untried = [...managed].flatMap(([sid, { name, hold }]) =>
+    tried.has(sid) ? [] : [hold === null ? name : `${name} (${hold})`],
+  );
+  const names = firstNames(
+    recovering.map(({ sid }) => managed.get(sid)?.name ?? sid),
+    namedAtMost,
+  );
   const doubt = failingStorages === null ? '' : `, unless the fault of storage ${failingStorages} stops them`;
   return [
-    ...(recovering.length === 0 ? [] : [`${restartWords(recovering.length, recoveryAtMs, nowMs)}${doubt}`]),
+    ...(recovering.length === 0
+      ? []
+      : [`${restartWords(recovering.length, recoveryAtMs, nowMs)} (${names})${doubt}`]),
     ...others.slice(0, namedAtMost).map(strandedWords),
     ...(others.length > namedAtMost ? [`${others.length - namedAtMost} more cannot`] : []),
     ...(untried.length === 0 ? [] : [`HA does not start ${firstNames(untried, namedAtMost)}`]),
@@ -77,7 +85,7 @@ function strandedWords({ name, sid, fate, why }: FatedResource): string {
 
 function restParts({ unmanaged, unsure }: LossFacts): string[] {
   const count = unmanaged.length;
-  const names = count <= namedAtMost ? ` (${unmanaged.join(', ')})` : '';
+  const names = ` (${firstNames(unmanaged, namedAtMost)})`;
   return [
     ...(count === 0
       ? []

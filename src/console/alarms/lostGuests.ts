@@ -3,7 +3,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
 import { failoverOf } from '../quorum/failover.ts';
-import { restartsElsewhere } from '../states/haResourceStates.ts';
+import { restartsElsewhere, wantedWord } from '../states/haResourceStates.ts';
 import { nameText, resourceLabel } from '../tree/rowWords.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import type { ClusterScene } from './clusterScene.ts';
@@ -38,7 +38,9 @@ export function lostGuests({ source, entry }: ClusterScene, names: readonly stri
   const resources = nodes.flatMap((node) => node.resources);
   const left = nodes.flatMap((node) => node.down).sort(byNumber);
   const starting = nodes.flatMap((node) => node.starting);
-  const managed = new Map(resources.map(({ sid, name }) => [sid, nameText(name ?? sid)]));
+  const managed = new Map(
+    resources.map((one) => [one.sid, { name: nameText(one.name ?? one.sid), hold: holdOf(one) }]),
+  );
   const fates = source.lossFates(entry.id)?.fates;
   const recoveries = nodes.flatMap(({ id }) => failoverOf(source, entry, id)?.recovery.atMs ?? []);
   return {
@@ -57,6 +59,13 @@ export function lostGuests({ source, entry }: ClusterScene, names: readonly stri
     // The latest is the one that holds for all.
     recoveryAtMs: recoveries.length === 0 ? null : Math.max(...recoveries),
   };
+}
+
+/** What is asked of a resource, or its state, where that keeps HA from starting it. */
+function holdOf(resource: HaResource): string | null {
+  const wanted = wantedWord(resource);
+  if (restartsElsewhere(resource) || wanted === null) return null;
+  return nameText(wanted === 'started' ? `state: ${resource.state}` : `requested: ${wanted}`);
 }
 
 /** HA resources on a lost node that ran or are to run. */

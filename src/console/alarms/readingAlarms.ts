@@ -189,7 +189,7 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
     subject: null,
     what: label,
     sinceMs: isRefusal(state.error.code) ? null : state.error.sinceMs,
-    cost: null,
+    cost: 'its clusters are not watched',
     meaning: [capitalized(text.what), text.why ?? ''].filter((part) => part !== '').join(' '),
     nextStep: text.next,
     actions: text.buttons,

@@ -32,7 +32,7 @@ function ruleAlarms({ source, entry }: ClusterScene): Alarm[] {
         kind: 'ruleBroken',
         tone: 'warn',
         about: id,
-        subject: `rule ${nameText(rule.name)}`,
+        subject: `rule "${nameText(rule.name)}"`,
         what: isLeftOut ? 'infeasible' : state.label,
         cost: first === undefined ? null : isLeftOut ? `HA places ${who} without it` : `concerns ${who}`,
         guests,

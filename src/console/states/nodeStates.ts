@@ -105,8 +105,8 @@ export function withoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateVie
   return online
     ? stateView(
         'online, in the minority',
-        'warn',
-        'warning',
+        'fail',
+        'error',
         'It runs, in a part of the cluster that has no quorum.',
       )
     : stateView(

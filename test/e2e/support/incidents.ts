@@ -93,9 +93,10 @@ const certify =
 export const standingIncident: Incident = {
   title: 'a rule cannot be held',
   begin: both(),
-  news: /rule lonely infeasible · HA places erp-report without it/,
-  fact: /lonely\s+(is )?infeasible/g,
-  meaning: /rule lonely: HA ignores this rule .* Affected: erp-report\./,
+  news: /rule "lonely" infeasible · HA places erp-report without it/,
+  fact: /lonely"?\s+(is )?infeasible/g,
+  meaning:
+    /rule "lonely": HA ignores this rule .* Affected: erp-report\. Also: Frankfurt key not readable · its clusters are not watched/,
   end: both(),
 };
 
@@ -122,7 +123,7 @@ export const incidents: readonly Incident[] = [
     begin: fill(1),
     news: /storage ceph-vm 100 % full · \d+ guests about to stop/,
     fact: /ceph-vm\W+100 % full/g,
-    meaning: /storage ceph-vm: \d+ guests still run on it\. With nothing free/,
+    meaning: /storage ceph-vm: With nothing free.* \d+ running guests have disks on it/,
     end: fill(0.5),
   },
   {

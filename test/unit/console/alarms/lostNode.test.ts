@@ -24,7 +24,7 @@ describe('the alarm of a lost node', () => {
     assert.deepEqual([bench.news()[0], others], ['pve3 lost 1 s · 3 guests down', []]);
     assert.equal(
       alarm?.meaning,
-      `1 guest restarts from about ${clockText(lostMs + 120_000)}; cad-licence cannot: rule dongle allows only pve3; 1 guest without HA stays down (ci-runner). The cluster can lose no more votes.`,
+      `1 guest restarts from about ${clockText(lostMs + 120_000)} (web-1); cad-licence cannot: rule dongle allows only pve3; 1 guest without HA stays down (ci-runner). The cluster can lose no more votes.`,
     );
     assert.deepEqual(
       alarm.guests.map(({ label }) => label),

@@ -26,7 +26,7 @@ describe('alarms in the side bar', () => {
     const brief = alarmBrief(bench.model);
     assert.match(
       brief,
-      /^pve3: 2 guests restart from about .*\(ci-runner\)\. Others affected: cad-licence, web-1\. Also: storage ceph 100 % full/,
+      /^pve3: 2 guests restart from about \S+ \(cad-licence, web-1\); .*\(ci-runner\)\. Also: storage ceph 100 % full/,
     );
     await bench.change({});
     assert.equal(alarmBrief(bench.model), brief);
@@ -45,7 +45,7 @@ describe('alarms in the side bar', () => {
     assert.match(bench.news()[0] ?? '', /3 guests down/);
     assert.match(
       alarmBrief(bench.model),
-      /1 guest restarts .*; HA does not start guest-103; 1 guest without HA/,
+      /1 guest restarts .*; HA does not start guest-103 \(requested: stopped\); 1 guest without HA/,
     );
   });
 
@@ -55,7 +55,10 @@ describe('alarms in the side bar', () => {
       {},
       { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },
     );
-    assert.match(alarmBrief(bench.model), /from about \S+, unless the fault of storage ceph stops them/);
+    assert.match(
+      alarmBrief(bench.model),
+      /from about \S+ \(.*\), unless the fault of storage ceph stops them/,
+    );
   });
 
   it('are quiet once acknowledged, until a storage that was filling up is full', async () => {
@@ -81,7 +84,7 @@ describe('alarms in the side bar', () => {
     const nodes = tree.children('cat:c0.prod/nodes').map((id) => tree.row(id));
     assert.deepEqual(
       nodes.map((row) => `${row?.edge} ${row?.description.split(' · ')[0]}`),
-      ['W online, in the minority', 'E out of sight', 'E out of sight'],
+      ['E online, in the minority', 'E out of sight', 'E out of sight'],
     );
     tree.dispose();
   });

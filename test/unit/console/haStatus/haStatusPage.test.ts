@@ -195,7 +195,7 @@ describe('HA status page', () => {
     for (const table of ['nodes', 'resources', 'rules'] as const) {
       assert.match(model.tables[table].notice ?? '', /prod: no quorum, so these rows are last known/);
       for (const { tone, cells } of model.tables[table].rows) {
-        assert.equal(tone, table === 'nodes' ? 'warn' : 'unknown');
+        assert.equal(tone, table === 'nodes' ? 'fail' : 'unknown');
         assert.match(cells.state?.text ?? '', table === 'nodes' ? /^online, in the minority$/ : /^was /);
       }
     }

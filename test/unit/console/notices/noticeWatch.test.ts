@@ -272,7 +272,7 @@ describe('notices of nodes', () => {
     const [notice] = bench.reported();
     assert.equal(
       notice?.text,
-      `prod: pve4 lost, 11 guests down. 9 guests restart from about ${clockText(at + 120_000)}; 2 guests without HA stay down (guest-201, guest-202). Check power and network.`,
+      `prod: pve4 lost, 11 guests down. 9 guests restart from about ${clockText(at + 120_000)} (guest-101, guest-102, guest-103 and 6 more); 2 guests without HA stay down (guest-201, guest-202). Check power and network.`,
     );
     assert.equal(notice.buttons[1]?.argument, 'node:c0.prod/pve4');
     await bench.pass(50_000);
@@ -316,7 +316,7 @@ describe('notices of nodes', () => {
     );
     await bench.pass(minute);
     assert.deepEqual(bench.texts(), [
-      `prod: pve4, pve5 lost, 11 guests down. 9 guests restart from about ${clockText(builtAtMs + 120_000)}; 2 guests without HA stay down (guest-201, guest-202). The cluster can lose no more votes. Check power and network.`,
+      `prod: pve4, pve5 lost, 11 guests down. 9 guests restart from about ${clockText(builtAtMs + 120_000)} (guest-101, guest-102, guest-103 and 6 more); 2 guests without HA stay down (guest-201, guest-202). The cluster can lose no more votes. Check power and network.`,
     ]);
   });
 

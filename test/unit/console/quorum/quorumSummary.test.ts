@@ -166,13 +166,13 @@ describe('quorum in the status bar', () => {
     [
       'a server that never answered',
       () => summarize(null, { state: waiting({ sinceMs: builtAtMs - 120_000 }) }),
-      '$(debug-disconnect) server no answer 2 min',
+      '$(debug-disconnect) server no answer 2 min · its clusters are not watched',
       'warning',
     ],
     [
       'a refused key',
       () => summarize(null, { state: { kind: 'halted', error: buildError({ code: 'unauthorized' }) } }),
-      '$(key) server key refused',
+      '$(key) server key refused · its clusters are not watched',
       'warning',
     ],
     [
@@ -193,7 +193,7 @@ describe('quorum in the status bar', () => {
     [
       'a lockout',
       () => summarize(null, { state: waiting({ code: 'lockedOut' }) }),
-      '$(lock) server locked out 4 min 12 s',
+      '$(lock) server locked out 4 min 12 s · its clusters are not watched',
       'warning',
     ],
     [

@@ -419,7 +419,10 @@ describe('clusters tree', () => {
     const row = bench.tree.row('connection:dr-site');
     assert.deepEqual([row?.description, row?.edge, row?.icon], ['key refused · connection', 'E', 'key']);
     assert.match(row?.contextValue ?? '', /^connection\b.*\+key/);
-    assert.deepEqual(bench.tree.badge, { count: 1, tooltip: 'dr-site key refused' });
+    assert.deepEqual(bench.tree.badge, {
+      count: 1,
+      tooltip: 'dr-site key refused · its clusters are not watched',
+    });
     assert.match(bench.tree.tooltip('connection:dr-site').markdown, /rejects this key/);
   });
 
