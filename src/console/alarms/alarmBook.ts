@@ -1,10 +1,12 @@
 import type { Clock } from '../../base/clock.ts';
+import { firstNames } from '../../base/format.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { toConsoleId } from '../model/fleetIds.ts';
 import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Alarm, type AlarmKind, alarmKinds, isRisk } from './alarm.ts';
 import type { AlarmSource } from './alarmSource.ts';
+import { steadyNews } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
 import { connectionAlarm } from './readingAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
@@ -37,6 +39,8 @@ export class AlarmBook {
     null;
   /** When alarms of a cluster were first seen by us, for those of which nobody reports since when. */
   readonly #seen = new Map<string, ReadonlyMap<string, number | null>>();
+  /** What was failing in each cluster when it could be seen last. */
+  readonly #lastSeen = new Map<string, readonly Alarm[]>();
 
   constructor(source: AlarmSource, clock: Clock) {
     this.#source = source;
@@ -55,7 +59,7 @@ export class AlarmBook {
     const entry = this.#source.clusterEntry(clusterId);
     const shared = entry === undefined ? [] : sharedAcknowledgements(this.#source, entry);
     const alarms = inOrder(
-      this.#lasting(clusterId, found)
+      this.#withLastSeen(clusterId, this.#lasting(clusterId, found))
         .map((alarm) => this.#withTime(clusterId, alarm))
         .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.of(alarm, shared) })),
     );
@@ -110,6 +114,7 @@ export class AlarmBook {
     for (const id of removed) {
       this.#seen.delete(id);
       this.#peaks.delete(id);
+      this.#lastSeen.delete(id);
     }
   }
 
@@ -124,6 +129,24 @@ export class AlarmBook {
     );
     this.#peaks.set(clusterId, peaks);
     return found.filter(({ id }) => nowMs - (peaks.get(id) ?? 0) >= peakMs);
+  }
+
+  /** Losing sight of a cluster heals nothing, so that alarm says what was failing there. */
+  #withLastSeen(clusterId: string, found: readonly Alarm[]): readonly Alarm[] {
+    const blind = found.find(({ kind }) => kind === 'unreachable' || kind === 'connection');
+    if (blind === undefined) {
+      this.#lastSeen.set(
+        clusterId,
+        found.filter((alarm) => !isRisk(alarm) || alarm.kind === 'haOff'),
+      );
+      return found;
+    }
+    const news = inOrder(this.#lastSeen.get(clusterId) ?? [])
+      .filter((before) => !found.some(({ id }) => id === before.id))
+      .map(steadyNews);
+    if (news.length === 0) return found;
+    const meaning = `${blind.meaning} Failing then: ${firstNames(news, 2)}.`;
+    return found.map((alarm) => (alarm === blind ? { ...alarm, meaning } : alarm));
   }
 
   /** What was lost and is back is news when it is lost again. Risks are worked out anew now and then, and stay quiet. */

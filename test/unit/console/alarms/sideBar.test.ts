@@ -109,6 +109,17 @@ describe('alarms in the side bar', () => {
     );
   });
 
+  it('say what was failing when a cluster went out of sight', async () => {
+    await bench.change({}, { nodes: lost('pve3') });
+    assert.match(bench.news()[0] ?? '', /^pve3 lost/);
+    await bench.clock.advance(120_000);
+    assert.match(alarmBrief(bench.model), /^prod: No new data .* Failing then: pve3 lost · 3 guests down\.$/);
+    await bench.change({}, { nodes: [buildNode('pve3')] });
+    assert.deepEqual(bench.news(), []);
+    await bench.clock.advance(120_000);
+    assert.match(alarmBrief(bench.model), /^prod: No new data .* is from [\d:]+\.$/);
+  });
+
   it('say under what needs attention what comes next for what leads, and the state of the rest', async () => {
     const tree = createFleetTree(bench.model, bench.clock);
     const shown = () => tree.children('cat:c0.prod/attention').map((id) => tree.row(id)?.description);
