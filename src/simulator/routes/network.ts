@@ -3,11 +3,12 @@ import { get, pathNode, type Route, type RouteContext, reply } from './route.ts'
 
 type Row = Record<string, unknown>;
 
-/** `/nodes/{node}/network`: one card, and the bridges on it that the node's guests are plugged into. */
+/** `/nodes/{node}/network`: one card, the bridges on it that the node's guests are plugged into, and its own VLANs. */
 export const networkRoutes: readonly Route[] = [
   get('/nodes/{node}/network', null, (context) => {
     const wanted = context.query.get('type');
-    if (wanted === null) return reply([card, ...bridgesOf(context)]);
+    if (wanted === null) return reply([card, ...bridgesOf(context), ...vlansOf(context)]);
+    if (wanted === 'vlan') return reply(vlansOf(context));
     if (wanted === 'eth') return reply([card]);
     if (wanted === 'bridge') return reply(bridgesOf(context));
     const isAnyBridge = wanted === 'any_bridge' || wanted === 'any_local_bridge' || wanted === 'include_sdn';
@@ -58,5 +59,20 @@ function bridgesOf(context: RouteContext): Row[] {
           gateway: node.ip.replace(/\d+$/, '1'),
         }
       : { method: 'manual' }),
+  }));
+}
+
+function vlansOf({ view }: RouteContext): Row[] {
+  return view.cluster.nodeVlans.map((vlan, index) => ({
+    iface: `vmbr0.${vlan}`,
+    type: 'vlan',
+    active: 1,
+    autostart: 1,
+    families: ['inet'],
+    method: 'manual',
+    method6: 'manual',
+    priority: 20 + index,
+    'vlan-id': String(vlan),
+    'vlan-raw-device': 'vmbr0',
   }));
 }

@@ -84,6 +84,8 @@ export const nodeRoutes: readonly Route[] = [
       keyboard: 'de',
       'allowed-tags': [...tagsOf(view)],
     };
+    const colors = Object.entries(cluster.tagColors).map((pair) => pair.join(':'));
+    if (colors.length > 0) options['tag-style'] = { 'color-map': colors.join(';') };
     if (!mayUse('/', 'Sys.Audit')) return reply(options);
     options.mac_prefix = 'BC:24:11';
     options.migration = { type: 'secure' };

@@ -41,6 +41,8 @@ export interface ClusterSpec {
   readonly configVersion?: number;
   readonly utcOffsetMinutes?: number;
   readonly scheduler?: ClusterWorld['scheduler'];
+  readonly tagColors?: ClusterWorld['tagColors'];
+  readonly nodeVlans?: ClusterWorld['nodeVlans'];
   /** Name of the node that is master at the beginning; the first one when absent. */
   readonly master?: string;
   readonly nodes: readonly NodeSpec[];
@@ -66,6 +68,8 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     utcOffsetMinutes: spec.utcOffsetMinutes ?? 0,
     authority: '',
     scheduler: spec.scheduler ?? 'basic',
+    tagColors: spec.tagColors ?? {},
+    nodeVlans: spec.nodeVlans ?? [],
     timings: timingsFor(speed),
     nodes,
     guests: new Map(),

@@ -27,6 +27,10 @@ export interface GuestSpec {
   readonly template?: boolean;
   /** Has a cloud-init drive and a user to log in as. */
   readonly cloudInitUser?: string;
+  /** Public keys of that user. */
+  readonly sshKeys?: readonly string[];
+  /** VLAN tag of its network card. */
+  readonly vlan?: number;
   /** Has a serial port, and with it a terminal. */
   readonly serial?: boolean;
   /** An image in its CD drive, such as `local:iso/debian.iso`. */
@@ -106,6 +110,9 @@ export function buildGuest(
     guest.config.set('ciuser', spec.cloudInitUser);
     guest.config.set('ipconfig0', 'ip=dhcp');
   }
+  if (spec.sshKeys !== undefined)
+    guest.config.set('sshkeys', encodeURIComponent(`${spec.sshKeys.join('\n')}\n`));
+  if (spec.vlan !== undefined) guest.config.set('net0', `${guest.config.get('net0')},tag=${spec.vlan}`);
   if (spec.iso !== undefined) guest.config.set('ide2', `${spec.iso},media=cdrom`);
   if (spec.protected === true) guest.config.set('protection', '1');
   for (const { name, description, hoursAgo } of spec.snapshots ?? []) {

@@ -269,6 +269,10 @@ export interface ClusterWorld {
   authority: string;
   /** Cluster resource scheduler: `basic`, `static` or `dynamic`. */
   readonly scheduler: 'basic' | 'static' | 'dynamic';
+  /** Colours that were chosen for tags: `rrggbb`, and that of the text behind a colon if there is one. */
+  readonly tagColors: Readonly<Record<string, string>>;
+  /** VLANs in which every node has an interface of its own. */
+  readonly nodeVlans: readonly number[];
   readonly timings: Timings;
   readonly nodes: Map<string, NodeWorld>;
   readonly guests: Map<number, GuestWorld>;
