@@ -4,6 +4,7 @@ import { addAddress } from './addressObjects.ts';
 import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
 import { markTag, type SharedObjects } from './sharedObjects.ts';
 import type { FleetSource, NodeInterface } from './source.ts';
+import { addVlan, type VlanPlace } from './vlanObjects.ts';
 import {
   atFirst,
   fact,
@@ -15,11 +16,8 @@ import {
 } from './wanted.ts';
 
 /** A cluster with its nodes, on the way to their NetBox objects. */
-export interface ClusterInPlan {
+export interface ClusterInPlan extends VlanPlace {
   readonly cluster: Cluster;
-  readonly ref: Ref;
-  /** What it, its devices and its machines are made with: their tenant. */
-  readonly owner: Readonly<Record<string, WantedField>>;
   /** Devices by the name of their node. */
   readonly devices: ReadonlyMap<string, Ref>;
 }
@@ -67,14 +65,14 @@ export function addCluster(
         node.name,
         addNode(
           node,
-          { ref, site, owner, name: deviceName(node, cluster, endpoint) },
+          { key: cluster.key, ref, site, owner, name: deviceName(node, cluster, endpoint) },
           source,
           objects,
           shared,
           settings,
         ),
       );
-  return { cluster, ref, owner, devices };
+  return { cluster, key: cluster.key, ref, site, owner, devices };
 }
 
 function deviceName(node: ClusterNode, cluster: Cluster, endpoint: PluginEndpoint | undefined): string {
@@ -94,7 +92,7 @@ function deviceName(node: ClusterNode, cluster: Cluster, endpoint: PluginEndpoin
 
 function addNode(
   node: ClusterNode,
-  place: Pick<ClusterInPlan, 'ref' | 'owner'> & { readonly site: Ref; readonly name: string },
+  place: VlanPlace & { readonly name: string },
   source: FleetSource,
   objects: WantedObjects,
   shared: SharedObjects,
@@ -107,7 +105,15 @@ function addNode(
   if (interfaces !== undefined && 'unread' in interfaces)
     objects.problem(node.cluster, node.name, `interfaces were not read: ${interfaces.unread}`);
   const addresses = isRead
-    ? interfaces.flatMap((card) => addInterface(card, node, key, objects, overwrite.node_interface_tags))
+    ? interfaces.flatMap((card) =>
+        addInterface(
+          card,
+          node,
+          addVlan(card.vlan, place, objects, shared),
+          objects,
+          overwrite.node_interface_tags,
+        ),
+      )
     : [];
   const main = addresses.find(({ host }) => host === node.ip);
   return objects.add({
@@ -151,10 +157,11 @@ const interfaceTypes: Readonly<Record<string, string>> = {
 function addInterface(
   card: NodeInterface,
   node: ClusterNode,
-  device: string,
+  vlan: Readonly<Record<string, WantedField>>,
   objects: WantedObjects,
   overwritesTags: boolean,
 ): ReturnType<typeof addAddress>[] {
+  const device = `device:${node.cluster}/${node.name}`;
   const key = `deviceInterface:${node.cluster}/${node.name}/${card.name}`;
   const ref = objects.add({
     kind: 'deviceInterface',
@@ -169,6 +176,7 @@ function addInterface(
       name: fact(card.name),
       type: atFirst(interfaceTypes[card.type] ?? 'other'),
       enabled: fact(card.active),
+      ...vlan,
     },
   });
   return card.addresses.map((address) =>

@@ -23,7 +23,7 @@ export function inChosenSite(
 }
 
 /** Number of the site of the cluster that an object is in; `null` when that is still to be made as wanted. */
-function chosenSite(object: WantedObject, wanted: WantedObjects, matching: Matching): unknown {
+export function chosenSite(object: WantedObject, wanted: WantedObjects, matching: Matching): unknown {
   const cluster = object.kind === 'cluster' ? object : wanted.get(object.parent ?? '');
   const match = matching.of(cluster?.key ?? '');
   if (match.state === 'found' && fieldOf(match.object, 'scope_type') === 'dcim.site')

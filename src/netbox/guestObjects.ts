@@ -8,6 +8,7 @@ import { platformOf } from './platforms.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { markTag, type SharedObjects, vmidField } from './sharedObjects.ts';
 import type { GuestNic, GuestParts, Unread } from './source.ts';
+import { addVlan } from './vlanObjects.ts';
 import {
   atFirst,
   type FieldValue,
@@ -75,7 +76,7 @@ export function addGuest(
         ? {}
         : { platform: unlessKept(overwrite.vm_platform, shared.platform(platform)) }),
       ...(read === null ? {} : factsOfParts(guest, read, overwrite.vm_description)),
-      ...(read === null ? {} : addParts({ guest, name, key, parts: read }, objects, settings)),
+      ...(read === null ? {} : addParts({ guest, name, key, place, parts: read }, objects, shared, settings)),
     },
   });
 }
@@ -107,15 +108,18 @@ interface GuestWithParts {
   readonly guest: Guest;
   readonly name: string;
   readonly key: string;
+  readonly place: ClusterInPlan;
   readonly parts: GuestParts;
 }
 
 /** Adds disks, interfaces and addresses; returns the fields of the machine that name them. */
 function addParts(
-  { guest, name, key, parts }: GuestWithParts,
+  whole: GuestWithParts,
   objects: WantedObjects,
+  shared: SharedObjects,
   { overwrite }: NetBoxSettings,
 ): Record<string, WantedField> {
+  const { guest, name, key, parts } = whole;
   const common = { cluster: guest.cluster, parent: key, tags: [markTag] };
   if (parts.disks === null)
     objects.problem(guest.cluster, name, 'disks are left as they are: one of them could not be understood');
@@ -140,7 +144,7 @@ function addParts(
       `its host name "${plainText(parts.hostName, 80)}" cannot be a DNS name`,
     );
   const addresses = parts.nics.flatMap((nic) => {
-    const owner = addNic(nic, { guest, name, key, parts }, objects, overwrite.vm_interface_tags);
+    const owner = addNic(nic, whole, objects, shared, overwrite.vm_interface_tags);
     return (nic.addresses ?? []).map((address) =>
       addAddress(objects, {
         address,
@@ -165,8 +169,9 @@ function addParts(
 /** An interface, its MAC address as an object of its own, and the link that makes it the interface's. */
 function addNic(
   nic: GuestNic,
-  { guest, name, key }: GuestWithParts,
+  { guest, name, key, place }: GuestWithParts,
   objects: WantedObjects,
+  shared: SharedObjects,
   overwritesTags: boolean,
 ): Ref {
   const id = `${guest.cluster}/${guest.vmid}/${nic.name}`;
@@ -202,6 +207,7 @@ function addNic(
       virtual_machine: fact({ ref: key }),
       name: atFirst(nic.name.slice(0, 64)),
       enabled: fact(nic.enabled),
+      ...addVlan(nic.vlan, place, objects, shared),
       ...(mac === null ? {} : { primary_mac_address: fact(mac) }),
     },
   });

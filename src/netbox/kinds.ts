@@ -31,14 +31,25 @@ export const kindFacts = {
     needs: ['manufacturer'],
   },
   role: { path: '/dcim/device-roles/', noun: 'role', reads: ['name', 'slug'] },
-  site: { path: '/dcim/sites/', noun: 'site', reads: ['name', 'slug'] },
+  site: { path: '/dcim/sites/', noun: 'site', reads: ['name', 'slug', 'region', 'group'] },
   platform: { path: '/dcim/platforms/', noun: 'platform', reads: ['name', 'slug'] },
   clusterType: { path: '/virtualization/cluster-types/', noun: 'cluster type', reads: ['name', 'slug'] },
   vmType: { path: '/virtualization/virtual-machine-types/', noun: 'VM type', reads: ['name', 'slug'] },
   cluster: {
     path: '/virtualization/clusters/',
     noun: 'cluster',
-    reads: ['name', 'type', 'status', 'scope_type', 'scope_id', 'description', 'tags', 'custom_fields'],
+    reads: [
+      'name',
+      'type',
+      'status',
+      'scope_type',
+      'scope_id',
+      'group',
+      'tenant',
+      'description',
+      'tags',
+      'custom_fields',
+    ],
     needs: ['type', 'scope_id'],
   },
   device: {
@@ -60,10 +71,18 @@ export const kindFacts = {
     ],
     needs: ['device_type', 'role', 'site'],
   },
+  // Never written: it tells where its VLANs are.
+  vlanGroup: { path: '/ipam/vlan-groups/', noun: 'VLAN group', reads: ['name', 'scope_type', 'scope_id'] },
+  vlan: {
+    path: '/ipam/vlans/',
+    noun: 'VLAN',
+    reads: ['vid', 'name', 'site', 'group', 'tenant'],
+    needs: ['site'],
+  },
   deviceInterface: {
     path: '/dcim/interfaces/',
     noun: 'interface',
-    reads: ['device', 'name', 'type', 'enabled', 'tags'],
+    reads: ['device', 'name', 'type', 'enabled', 'mode', 'untagged_vlan', 'tags', 'custom_fields'],
   },
   vm: {
     path: '/virtualization/virtual-machines/',
@@ -99,7 +118,10 @@ export const kindFacts = {
       'primary_mac_address',
       'mac_addresses',
       'count_ipaddresses',
+      'mode',
+      'untagged_vlan',
       'tags',
+      'custom_fields',
     ],
   },
   macAddress: {

@@ -71,17 +71,19 @@ export class Matching {
     this.#index();
   }
 
-  /** Looks for an object; those that it names as its parent must have been looked for before. */
-  find(object: WantedObject): Match {
+  /**
+   * Looks for an object; those that it names as its parent must have been looked for before.
+   *
+   * @param search for kinds that have rules of their own
+   */
+  find(object: WantedObject, search = (wanted: WantedObject): Match => this.#search(wanted)): Match {
     const known = this.#matches.get(object.key);
     if (known !== undefined) return known;
     const parent = object.parent === null ? null : this.of(object.parent);
     const isHeld =
       this.#present.unread.has(object.kind) ||
       (parent !== null && parent.state !== 'found' && parent.state !== 'missing');
-    const match = isHeld
-      ? ({ state: 'held' } as const)
-      : (this.#withoutMemory(object) ?? this.#search(object));
+    const match = isHeld ? ({ state: 'held' } as const) : (this.#withoutMemory(object) ?? search(object));
     this.#matches.set(object.key, match);
     if (match.state === 'found') this.#taken.set(`${object.kind}:${match.object.id}`, object.key);
     return match;
@@ -385,6 +387,8 @@ const objectTypeNouns: Readonly<Record<string, string>> = {
   'virtualization.cluster': 'clusters',
   'dcim.device': 'devices',
   'virtualization.virtualmachine': 'virtual machines',
+  'virtualization.vminterface': 'interfaces of virtual machines',
+  'dcim.interface': 'interfaces of devices',
 };
 
 export function isSameName(a: string, b: string): boolean {

@@ -19,6 +19,8 @@ const kindsOfTypes: Readonly<Record<string, NetBoxKind>> = {
   'virtualization.cluster': 'cluster',
   'dcim.device': 'device',
   'virtualization.virtualmachine': 'vm',
+  'virtualization.vminterface': 'vmInterface',
+  'dcim.interface': 'deviceInterface',
 };
 
 /** Takes tags, types and roles out of the rows that name them, which saves asking for their lists. */

@@ -1,5 +1,6 @@
 import { inChosenSite } from './clusterSite.ts';
 import { goneGuests } from './gone.ts';
+import { inVlan, untagged, vidOf, wantedVlan, withoutVlan } from './interfaceVlans.ts';
 import { kindFacts, netBoxKinds, rankOf } from './kinds.ts';
 import { findLeftovers } from './leftovers.ts';
 import { type Adopts, type Match, Matching } from './matching.ts';
@@ -19,6 +20,7 @@ import { keepNeeded } from './selection.ts';
 import { goneTag, memoryField, tagKey } from './sharedObjects.ts';
 import { findStaleRecords } from './staleRecords.ts';
 import { valueText } from './valueText.ts';
+import { VlanMatching } from './vlanMatching.ts';
 import {
   isRef,
   type Memory,
@@ -49,6 +51,7 @@ class Reconciler {
   readonly #present: PresentObjects;
   readonly #matching: Matching;
   readonly #naming: Naming;
+  readonly #vlans: VlanMatching;
   readonly #changes: Change[] = [];
   readonly #questions = new Map<string, AdoptionQuestion>();
   readonly #problems: Remark[];
@@ -62,6 +65,7 @@ class Reconciler {
     this.#present = present;
     this.#matching = new Matching(wanted, present, adopts, readClusters);
     this.#naming = new Naming(present, this.#matching);
+    this.#vlans = new VlanMatching(wanted, present, this.#matching);
     this.#remarks = [...wanted.remarks];
     this.#problems = [...wanted.problems];
     for (const [kind, why] of present.unread)
@@ -75,7 +79,8 @@ class Reconciler {
   plan(): NetBoxPlan {
     const ranked = netBoxKinds.flatMap((kind) => this.#wanted.ofKind(kind));
     // All are looked for before any is compared: a field may name an object of a later kind.
-    for (const object of ranked) this.#matching.find(object);
+    for (const object of ranked)
+      this.#matching.find(object, object.kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
     const leftovers = findLeftovers(this.#wanted, this.#present, this.#matching);
     this.#leaving = new Set(leftovers.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
     for (const object of ranked) this.#compare(object);
@@ -103,11 +108,10 @@ class Reconciler {
 
   #compare(wanted: WantedObject): void {
     const match = this.#matching.of(wanted.key);
-    const present = match.state === 'found' ? match.object : null;
-    const object =
-      wanted.kind === 'device' || wanted.kind === 'cluster'
-        ? inChosenSite(wanted, present, this.#wanted, this.#matching)
-        : wanted;
+    // Why a VLAN cannot be named is said of the interfaces that lack it.
+    if (wanted.kind === 'vlan' && match.state !== 'missing') return;
+    const isWritten = match.state === 'found' || match.state === 'missing';
+    const object = isWritten ? this.#placed(wanted, match.state === 'found' ? match.object : null) : wanted;
     if (match.state === 'found') this.#update(object, match);
     else if (match.state === 'missing') this.#create(object);
     else if (match.state === 'blocked') this.#noteProblem(object, match.why);
@@ -122,6 +126,32 @@ class Reconciler {
         origin: originOf(match.object),
         waiting: 0,
       });
+  }
+
+  /** The object in the site or VLAN that people chose, as far as they did. */
+  #placed(wanted: WantedObject, present: PresentObject | null): WantedObject {
+    switch (wanted.kind) {
+      case 'cluster':
+      case 'device':
+        return inChosenSite(wanted, present, this.#wanted, this.#matching);
+      case 'vlan':
+        return this.#vlans.inItsSite(wanted);
+      case 'deviceInterface':
+      case 'vmInterface':
+        return this.#withVlan(wanted, present);
+      default:
+        return wanted;
+    }
+  }
+
+  #withVlan(card: WantedObject, present: PresentObject | null): WantedObject {
+    const vlan = wantedVlan(card, this.#wanted);
+    if (vlan === null) return untagged(card, present);
+    if (vidOf(present) === vlan.vid) return inVlan(card, vlan.vid, null);
+    if (this.#canBeNamed(vlan.ref)) return inVlan(card, vlan.vid, this.#vlans.named(vlan.ref));
+    const match = this.#matching.of(vlan.ref.ref);
+    if (match.state === 'blocked') this.#noteProblem(card, match.why);
+    return withoutVlan(card);
   }
 
   /** Counts a held object with the question that it waits for, if it does. */

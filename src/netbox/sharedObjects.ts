@@ -25,7 +25,9 @@ export const goneTagFields = {
 /** Custom field in which an object remembers where it comes from, see `Memory`. */
 export const memoryField = 'proxbox';
 export const vmidField = 'proxmox_vm_id';
-export const customFieldNames = [memoryField, vmidField] as const;
+/** Custom field in which an interface remembers its tag in Proxmox, so that a VLAN that people chose is told from ours. */
+export const vlanField = 'proxbox_vlan';
+export const customFieldNames = [memoryField, vmidField, vlanField] as const;
 
 /** Key of the tag that stands for one of Proxmox. Tags that differ in signs only are one in NetBox. */
 export function tagKey(name: string): string {
@@ -76,6 +78,21 @@ export class SharedObjects {
       ui_visible: atFirst('if-set'),
       ui_editable: atFirst('no'),
       filter_logic: atFirst('exact'),
+    });
+  }
+
+  /** See {@link vlanField}; a fleet without VLANs needs none. */
+  vlanField(): void {
+    this.#customField(vlanField, {
+      label: atFirst('VLAN tag in Proxmox'),
+      type: atFirst('integer'),
+      object_types: atFirst(['virtualization.vminterface', 'dcim.interface']),
+      description: atFirst(
+        'The tag that this interface had in Proxmox when it was last written. Kept by Proxbox.',
+      ),
+      ui_visible: atFirst('hidden'),
+      ui_editable: atFirst('hidden'),
+      filter_logic: atFirst('disabled'),
     });
   }
 

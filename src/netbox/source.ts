@@ -17,6 +17,8 @@ export interface GuestNic {
   readonly mac: string | null;
   /** False when the cable is pulled out in Proxmox (`link_down`). */
   readonly enabled: boolean;
+  /** Its VLAN tag. */
+  readonly vlan: number | null;
   /**
    * Addresses with their prefix length, as the guest reports them or its configuration fixes them, link-local ones left out.
    * `null`: nobody reported, which is not the same as none.
@@ -126,6 +128,8 @@ export interface NodeInterface {
   /** Proxmox's word: `eth`, `bridge`, `bond`, `vlan`, `OVSBridge`, … */
   readonly type: string;
   readonly active: boolean;
+  /** Number of the VLAN that it is in. */
+  readonly vlan: number | null;
   /** With their prefix length. */
   readonly addresses: readonly string[];
 }

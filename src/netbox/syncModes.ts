@@ -49,7 +49,10 @@ export function withoutSwitchedOff(
       fields: change.fields.filter(({ after }) => !isRef(after) || !unmade.has(after.ref)),
     }))
     .filter(({ action, fields }) => action !== 'update' || fields.length > 0);
-  const changes = keepNeeded(rest, ({ action, cluster }) => action !== 'create' || cluster !== null);
+  const changes = keepNeeded(
+    rest,
+    ({ action, cluster, kind }) => action !== 'create' || (cluster !== null && kind !== 'vlan'),
+  );
   const addresses = new Set(changes.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
   return { ...plan, changes, releases: plan.releases.filter(({ addressId }) => addresses.has(addressId)) };
 }

@@ -16,6 +16,7 @@ const kindsOfFields: Readonly<Record<string, NetBoxKind>> = {
   type: 'clusterType',
   virtual_machine: 'vm',
   virtual_machine_type: 'vmType',
+  untagged_vlan: 'vlan',
   primary_ip4: 'ipAddress',
   primary_ip6: 'ipAddress',
 };

@@ -30,6 +30,8 @@ export interface ConfiguredNic {
   /** Upper case. */
   readonly mac: string | null;
   readonly enabled: boolean;
+  /** Its VLAN tag. */
+  readonly vlan: number | null;
   /** Addresses that the configuration fixes, with their prefix length. */
   readonly fixedAddresses: readonly string[];
 }
@@ -138,8 +140,15 @@ function toNic(
     name: kind === 'lxc' ? (pairs.get('name') ?? key) : key,
     mac: mac !== undefined && macAddress.test(mac) ? mac.toUpperCase() : null,
     enabled: pairs.get('link_down') !== '1',
+    vlan: toVlan(pairs.get('tag')),
     fixedAddresses: hostAddresses(addresses.get('ip'), addresses.get('ip6')),
   };
+}
+
+/** The number of a VLAN; `null` for what cannot be one. */
+function toVlan(value: string | number | null | undefined): number | null {
+  const vlan = Number(value);
+  return Number.isInteger(vlan) && vlan >= 1 && vlan <= 4094 ? vlan : null;
 }
 
 /**
@@ -216,22 +225,28 @@ const nodeInterface = z.object({
   active: pveNumber,
   cidr: pveText,
   cidr6: pveText,
+  'vlan-id': pveNumber,
+  ovs_tag: pveNumber,
 });
 
 /** Rows of `/nodes/{node}/network`; `null` when it is no such list. */
 export function nodeInterfaces(
   answer: unknown,
-): readonly { name: string; type: string; active: boolean; addresses: string[] }[] | null {
+):
+  | readonly { name: string; type: string; active: boolean; vlan: number | null; addresses: string[] }[]
+  | null {
   if (!Array.isArray(answer)) return null;
   return answer
     .flatMap((row) => {
       const parsed = nodeInterface.safeParse(row);
       return parsed.success ? [parsed.data] : [];
     })
-    .map(({ iface, type, active, cidr, cidr6 }) => ({
+    .map(({ iface, type, active, cidr, cidr6, 'vlan-id': vlanId, ovs_tag: ovsTag }) => ({
       name: iface,
       type,
       active: active === 1,
+      // `vmbr0.20` and `vlan20` say it by their name alone.
+      vlan: toVlan(type === 'vlan' ? (vlanId ?? /(?:\.|^vlan)(\d+)$/.exec(iface)?.[1]) : ovsTag),
       addresses: hostAddresses(cidr, cidr6),
     }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));

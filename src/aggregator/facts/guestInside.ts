@@ -12,7 +12,7 @@ import type { ClusterPaths } from './clusterPaths.ts';
 
 /** What a guest reports of itself, put to what its configuration says. */
 export interface GuestInside {
-  readonly nics: readonly (GuestNic & Pick<ConfiguredNic, 'enabled'>)[];
+  readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'fixedAddresses'>)[];
   readonly agent: GuestFacts['agent'];
 }
 
@@ -70,11 +70,12 @@ export async function readHostName(
  * ours (tunnels, containers) count for nothing.
  */
 function withAddresses(
-  { name, mac, enabled, fixedAddresses }: ConfiguredNic,
+  { fixedAddresses, ...nic }: ConfiguredNic,
   reported: readonly ReportedInterface[] | null,
 ): GuestInside['nics'][number] {
+  const { mac } = nic;
   const live = mac === null ? [] : (reported ?? []).filter((card) => card.mac === mac);
   const found = [...new Set(live.flatMap((card) => card.addresses))];
   const addresses = live.length > 0 ? found : fixedAddresses.length > 0 ? [...fixedAddresses] : null;
-  return { name, mac, enabled, addresses };
+  return { ...nic, addresses };
 }

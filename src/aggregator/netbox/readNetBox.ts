@@ -1,3 +1,4 @@
+import { vidsToLookFor } from '../../netbox/interfaceVlans.ts';
 import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
 import {
   addressesToLookFor,
@@ -10,7 +11,7 @@ import {
   wantedIds,
 } from '../../netbox/lookups.ts';
 import { isListNeeded, takeNestedObjects } from '../../netbox/nestedObjects.ts';
-import { type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
+import { fieldOf, type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
 import { customFieldNames, markSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
 import type { WantedObject, WantedObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
@@ -53,6 +54,20 @@ class Reading {
         kind === 'task' ? this.#tasks(wanted.ofKind('task')) : this.all(kind),
       ),
     );
+  }
+
+  /** VLANs that an interface is to be put in, and what tells where those are that have a group and no site. */
+  async vlans(wanted: WantedObjects): Promise<void> {
+    const present = this.#present;
+    await this.any('vlan', 'vid', vidsToLookFor(wanted, present));
+    const groups = present
+      .all('vlan')
+      .flatMap((vlan) => (fieldOf(vlan, 'site') === null ? [fieldOf(vlan, 'group')] : []))
+      .filter((group) => typeof group === 'number');
+    await Promise.all([
+      this.any('vlanGroup', 'id', [...new Set(groups)]),
+      groups.length === 0 || present.wasAsked('site') ? null : this.all('site'),
+    ]);
   }
 
   /**
@@ -219,6 +234,7 @@ export async function lookUpOthers(
     read.any('deviceInterface', 'device_id', ownersOfUnreadParts('deviceInterface', wanted, present)),
   ]);
   takeNestedObjects(present);
+  await read.vlans(wanted);
 }
 
 function slugsOf(kind: NetBoxKind, wanted: WantedObjects): string[] {

@@ -2,7 +2,7 @@ import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts'
 import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
 import type { Change } from '../../netbox/plan.ts';
 import { isRecord } from '../../netbox/present.ts';
-import { memoryField } from '../../netbox/sharedObjects.ts';
+import { memoryField, vlanField } from '../../netbox/sharedObjects.ts';
 import type { Comparison } from './compareWithNetBox.ts';
 import { sweepCodeOf } from './goneGuests.ts';
 import { nameOfKey } from './nameOfKey.ts';
@@ -75,15 +75,21 @@ function toChange(change: Change, url: string): NetBoxChange {
       const shown = withoutMemory(written.after);
       return shown === '' && change.fields.length > 1
         ? []
-        : [{ field, before: null, after: shown === '' ? 'which Proxmox object it is' : shown }];
+        : [{ field, before: null, after: shown === '' ? noteOf(change) : shown }];
     }),
   };
+}
+
+function noteOf({ kind }: Change): string {
+  return kind === 'vmInterface' || kind === 'deviceInterface'
+    ? 'which VLAN tag it has in Proxmox'
+    : 'which Proxmox object it is';
 }
 
 /** Values of custom fields for people; what we note for ourselves says nothing to them. */
 function withoutMemory(values: unknown): string {
   return Object.entries(isRecord(values) ? values : {})
-    .filter(([name]) => name !== memoryField)
+    .filter(([name]) => name !== memoryField && name !== vlanField)
     .map(([name, value]) => `${name} ${String(value)}`)
     .join(', ');
 }

@@ -26,6 +26,7 @@ const json: FieldFacts = { type: 'json' };
 const tags: FieldFacts = { type: 'tags' };
 const described = { description: text(200), tags, custom_fields: json };
 const tenant = relation('/tenancy/tenants/');
+const inVlan = { mode: choice('access', 'tagged', 'tagged-all'), untagged_vlan: relation('/ipam/vlans/') };
 const named = { name: text(100, true), slug: text(100, true), ...described };
 
 /** Where the plugin keeps its records. */
@@ -58,7 +59,12 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     ...described,
   },
   '/dcim/device-roles/': { ...named, color: text(6), vm_role: flag },
-  '/dcim/sites/': { ...named, status: choice('planned', 'staging', 'active', 'decommissioning', 'retired') },
+  '/dcim/regions/': { ...named, parent: relation('/dcim/regions/') },
+  '/dcim/sites/': {
+    ...named,
+    region: relation('/dcim/regions/'),
+    status: choice('planned', 'staging', 'active', 'decommissioning', 'retired'),
+  },
   '/dcim/platforms/': named,
   '/virtualization/cluster-types/': named,
   '/virtualization/virtual-machine-types/': named,
@@ -84,11 +90,22 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     comments: text(),
     ...described,
   },
+  '/ipam/vlan-groups/': { ...named, scope_type: text(), scope_id: number },
+  '/ipam/vlans/': {
+    vid: { ...number, maximum: 4094, isRequired: true },
+    name: text(64, true),
+    site: relation('/dcim/sites/'),
+    group: relation('/ipam/vlan-groups/'),
+    tenant,
+    status: choice('active', 'reserved', 'deprecated'),
+    ...described,
+  },
   '/dcim/interfaces/': {
     device: relation('/dcim/devices/', true),
     name: text(64, true),
     type: { ...choice('virtual', 'bridge', 'lag', 'other'), isRequired: true },
     enabled: flag,
+    ...inVlan,
     ...described,
   },
   '/virtualization/virtual-machines/': {
@@ -114,6 +131,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     virtual_machine: relation('/virtualization/virtual-machines/', true),
     name: text(64, true),
     enabled: flag,
+    ...inVlan,
     primary_mac_address: relation('/dcim/mac-addresses/'),
     ...described,
   },

@@ -44,7 +44,7 @@ export function fleetOf(fleet: FleetOfTest = {}): FleetSource {
     nodes: new Map(
       nodes.map((node) => [
         node.id,
-        [{ name: 'vmbr0', type: 'bridge', active: true, addresses: [`${node.ip}/24`] }],
+        [{ name: 'vmbr0', type: 'bridge', active: true, vlan: null, addresses: [`${node.ip}/24`] }],
       ]),
     ),
   };
@@ -66,6 +66,7 @@ export function partsOf(vmid: number, over: Partial<GuestParts> = {}): GuestPart
         name: 'net0',
         mac: macOf(vmid),
         enabled: true,
+        vlan: null,
         addresses: [`10.1.${Math.floor(vmid / 250)}.${(vmid % 250) + 1}/16`],
       },
     ],

@@ -36,15 +36,18 @@ export function checkRules(path: string, row: Row, before: Row | null, tables: T
         : row.primary_mac_address != null &&
             !isAssigned(tables, '/dcim/mac-addresses/', row.primary_mac_address, row.id)
           ? { primary_mac_address: [`MAC address is not assigned to this interface`] }
-          : null;
+          : vlanRules(row, tables.get('/virtualization/virtual-machines/', row.virtual_machine), tables);
     case '/dcim/interfaces/':
-      return isTwice('name', 'device') ? all('Interface with this Device and Name already exists.') : null;
+      return isTwice('name', 'device')
+        ? all('Interface with this Device and Name already exists.')
+        : vlanRules(row, tables.get('/dcim/devices/', row.device), tables);
     case '/virtualization/virtual-disks/':
       return isTwice('name', 'virtual_machine')
         ? all('Virtual disk with this Virtual machine and Name already exists.')
         : null;
     case '/ipam/ip-addresses/':
       return addressRules(row, before, others, tables);
+    case '/ipam/vlans/':
     case '/dcim/mac-addresses/':
       return null;
     case '/extras/custom-fields/':
@@ -83,6 +86,15 @@ function machineRules(row: Row, tables: TableView): Row | null {
         ],
       }
     : null;
+}
+
+function vlanRules(card: Row, owner: Row | undefined, tables: TableView): Row | null {
+  const vlan = tables.get('/ipam/vlans/', card.untagged_vlan);
+  if (vlan === undefined) return null;
+  if (card.mode === null) return { untagged_vlan: ['An interface without a mode has no VLAN.'] };
+  return vlan.site === null || vlan.site === owner?.site
+    ? null
+    : { untagged_vlan: ['The VLAN is of another site.'] };
 }
 
 /** A primary address has to be on an interface of its owner. */

@@ -216,6 +216,6 @@ function passes(
   if (name.endsWith('_id') && name.slice(0, -3) in fields)
     return values.includes(text(row[name.slice(0, -3)]));
   if (name === 'start_time') return values.map(Date.parse).includes(Date.parse(String(row.start_time)));
-  if (name === 'name' || name === 'slug' || name === 'upid') return values.includes(String(row[name]));
+  if (['name', 'slug', 'upid', 'vid'].includes(name)) return values.includes(String(row[name]));
   return true;
 }

@@ -211,6 +211,8 @@ export class NetBoxTables implements TableView {
           name: target?.name ?? null,
           slug: target?.slug,
           model: target?.model,
+          vid: target?.vid,
+          ...(facts.to === '/dcim/regions/' ? { _depth: target?.parent == null ? 0 : 1 } : {}),
           // Not in NetBox: lets the list be filtered by the cluster.
           ...(facts.to === '/virtualization/virtual-machines/' ? { clusterId: target?.cluster ?? null } : {}),
           ...(facts.to === '/dcim/mac-addresses/' ? { mac_address: target?.mac_address } : {}),

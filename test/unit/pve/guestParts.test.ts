@@ -4,6 +4,7 @@ import {
   agentInterfaces,
   configuredParts,
   containerInterfaces,
+  nodeInterfaces,
   parseSize,
   sizesByStorage,
 } from '../../../src/pve/guestParts.ts';
@@ -32,8 +33,8 @@ describe('parts of a guest', () => {
       { key: 'scsi10', sizeBytes: 2 ** 40, storage: 'ceph' },
     ]);
     assert.deepEqual(parts?.nics, [
-      { name: 'net0', mac: 'BC:24:11:00:00:65', enabled: true, fixedAddresses: ['10.0.0.5/24'] },
-      { name: 'net1', mac: 'BC:24:11:00:00:66', enabled: false, fixedAddresses: [] },
+      { name: 'net0', mac: 'BC:24:11:00:00:65', enabled: true, vlan: 20, fixedAddresses: ['10.0.0.5/24'] },
+      { name: 'net1', mac: 'BC:24:11:00:00:66', enabled: false, vlan: null, fixedAddresses: [] },
     ]);
     assert.equal(parts?.name, 'web');
     assert.equal(parts?.hasAgent, true);
@@ -74,6 +75,21 @@ describe('parts of a guest', () => {
       'the others are still on their storages',
     );
     assert.equal(configuredParts('qemu', { scsi0: 'ceph:vm-1-disk-0,size=1G' }), null);
+  });
+
+  it('knows the VLAN of an interface of a node by its option, else by its name', () => {
+    const rows = [
+      { iface: 'ceph', type: 'vlan', 'vlan-id': '40' },
+      { iface: 'eno1.5000', type: 'vlan' },
+      { iface: 'mgmt', type: 'OVSIntPort', ovs_tag: 50 },
+      { iface: 'vlan30', type: 'vlan' },
+      { iface: 'vmbr0.20', type: 'vlan' },
+      { iface: 'vmbr1', type: 'bridge' },
+    ];
+    assert.deepEqual(
+      nodeInterfaces(rows)?.map(({ vlan }) => vlan),
+      [40, null, 50, 30, 20, null],
+    );
   });
 
   it('reads sizes as Proxmox means them', () => {

@@ -23,7 +23,7 @@ describe('what the stand-in knows of NetBox', () => {
   it('covers every kind that is kept', () => {
     assert.deepEqual(
       Object.keys(netboxFields)
-        .filter((path) => !/\/(endpoints|tenants)\//.test(path))
+        .filter((path) => !/\/(endpoints|tenants|regions)\//.test(path))
         .sort(),
       Object.values(kindFacts)
         .map(({ path }) => path)

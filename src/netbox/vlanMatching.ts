@@ -1,0 +1,140 @@
+import { chosenSite } from './clusterSite.ts';
+import type { Match, Matching } from './matching.ts';
+import { fieldOf, isRecord, type PresentObject, type PresentObjects } from './present.ts';
+import { isRef, type Ref, type WantedObject, type WantedObjects } from './wanted.ts';
+
+/** How well a VLAN of NetBox fits a cluster, the best first. */
+const fits = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
+type Fit = keyof typeof fits;
+
+/** Where a cluster is in NetBox, as numbers; `null` for what is still to be made, or not set. */
+interface Place {
+  readonly site: number | null;
+  readonly cluster: PresentObject | null;
+  readonly tenant: unknown;
+}
+
+/**
+ * Finds the VLAN that a tag means in a cluster. NetBox has the same number many times: the one of the cluster's site counts, else one
+ * of its region, else a global one. It takes any of them twice, so where that cannot be told none is made.
+ */
+export class VlanMatching {
+  readonly #wanted: WantedObjects;
+  readonly #present: PresentObjects;
+  readonly #matching: Matching;
+  /** Keys of the VLANs that this plan makes, by site, tenant and number. */
+  readonly #made = new Map<string, string>();
+  readonly #sameAs = new Map<string, string>();
+
+  constructor(wanted: WantedObjects, present: PresentObjects, matching: Matching) {
+    this.#wanted = wanted;
+    this.#present = present;
+    this.#matching = matching;
+  }
+
+  /** After clusters and devices were looked for. */
+  search(vlan: WantedObject): Match {
+    // Every interface has its VLAN already.
+    if (!this.#present.wasAsked('vlan')) return { state: 'held' };
+    const vid = vlan.fields.vid?.value;
+    const place = this.#placeOf(vlan);
+    const candidates = this.#present
+      .all('vlan')
+      .filter((object) => fieldOf(object, 'vid') === vid)
+      .flatMap((object) => {
+        const fit = this.#fitOf(object, place);
+        const tenant = tenantRank(fieldOf(object, 'tenant'), place.tenant);
+        return fit === null || tenant === null ? [] : [{ object, fit, rank: fits[fit] * 3 + tenant }];
+      })
+      .sort((a, b) => a.rank - b.rank);
+    const [best, next] = candidates;
+    if (best === undefined) {
+      const { site, tenant } = this.inItsSite(vlan).fields;
+      const twin = JSON.stringify([site?.value, tenant?.value, vid]);
+      this.#made.set(twin, this.#made.get(twin) ?? vlan.key);
+      this.#sameAs.set(vlan.key, this.#made.get(twin) ?? vlan.key);
+      return { state: 'missing' };
+    }
+    if (best.fit !== 'unclear' && best.rank !== next?.rank)
+      return { state: 'found', object: best.object, isAdopted: false };
+    const doubt =
+      best.fit === 'unclear'
+        ? `a VLAN ${vid} in a group that may be for another site`
+        : `several VLANs ${vid}`;
+    return {
+      state: 'blocked',
+      why: `gets no VLAN: NetBox has ${doubt}. Choose the right one on the interface there, and it stays`,
+    };
+  }
+
+  /** What an interface names for a wanted VLAN: clusters in one site share a new one. */
+  named({ ref }: Ref): Ref {
+    return { ref: this.#sameAs.get(ref) ?? ref };
+  }
+
+  /** A new VLAN in the site that its cluster is in. Of a cluster in no site it is global, as NetBox takes no other for its guests. */
+  inItsSite(vlan: WantedObject): WantedObject {
+    const { site, cluster } = this.#placeOf(vlan);
+    const field = vlan.fields.site;
+    if (field === undefined) return vlan;
+    const isInSite = cluster === null || fieldOf(cluster, 'scope_type') === 'dcim.site';
+    const value = isInSite ? (site ?? field.value) : null;
+    return { ...vlan, fields: { ...vlan.fields, site: { ...field, value } } };
+  }
+
+  #placeOf(vlan: WantedObject): Place {
+    const match = this.#matching.of(vlan.parent ?? '');
+    const cluster = match.state === 'found' ? match.object : null;
+    const chosen = chosenSite(vlan, this.#wanted, this.#matching);
+    const configured = vlan.fields.site?.value;
+    const site =
+      typeof chosen === 'number' ? chosen : isRef(configured) ? this.#matching.idOf(configured.ref) : null;
+    const tenant = vlan.fields.tenant?.value ?? (cluster === null ? null : fieldOf(cluster, 'tenant'));
+    return { site, cluster, tenant };
+  }
+
+  /** `null` for one that is for somewhere else. */
+  #fitOf(vlan: PresentObject, place: Place): Fit | null {
+    const site = fieldOf(vlan, 'site');
+    if (site !== null) return site === place.site ? 'own' : null;
+    const groupId = fieldOf(vlan, 'group');
+    if (groupId === null) return 'global';
+    const group = this.#present.get('vlanGroup', Number(groupId));
+    if (group === undefined) return 'unclear';
+    const scope = fieldOf(group, 'scope_id');
+    switch (fieldOf(group, 'scope_type')) {
+      case null:
+        return 'global';
+      case 'dcim.site':
+        return scope === place.site ? 'own' : null;
+      case 'virtualization.cluster':
+        return scope === place.cluster?.id ? 'own' : null;
+      case 'virtualization.clustergroup':
+        return place.cluster !== null && scope === fieldOf(place.cluster, 'group') ? 'wider' : null;
+      case 'dcim.region':
+        return this.#fitAbove(place.site, 'region', scope);
+      case 'dcim.sitegroup':
+        return this.#fitAbove(place.site, 'group', scope);
+      default:
+        return null;
+    }
+  }
+
+  /** A site names the region or group that it is in, and of that only how many more are above it. */
+  #fitAbove(siteId: number | null, field: 'region' | 'group', scope: unknown): Fit | null {
+    if (siteId === null) return null;
+    const site = this.#present.get('site', siteId);
+    if (site === undefined) return 'unclear';
+    const above = site.row[field];
+    if (!isRecord(above)) return null;
+    if (above.id === scope) return 'wider';
+    return Number(above._depth) > 0 ? 'unclear' : null;
+  }
+}
+
+/** That of the same tenant before one of none; one of another tenant only for a cluster without. `null`: it does not count. */
+function tenantRank(theirs: unknown, ours: unknown): number | null {
+  if (theirs === ours) return 0;
+  if (theirs === null) return 1;
+  return ours === null ? 2 : null;
+}
