@@ -17,7 +17,7 @@ export interface KindFacts {
  * NetBox's REST API.
  */
 export const kindFacts = {
-  tag: { path: '/extras/tags/', noun: 'tag', reads: ['name', 'slug'] },
+  tag: { path: '/extras/tags/', noun: 'tag', reads: ['name', 'slug', 'color'] },
   customField: {
     path: '/extras/custom-fields/',
     noun: 'custom field',

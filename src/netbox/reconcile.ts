@@ -239,25 +239,26 @@ class Reconciler {
 
   #isDue(
     key: string,
-    { value, upkeep, isFact }: WantedField,
+    { value, upkeep, isFact, blank = null }: WantedField,
     before: unknown,
     isPeoples: boolean,
     memory: Memory | null,
   ): boolean {
     if (upkeep === 'once' || (isPeoples && !isFact)) return false;
     if (upkeep === 'ifOurs' && memory?.comments !== true) return false;
-    if (
-      upkeep === 'ifEmpty' &&
-      before !== null &&
-      !movesAway(Number(before), key, this.#wanted, this.#matching) &&
-      !this.#leaving.has(before)
-    )
+    const isAddress = isRef(value) && this.#wanted.get(value.ref)?.kind === 'ipAddress';
+    if (upkeep === 'ifEmpty' && before !== blank && !(isAddress && this.#loses(key, Number(before))))
       return false;
     if (isRef(value)) {
       const id = this.#matching.idOf(value.ref);
       return this.#canBeNamed(value) && (id === null || id !== before);
     }
     return !isSame(value, before);
+  }
+
+  /** Whether this plan takes an address from the device or machine of this key. */
+  #loses(key: string, addressId: number): boolean {
+    return this.#leaving.has(addressId) || movesAway(addressId, key, this.#wanted, this.#matching);
   }
 
   /** Whether an object is there, or made by this plan. */

@@ -1,5 +1,5 @@
 import { slugOf } from './slug.ts';
-import { atFirst, type Ref, type WantedObjects } from './wanted.ts';
+import { atFirst, type Ref, type WantedObjects, whereEmpty } from './wanted.ts';
 
 /** Carried by everything that we make, which is how it is found again. */
 export const markTag = 'tag:proxbox';
@@ -29,6 +29,9 @@ export const vmidField = 'proxmox_vm_id';
 export const vlanField = 'proxbox_vlan';
 export const customFieldNames = [memoryField, vmidField, vlanField] as const;
 
+/** The grey of a tag for which nobody chose a colour. */
+const noColor = '9e9e9e';
+
 /** Key of the tag that stands for one of Proxmox. Tags that differ in signs only are one in NetBox. */
 export function tagKey(name: string): string {
   return `tag:${slugOf(name)}`;
@@ -37,9 +40,12 @@ export function tagKey(name: string): string {
 /** What the clusters' objects have in common: types, roles, tags. Made only when something names them. */
 export class SharedObjects {
   readonly #objects: WantedObjects;
+  readonly #colors: ReadonlyMap<string, string>;
 
-  constructor(objects: WantedObjects) {
+  /** @param colors of Proxmox's tags; where clusters differ the first counts */
+  constructor(objects: WantedObjects, colors: readonly (readonly [tag: string, color: string])[]) {
     this.#objects = objects;
+    this.#colors = new Map(colors.map(([tag, color]) => [tagKey(tag), color] as const).reverse());
     objects.add({
       kind: 'tag',
       key: markTag,
@@ -96,14 +102,19 @@ export class SharedObjects {
     });
   }
 
-  /** A tag that guests carry in Proxmox. */
+  /** A tag that guests carry in Proxmox. All of NetBox shares it, so a colour that it has there stays. */
   tag(name: string): Ref {
+    const color = this.#colors.get(tagKey(name));
     return this.#objects.add({
       kind: 'tag',
       key: tagKey(name),
       label: name,
       isSupport: true,
-      fields: { name: atFirst(name.slice(0, 100)), slug: atFirst(slugOf(name)) },
+      fields: {
+        name: atFirst(name.slice(0, 100)),
+        slug: atFirst(slugOf(name)),
+        ...(color === undefined ? {} : { color: { ...whereEmpty(color), blank: noColor } }),
+      },
     });
   }
 

@@ -148,4 +148,6 @@ export interface FleetSource {
   readonly nodes: ReadonlyMap<string, readonly NodeInterface[] | Unread>;
   /** By key of the cluster; nothing where no plugin asks for it. */
   readonly extras: ReadonlyMap<string, ClusterExtras>;
+  /** Colours (`rrggbb`) that people chose for tags: by key of the cluster, then by tag. */
+  readonly tagColors: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }

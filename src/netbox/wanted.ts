@@ -19,6 +19,8 @@ export interface WantedField {
   readonly upkeep: Upkeep;
   /** A fact that Proxmox knows better than people; others are left alone on objects that people entered. */
   readonly isFact: boolean;
+  /** What NetBox puts there when nobody said anything, if not `null`. */
+  readonly blank?: Scalar;
 }
 
 /**

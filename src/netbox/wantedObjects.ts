@@ -10,7 +10,10 @@ import { WantedObjects } from './wanted.ts';
 /** What NetBox is to hold of these clusters. Clusters that were not read now are left out, whatever was known before. */
 export function wantedObjects(source: FleetSource, general: NetBoxSettings): WantedObjects {
   const objects = new WantedObjects();
-  const shared = new SharedObjects(objects);
+  const shared = new SharedObjects(
+    objects,
+    source.records.clusters.flatMap(({ key }) => [...(source.tagColors.get(key) ?? [])]),
+  );
   for (const cluster of source.records.clusters) {
     if (whyNotRead(cluster) !== null) continue;
     const chosen = general.endpoints?.get(cluster.key)?.choices?.overwrite;

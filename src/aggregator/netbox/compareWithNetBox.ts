@@ -96,7 +96,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     endpoints: registered === null ? null : await endpointsOfClusters(client, registered, all, present),
     withRecords: changed === null,
   };
-  const none = { guests: new Map(), nodes: new Map(), extras: new Map() };
+  const none = { guests: new Map(), nodes: new Map(), extras: new Map(), tagColors: new Map() };
   const readingParts = fleet
     .readParts(records, changed === null && registered !== null && registered.length > 0)
     .then((source) => {

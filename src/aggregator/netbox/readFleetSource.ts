@@ -6,6 +6,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterExtras, FleetSource, GuestParts, NodeInterface, Unread } from '../../netbox/source.ts';
 import { whyNotRead } from '../../netbox/wantedObjects.ts';
 import { type ConfiguredParts, configuredParts, nodeInterfaces } from '../../pve/guestParts.ts';
+import { parseTagColors } from '../../pve/tagStyle.ts';
 import type { ClusterPaths } from '../facts/clusterPaths.ts';
 import { readGuestInside, readHostName } from '../facts/guestInside.ts';
 import { asLive, type LiveGuests, readLiveGuests } from './liveGuests.ts';
@@ -29,6 +30,7 @@ export async function readFleetSource(
   const guests = new Map<string, GuestParts | Unread>();
   const nodes = new Map<string, readonly NodeInterface[] | Unread>();
   const extras = new Map<string, ClusterExtras>();
+  const tagColors = new Map<string, ReadonlyMap<string, string>>();
   const current = new Map<string, Guest>();
   await Promise.all(
     clusters.map(async ({ key, get }) => {
@@ -61,11 +63,13 @@ export async function readFleetSource(
           }),
       ];
       await forEachBounded(works, inFlightLimit, (work) => work());
+      if (ownGuests.some(({ tags }) => tags.length > 0))
+        tagColors.set(key, parseTagColors(await get('/cluster/options').catch(() => null)));
       if (withExtras) extras.set(key, await readExtras({ key, get }, records));
     }),
   );
   const latest = records.guests.map((guest) => current.get(guest.id) ?? guest);
-  return { records: { ...records, guests: latest }, guests, nodes, extras };
+  return { records: { ...records, guests: latest }, guests, nodes, extras, tagColors };
 }
 
 async function readNode(name: string, get: ClusterPaths['get']): Promise<readonly NodeInterface[] | Unread> {

@@ -41,6 +41,7 @@ export function fleetOf(fleet: FleetOfTest = {}): FleetSource {
       guests.map((guest) => [guest.id, partsOf(guest.vmid, fleet.guests?.[guest.vmid]?.parts)]),
     ),
     extras: new Map(),
+    tagColors: new Map(),
     nodes: new Map(
       nodes.map((node) => [
         node.id,

@@ -289,6 +289,7 @@ function blank(path: string): Row {
             ? ''
             : null;
   if ('status' in row) row.status = 'active';
+  if ('color' in row) row.color = '9e9e9e';
   if ('enabled' in row) row.enabled = true;
   return row;
 }

@@ -36,7 +36,8 @@ const stagesOfRecords: Partial<Record<NetBoxKind, StageName>> = {
 };
 
 /** The stage that a change belongs to; `null` for what is only written with something that names it. */
-export function stageOf({ kind, subject }: Change): StageName | null {
+export function stageOf({ action, kind, subject }: Change): StageName | null {
+  if (kind === 'tag' && action === 'update') return 'virtual-machines';
   const stages = subject?.startsWith('vm:') === true ? stagesOfGuests : stagesOfNodes;
   return stagesOfRecords[kind] ?? stages[kind] ?? null;
 }

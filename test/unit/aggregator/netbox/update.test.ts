@@ -113,6 +113,22 @@ for (const [place, start] of places())
       assert.deepEqual(slugsOf(shop), ['billing', 'proxbox']);
     });
 
+    it('colours tags as Proxmox does, unless they have a colour in NetBox', async () => {
+      await netbox.put('/extras/tags/', { name: 'db', slug: 'db', color: '00ff00' });
+      await netbox.put('/extras/tags/', { name: 'old', slug: 'old' });
+      const colors = new Map(['db', 'old', 'Web'].map((tag) => [tag, '1e88e5']));
+      const fleet = {
+        ...fleetOf({ guests: { 101: { tags: ['db', 'old', 'plain', 'web'] } } }),
+        tagColors: new Map([['prod', colors]]),
+      };
+      await update(netbox, fleet);
+      assert.deepEqual(
+        Object.fromEntries((await netbox.all('/extras/tags/')).map(({ slug, color }) => [slug, color])),
+        { db: '00ff00', old: '1e88e5', web: '1e88e5', plain: '9e9e9e', proxbox: 'ff5722' },
+      );
+      assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
+    });
+
     it('puts long notes into the comments, and empties them only when they were ours', async () => {
       const noted = (notes: string) => fleetOf({ guests: { 101: { parts: { notes } } } });
       await update(netbox, noted('Shop\n\nAsk Ada first'));

@@ -1,0 +1,17 @@
+import { parsePropertyString } from './propertyString.ts';
+import { isRow } from './values.ts';
+
+/**
+ * Colours (`rrggbb`) that people chose for tags, by tag, from the options of a datacenter (`/cluster/options`). Its `tag-style` comes
+ * as an object, or as the text of the file.
+ */
+export function parseTagColors(options: unknown): ReadonlyMap<string, string> {
+  const style = isRow(options) ? options['tag-style'] : null;
+  const map = isRow(style) ? style['color-map'] : parsePropertyString(String(style)).pairs.get('color-map');
+  return new Map(
+    (typeof map === 'string' ? map.split(';') : []).flatMap((entry): [string, string][] => {
+      const [, tag, color] = /^([^:]+):([0-9a-f]{6})(?::|$)/i.exec(entry) ?? [];
+      return tag === undefined || color === undefined ? [] : [[tag, color.toLowerCase()]];
+    }),
+  );
+}
