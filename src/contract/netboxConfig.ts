@@ -16,10 +16,16 @@ const overwriteSchema = z.strictObject({
   vm_proxmox_tags: z.boolean().default(true),
   /** Description and comments. */
   vm_description: z.boolean().default(true),
+  /** The plugin's record of cloud-init. */
+  vm_cloudinit: z.boolean().default(true),
+  /** What the plugin's record of a guest says beside which one it is and where. */
+  vm_custom_fields: z.boolean().default(true),
   cluster_tags: z.boolean().default(true),
   cluster_description: z.boolean().default(true),
   node_interface_tags: z.boolean().default(true),
   vm_interface_tags: z.boolean().default(true),
+  /** The plugin's record of the bridge that a card is plugged into. */
+  vm_interface_custom_fields: z.boolean().default(true),
   ip_status: z.boolean().default(true),
   ip_tags: z.boolean().default(true),
   ip_address_dns_name: z.boolean().default(true),

@@ -1,3 +1,4 @@
+import { addressRecordsByMachine, removalOf } from './insideLeftovers.ts';
 import type { Matching } from './matching.ts';
 import type { Change, GoneGuest, NetBoxPlan } from './plan.ts';
 import { fieldOf, type PresentObjects, tagsOf, textOf } from './present.ts';
@@ -11,13 +12,18 @@ const goneStatus = 'decommissioning';
  */
 export function goneGuests(present: PresentObjects, matching: Matching): GoneGuest[] {
   const goneId = present.all('tag').find((tag) => textOf(tag, 'slug') === goneSlug)?.id;
+  const addressRecords = addressRecordsByMachine(present);
   return present.all('vm').flatMap((vm): GoneGuest[] => {
     const guest = matching.goneGuest(vm);
     if (guest === null) return [];
     const status = String(fieldOf(vm, 'status'));
     const tags = tagsOf(vm);
     const isMarked = status === goneStatus && goneId !== undefined && tags.includes(goneId);
-    return [{ id: vm.id, ...guest, label: textOf(vm, 'name'), status, tags, isMarked }];
+    const owner = { cluster: guest.cluster, subject: `vm:${guest.cluster}/${guest.vmid}` };
+    const obstacles = (addressRecords.get(vm.id) ?? []).map((record) =>
+      removalOf(record, owner, 'its guest is gone from Proxmox'),
+    );
+    return [{ id: vm.id, ...guest, label: textOf(vm, 'name'), status, tags, isMarked, obstacles }];
   });
 }
 
@@ -62,7 +68,13 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
     ];
   });
   const isTagNeeded = !plan.ids.has(goneTag) && changes.some(({ action }) => action === 'update');
-  return { ...plan, changes: isTagNeeded ? [goneTagChange, ...changes] : changes, releases: [] };
+  // Already when it is marked: people may delete it in NetBox then.
+  const obstacles = gone.flatMap((guest) => guest.obstacles);
+  return {
+    ...plan,
+    changes: [...(isTagNeeded ? [goneTagChange] : []), ...changes, ...obstacles],
+    releases: [],
+  };
 }
 
 const goneTagChange: Change = {

@@ -192,7 +192,26 @@ export const kindFacts = {
       'proxmox_qemu_agent',
       'proxmox_unprivileged_container',
       'proxmox_status',
+      'proxmox_search_domain',
     ],
+  }),
+  cloudInit: record('/vm-cloudinit/', 'cloud-init record', ['virtual_machine'], {
+    reads: ['ciuser', 'sshkeys', 'sshkeys_truncated', 'ipconfig0'],
+  }),
+  diskState: record('/sync-state/virtual-disks/', 'disk link', ['virtual_disk'], {
+    reads: ['proxbox_storage'],
+    needs: ['virtual_disk'],
+  }),
+  vmInterfaceState: record('/sync-state/vm-interfaces/', 'interface link', ['vm_interface'], {
+    reads: ['proxbox_bridge', 'proxbox_bridge_raw_value'],
+    needs: ['vm_interface'],
+  }),
+  guestInterface: record('/guest-vm-interfaces/', 'guest interface', ['virtual_machine', 'name'], {
+    reads: ['vm_interface', 'mac_address'],
+  }),
+  guestAddress: record('/guest-vm-interface-addresses/', 'guest address', ['guest_interface', 'ip_address'], {
+    reads: [],
+    needs: ['guest_interface', 'ip_address'],
   }),
   snapshot: record('/snapshots/', 'snapshot', ['virtual_machine', 'name'], {
     reads: ['vmid', 'node', 'description', 'snaptime', 'parent', 'subtype', 'status'],
@@ -250,9 +269,9 @@ function record(
   path: string,
   noun: string,
   by: readonly string[],
-  { reads }: Pick<KindFacts, 'reads'>,
+  { reads, needs = [] }: Pick<KindFacts, 'reads' | 'needs'>,
 ): KindFacts & { readonly by: readonly string[] } {
-  return { path: `/plugins/proxbox${path}`, noun, by, reads: [...by, ...reads] };
+  return { path: `/plugins/proxbox${path}`, noun, by, needs, reads: [...by, ...reads] };
 }
 
 export type NetBoxKind = keyof typeof kindFacts;
@@ -262,6 +281,9 @@ export const netBoxKinds = Object.keys(kindFacts) as NetBoxKind[];
 
 /** Kinds that only a NetBox with the plugin has. */
 export const pluginKinds = netBoxKinds.filter((kind) => 'by' in kindFacts[kind]);
+
+/** Kinds that are removed before anything is written, in this order: one may stand in the way of its successor, or of a removal. */
+export const firstRemovedKinds: readonly NetBoxKind[] = ['guestAddress', 'guestInterface'];
 
 export function rankOf(kind: NetBoxKind): number {
   return netBoxKinds.indexOf(kind);

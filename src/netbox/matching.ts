@@ -1,6 +1,6 @@
 import { hostOf } from './addressObjects.ts';
 import { Identities, type NotedKind, ownName } from './identities.ts';
-import { kindFacts, type NetBoxKind } from './kinds.ts';
+import { type KindFacts, kindFacts, type NetBoxKind } from './kinds.ts';
 import { isInUse } from './nestedObjects.ts';
 import { PartsByHand } from './partsByHand.ts';
 import {
@@ -145,20 +145,12 @@ export class Matching {
         return this.#ipAddress(object);
       case 'customField':
         return this.#customField(object);
-      case 'pluginCluster':
-      case 'clusterState':
-      case 'pluginNode':
-      case 'deviceState':
-      case 'pluginStorage':
-      case 'vmState':
-      case 'snapshot':
-      case 'backup':
-      case 'task':
-      case 'replication':
-      case 'backupJob':
-        return this.#record(object, kindFacts[object.kind].by);
-      default:
-        return this.#bySlug(object);
+      case 'guestInterface':
+        return this.#guestInterface(object);
+      default: {
+        const { by }: KindFacts = kindFacts[object.kind];
+        return by === undefined ? this.#bySlug(object) : this.#record(object, by);
+      }
     }
   }
 
@@ -209,13 +201,20 @@ export class Matching {
 
   /** A record of the plugin, by what tells it from others. */
   #record(wanted: WantedObject, by: readonly string[]): Match {
-    const values = by.map((field) => {
-      const value = wanted.fields[field]?.value;
-      return isRef(value) ? this.idOf(value.ref) : value;
-    });
+    const named = by.map((field) => wanted.fields[field]?.value);
+    if (named.some((value) => isRef(value) && this.of(value.ref).state === 'held')) return { state: 'held' };
+    const values = named.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
     // What belongs to an object that is not there yet is not there either.
     if (values.includes(null)) return missing;
     return this.#found(this.#recordsOf(wanted.kind, by).get(JSON.stringify(values)));
+  }
+
+  /** One that stands for another card is made anew: no two may name the same, so two that have swapped could not be changed. */
+  #guestInterface(wanted: WantedObject): Match {
+    const match = this.#record(wanted, kindFacts.guestInterface.by);
+    const standing = match.state === 'found' ? fieldOf(match.object, 'vm_interface') : null;
+    const card = wanted.fields.vm_interface?.value;
+    return standing === null || (isRef(card) && standing === this.idOf(card.ref)) ? match : missing;
   }
 
   #recordsOf(kind: NetBoxKind, by: readonly string[]): ReadonlyMap<string, PresentObject> {

@@ -56,6 +56,8 @@ export interface GoneGuest {
   readonly tags: readonly number[];
   /** Whether an earlier run marked it as gone, and nobody said otherwise since. */
   readonly isMarked: boolean;
+  /** Removals of the plugin's records that would keep NetBox from deleting it. */
+  readonly obstacles: readonly Change[];
 }
 
 /** An address that moves to another owner, which NetBox only lets go once it is nobody's primary one. */

@@ -1,6 +1,8 @@
 import type { Cluster } from '../contract/model/cluster.ts';
 import type { Guest } from '../contract/model/guest.ts';
+import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { ClusterInPlan } from './clusterObjects.ts';
+import { GuestRecords } from './guestRecords.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
 import { atFirst, type FieldValue, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
@@ -15,11 +17,15 @@ export class PluginRecords {
   readonly #cluster: Cluster;
   /** Number of the cluster's Proxmox endpoint in the plugin. */
   readonly #endpoint: number;
+  readonly #overwrite: OverwriteFlags;
+  /** Names of the nodes whose interfaces were read. */
+  readonly #readNodes = new Set<string | null>();
   readonly #nodes = new Map<string, Ref>();
   readonly #storages = new Map<string, Ref>();
   readonly #guests = new Map<number, { readonly ref: Ref; readonly guest: Guest }>();
 
-  constructor(place: ClusterInPlan, endpoint: number, objects: WantedObjects) {
+  constructor(place: ClusterInPlan, endpoint: number, objects: WantedObjects, overwrite: OverwriteFlags) {
+    this.#overwrite = overwrite;
     this.#objects = objects;
     this.#place = place;
     this.#cluster = place.cluster;
@@ -60,6 +66,7 @@ export class PluginRecords {
       proxmox_cluster_name: name,
     });
     for (const node of nodes) {
+      if (Array.isArray(source.nodes.get(node.id))) this.#readNodes.add(node.name);
       const device = this.#place.devices.get(node.name);
       // The plugin takes no node without an address.
       if (device === undefined || node.ip === null) continue;
@@ -92,7 +99,7 @@ export class PluginRecords {
       );
   }
 
-  /** What a virtual machine is in Proxmox, and its snapshots. */
+  /** What a virtual machine is in Proxmox, the records of its parts, and its snapshots. */
   addGuest(guest: Guest, vm: Ref, parts: GuestParts | null): void {
     const { vmid, node, kind, status } = guest;
     const name = parts?.name ?? guest.name;
@@ -114,11 +121,21 @@ export class PluginRecords {
         proxmox_qemu_agent: kind === 'qemu' ? parts?.hasAgent : undefined,
         proxmox_unprivileged_container: kind === 'lxc' ? parts?.isUnprivileged : undefined,
         proxmox_status: status ?? '',
+        proxmox_search_domain: parts === null ? undefined : (parts.searchDomain ?? ''),
         proxmox_link: this.#linkTo(guest),
       },
-      parts?.snapshots == null ? [] : ['snapshot'],
+      [
+        ...(parts?.snapshots == null ? [] : ['snapshot' as const]),
+        ...(parts?.inside == null ? [] : ['guestInterface' as const]),
+      ],
     );
-    for (const snapshot of parts?.snapshots ?? [])
+    if (parts === null) return;
+    const records = new GuestRecords(guest, vm, parts, this.#objects);
+    records.addCloudInit(this.#overwrite);
+    if (this.#storages.size > 0) records.addStorages(this.#storages);
+    if (this.#readNodes.has(node)) records.addBridges(this.#overwrite);
+    records.addInside();
+    for (const snapshot of parts.snapshots ?? [])
       this.#add('snapshot', `${vmid}/${snapshot.name}`, `${name ?? vmid} ${snapshot.name}`, vm, {
         virtual_machine: vm,
         name: snapshot.name,
@@ -231,7 +248,7 @@ export class PluginRecords {
       whole,
       fields: Object.fromEntries(
         Object.entries(values).flatMap(([field, value]): [string, WantedField][] =>
-          value === undefined ? [] : [[field, toField(field, value)]],
+          value === undefined ? [] : [[field, toField(field, value, this.#overwrite)]],
         ),
       ),
     });
@@ -247,9 +264,20 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
   ['tar.bz2', 'tbz'],
 ]);
 
-function toField(name: string, value: FieldValue): WantedField {
+/** What the record of a guest says beside which one it is and where, without which the plugin's buttons would not find it. */
+const guestTraits: ReadonlySet<string> = new Set([
+  'proxmox_vm_name',
+  'proxmox_start_at_boot',
+  'proxmox_qemu_agent',
+  'proxmox_unprivileged_container',
+  'proxmox_status',
+  'proxmox_search_domain',
+]);
+
+function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): WantedField {
   // Each configuration may reach the cluster at another address.
   if (name === 'proxmox_link') return atFirst(value);
+  if (guestTraits.has(name) && !overwrite.vm_custom_fields) return atFirst(value);
   // NetBox keeps no space around a text, and Proxmox ends descriptions with a line break.
   return fact(typeof value === 'string' ? value.trim() : value);
 }

@@ -1,5 +1,6 @@
 import { inChosenSite } from './clusterSite.ts';
 import { goneGuests } from './gone.ts';
+import { findInsideLeftovers } from './insideLeftovers.ts';
 import { inVlan, untagged, vidOf, wantedVlan, withoutVlan } from './interfaceVlans.ts';
 import { kindFacts, netBoxKinds, rankOf } from './kinds.ts';
 import { findLeftovers } from './leftovers.ts';
@@ -90,7 +91,12 @@ class Reconciler {
       ({ action, key }) => action !== 'create' || this.#wanted.get(key)?.isSupport !== true,
     );
     return {
-      changes: [...changes, ...findStaleRecords(this.#wanted, this.#present, this.#matching), ...leftovers],
+      changes: [
+        ...changes,
+        ...findStaleRecords(this.#wanted, this.#present, this.#matching),
+        ...findInsideLeftovers(this.#wanted, this.#present, this.#matching, [...changes, ...leftovers]),
+        ...leftovers,
+      ],
       releases: findReleases(this.#wanted, this.#present, this.#matching, changes),
       questions: [...this.#questions.values()],
       gone: goneGuests(this.#present, this.#matching),

@@ -17,6 +17,8 @@ export interface GuestNic {
   readonly mac: string | null;
   /** False when the cable is pulled out in Proxmox (`link_down`). */
   readonly enabled: boolean;
+  /** What it is plugged into: an interface of its node, or a VNet. */
+  readonly bridge: string | null;
   /** Its VLAN tag. */
   readonly vlan: number | null;
   /**
@@ -26,6 +28,23 @@ export interface GuestNic {
   readonly addresses: readonly string[] | null;
 }
 
+/** An interface as a guest itself knows it. */
+export interface InsideInterface {
+  readonly name: string;
+  readonly mac: string | null;
+  /** With their prefix length; loopback and link-local ones left out. */
+  readonly addresses: readonly string[];
+}
+
+/** What cloud-init is given. */
+export interface CloudInit {
+  readonly user: string | null;
+  /** Public keys, one on each line. */
+  readonly sshKeys: string | null;
+  /** Of the first card: `ip=dhcp`. */
+  readonly ipConfig: string | null;
+}
+
 /** What of a guest is read beside the fleet's records: its configuration and what its agent reports. */
 export interface GuestParts {
   /** As configured. Lists of Proxmox know a name some seconds later. `null`: the configuration gives none. */
@@ -33,6 +52,10 @@ export interface GuestParts {
   /** `null` when a disk of the configuration could not be understood: the others are not the whole then. */
   readonly disks: readonly GuestDisk[] | null;
   readonly nics: readonly GuestNic[];
+  /** What the agent of a machine reports; `null` when it did not. */
+  readonly inside: readonly InsideInterface[] | null;
+  readonly cloudInit: CloudInit | null;
+  readonly searchDomain: string | null;
   /** Name that the guest gives itself; `null` when nobody reported. */
   readonly hostName: string | null;
   /** Proxmox's word for the operating system (`l26`, `win11`, `debian`, …). */

@@ -7,6 +7,10 @@ import { isRef } from './wanted.ts';
 /** Parts of guests by what switches them off, each with what belongs to it. */
 const modesOfParts: Partial<Record<NetBoxKind, readonly string[]>> = {
   vmInterface: ['sync_mode_vm_interface'],
+  vmInterfaceState: ['sync_mode_vm_interface'],
+  guestInterface: ['sync_mode_vm_interface'],
+  guestAddress: ['sync_mode_vm_interface', 'sync_mode_ip_address'],
+  diskState: ['sync_mode_storage'],
   macAddress: ['sync_mode_vm_interface', 'sync_mode_mac'],
   ipAddress: ['sync_mode_vm_interface', 'sync_mode_ip_address'],
 };

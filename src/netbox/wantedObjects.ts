@@ -24,7 +24,9 @@ export function wantedObjects(source: FleetSource, general: NetBoxSettings): Wan
       .sort((a, b) => a.vmid - b.vmid);
     const endpoint = settings.endpoints?.get(cluster.key);
     const records =
-      endpoint === undefined || !settings.withRecords ? null : new PluginRecords(place, endpoint.id, objects);
+      endpoint === undefined || !settings.withRecords
+        ? null
+        : new PluginRecords(place, endpoint.id, objects, settings.overwrite);
     if (records === null && settings.withRecords && settings.endpoints !== null)
       objects.remark(
         cluster.key,

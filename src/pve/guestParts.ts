@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { unescape as percentDecoded } from 'node:querystring';
 import * as z from 'zod';
 import { compareNatural } from '../base/text.ts';
 import { parsePropertyString } from './propertyString.ts';
@@ -22,6 +23,15 @@ export interface ConfiguredParts {
   readonly hasAgent: boolean;
   /** Whether root of a container is nobody on the node. */
   readonly isUnprivileged: boolean;
+  readonly searchDomain: string | null;
+  /** What cloud-init is given, but never the password; `null` when it is none of these. */
+  readonly cloudInit: {
+    readonly user: string | null;
+    /** Public keys, one on each line. */
+    readonly sshKeys: string | null;
+    /** Of the first card, as written there. */
+    readonly ipConfig: string | null;
+  } | null;
 }
 
 export interface ConfiguredNic {
@@ -30,6 +40,7 @@ export interface ConfiguredNic {
   /** Upper case. */
   readonly mac: string | null;
   readonly enabled: boolean;
+  readonly bridge: string | null;
   /** Its VLAN tag. */
   readonly vlan: number | null;
   /** Addresses that the configuration fixes, with their prefix length. */
@@ -68,7 +79,18 @@ export function configuredParts(kind: 'qemu' | 'lxc', config: unknown): Configur
     notes: values.get('description') ?? null,
     hasAgent: kind === 'qemu' && /^(?:1|enabled=1)(?:,|$)/.test(values.get('agent') ?? ''),
     isUnprivileged: values.get('unprivileged') === '1',
+    searchDomain: values.get('searchdomain') ?? null,
+    cloudInit: cloudInitOf(values),
   };
+}
+
+function cloudInitOf(values: ReadonlyMap<string, string>): ConfiguredParts['cloudInit'] {
+  const [user = null, keys = null, ipConfig = null] = ['ciuser', 'sshkeys', 'ipconfig0'].map((key) =>
+    values.get(key),
+  );
+  if (user === null && keys === null && ipConfig === null) return null;
+  // Proxmox keeps the keys percent-encoded; what is not well-formed stays as it is.
+  return { user, sshKeys: keys === null ? null : percentDecoded(keys), ipConfig };
 }
 
 /** What a guest has on each storage, bytes; `null` where the size of one of its disks cannot be read. */
@@ -140,6 +162,7 @@ function toNic(
     name: kind === 'lxc' ? (pairs.get('name') ?? key) : key,
     mac: mac !== undefined && macAddress.test(mac) ? mac.toUpperCase() : null,
     enabled: pairs.get('link_down') !== '1',
+    bridge: pairs.get('bridge') ?? null,
     vlan: toVlan(pairs.get('tag')),
     fixedAddresses: hostAddresses(addresses.get('ip'), addresses.get('ip6')),
   };

@@ -14,6 +14,8 @@ import type { ClusterPaths } from './clusterPaths.ts';
 export interface GuestInside {
   readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'fixedAddresses'>)[];
   readonly agent: GuestFacts['agent'];
+  /** All interfaces that the guest has, under its own names; `null` when nobody reported. */
+  readonly reported: readonly ReportedInterface[] | null;
 }
 
 /**
@@ -32,7 +34,7 @@ export async function readGuestInside(
   const inside = (
     agent: GuestInside['agent'],
     reported: readonly ReportedInterface[] | null,
-  ): GuestInside => ({ agent, nics: configured.nics.map((nic) => withAddresses(nic, reported)) });
+  ): GuestInside => ({ agent, reported, nics: configured.nics.map((nic) => withAddresses(nic, reported)) });
   if (kind === 'lxc') {
     const answer = isRunning ? await get(`${path}/interfaces`).catch(() => null) : null;
     return inside(null, containerInterfaces(answer));

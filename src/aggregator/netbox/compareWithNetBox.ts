@@ -107,7 +107,9 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     readingParts,
     only === null
       ? readMembers(client, wantedObjects({ records, ...none }, settings), present)
-      : readingParts.then((objects) => readGuests(client, objects, present)),
+      : readingParts.then((objects) =>
+          readGuests(client, objects, present, (settings.endpoints?.size ?? 0) > 0),
+        ),
   ]);
   await lookUpOthers(client, wanted, present);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {

@@ -100,6 +100,7 @@ async function readGuest(
     ...configured,
     hostName: await readHostName(path, configured, inside, get),
     nics: inside.nics,
+    inside: kind === 'qemu' ? inside.reported : null,
     snapshots: withSnapshots ? await readGuestSnapshots(path, get) : null,
   };
 }

@@ -167,11 +167,14 @@ export function knowsGuests(present: PresentObjects): boolean {
 /**
  * As {@link readMembers}, where few guests are wanted: they are found by their number. Machines whose names begin as theirs are
  * read too, for a name is free or not, and all of the cluster before one is taken for new.
+ *
+ * @param hasRecords whether the plugin keeps records of them, of which those of addresses stand in the way of removing one
  */
 export async function readGuests(
   client: NetBoxClient,
   wanted: WantedObjects,
   present: PresentObjects,
+  hasRecords: boolean,
 ): Promise<void> {
   const read = new Reading(client, present);
   const clusters = wantedIds('cluster', wanted, present);
@@ -188,6 +191,7 @@ export async function readGuests(
     read.any('vmInterface', 'virtual_machine_id', machines),
     read.any('ipAddress', 'virtual_machine_id', machines),
     read.any('disk', 'virtual_machine_id', machines),
+    read.any('guestAddress', 'virtual_machine', hasRecords ? machines : []),
     read.any('deviceInterface', 'device_id', wantedIds('device', wanted, present)),
   ]);
 }

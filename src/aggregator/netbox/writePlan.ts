@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { kindFacts, type NetBoxKind, netBoxKinds } from '../../netbox/kinds.ts';
+import { firstRemovedKinds, kindFacts, type NetBoxKind, netBoxKinds } from '../../netbox/kinds.ts';
 import type { Change, FieldChange, NetBoxPlan, WrittenValue } from '../../netbox/plan.ts';
 import { isRecord } from '../../netbox/present.ts';
 import { memoryField } from '../../netbox/sharedObjects.ts';
@@ -72,6 +72,9 @@ class PlanWriter {
       );
     }
     const ofKind = (kind: NetBoxKind): Change[] => changes.filter((change) => change.kind === kind);
+    const remove = (kind: NetBoxKind): Promise<void> =>
+      this.#remove(ofKind(kind).filter(({ action }) => action === 'remove'));
+    for (const kind of firstRemovedKinds) await remove(kind);
     await inWritingOrder(changes, async (kind) => {
       const own = ofKind(kind);
       await this.#write(own.filter(({ action }) => action === 'create').map(earlyPart));
@@ -84,8 +87,7 @@ class PlanWriter {
       this.#report();
     });
     await settled(netBoxKinds.map((kind) => this.#write(ofKind(kind).map(latePart).filter(hasFields), true)));
-    for (const kind of [...netBoxKinds].reverse())
-      await this.#remove(ofKind(kind).filter(({ action }) => action === 'remove'));
+    for (const kind of [...netBoxKinds].reverse()) if (!firstRemovedKinds.includes(kind)) await remove(kind);
     return {
       written: changes.filter((change) => this.#done.has(change) && !this.#failed.has(change)),
       failed: changes.flatMap((change) => {

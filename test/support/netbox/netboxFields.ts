@@ -10,6 +10,8 @@ export interface FieldFacts {
   readonly choices?: readonly string[];
   /** Route of what a relation leads to. */
   readonly to?: string;
+  /** Whether what it leads to cannot be deleted. */
+  readonly protects?: boolean;
 }
 
 const text = (maxLength?: number, isRequired = false): FieldFacts => ({
@@ -234,6 +236,33 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       proxmox_qemu_agent: flag,
       proxmox_unprivileged_container: flag,
       proxmox_status: text(64),
+      proxmox_search_domain: text(255),
+    },
+    '/vm-cloudinit/': {
+      virtual_machine: vm,
+      ciuser: text(64),
+      sshkeys: text(),
+      sshkeys_truncated: flag,
+      ipconfig0: text(255),
+    },
+    '/sync-state/virtual-disks/': {
+      virtual_disk: relation('/virtualization/virtual-disks/', true),
+      proxbox_storage: storage,
+    },
+    '/sync-state/vm-interfaces/': {
+      vm_interface: relation('/virtualization/interfaces/', true),
+      proxbox_bridge: relation('/dcim/interfaces/'),
+      proxbox_bridge_raw_value: text(),
+    },
+    '/guest-vm-interfaces/': {
+      virtual_machine: vm,
+      vm_interface: relation('/virtualization/interfaces/'),
+      name: text(128, true),
+      mac_address: text(32),
+    },
+    '/guest-vm-interface-addresses/': {
+      guest_interface: relation('/plugins/proxbox/guest-vm-interfaces/', true),
+      ip_address: { ...relation('/ipam/ip-addresses/', true), protects: true },
     },
     '/snapshots/': {
       virtual_machine: vm,

@@ -54,6 +54,21 @@ export function checkRules(path: string, row: Row, before: Row | null, tables: T
       return isTwice('name') ? { name: ['custom field with this name already exists.'] } : null;
     case '/plugins/proxbox/storage/':
       return isTwice('name', 'cluster') ? all('The fields cluster, name must make a unique set.') : null;
+    case '/plugins/proxbox/vm-cloudinit/':
+      return isTwice('virtual_machine') ? { virtual_machine: ['It has a record already.'] } : null;
+    case '/plugins/proxbox/sync-state/virtual-disks/':
+    case '/plugins/proxbox/sync-state/vm-interfaces/':
+      if (isTwice('virtual_disk', 'vm_interface'))
+        throw new Refusal(409, { detail: 'It has a record already.' });
+      return null;
+    case '/plugins/proxbox/guest-vm-interfaces/':
+      if (row.vm_interface !== null && isTwice('vm_interface'))
+        return { vm_interface: ['Another one names it.'] };
+      return isTwice('name', 'virtual_machine') ? all('The machine has one of that name.') : null;
+    case '/plugins/proxbox/guest-vm-interface-addresses/':
+      return isTwice('guest_interface', 'ip_address')
+        ? { ip_address: ['It is linked already.'] }
+        : linkRules(row, tables);
     default:
       if ('slug' in row && isTwice('slug')) return { slug: ['An object with this slug already exists.'] };
       return 'name' in row && isTwice('name') ? { name: ['An object with this name already exists.'] } : null;
@@ -86,6 +101,16 @@ function machineRules(row: Row, tables: TableView): Row | null {
         ],
       }
     : null;
+}
+
+/** The address of an interface inside a guest is on the card which that stands for, else on any of the machine. */
+function linkRules(link: Row, tables: TableView): Row | null {
+  const inside = tables.get('/plugins/proxbox/guest-vm-interfaces/', link.guest_interface);
+  const address = tables.get('/ipam/ip-addresses/', link.ip_address);
+  const card = tables.get('/virtualization/interfaces/', address?.assigned_object_id);
+  const isThere =
+    card?.virtual_machine === inside?.virtual_machine && [null, card?.id].includes(inside?.vm_interface);
+  return isThere ? null : { ip_address: ['It is on another interface.'] };
 }
 
 function vlanRules(card: Row, owner: Row | undefined, tables: TableView): Row | null {

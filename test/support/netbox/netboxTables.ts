@@ -100,7 +100,13 @@ export class NetBoxTables implements TableView {
   }
 
   remove(path: string, bodies: readonly Row[]): void {
-    for (const { id } of bodies) this.#removeOne(path, Number(id));
+    const before = structuredClone(this.rows);
+    try {
+      for (const { id } of bodies) this.#removeOne(path, Number(id));
+    } catch (error) {
+      for (const [route, table] of before) this.rows.set(route, table);
+      throw error;
+    }
   }
 
   /** With what belongs to it; what only names it forgets it. */
@@ -112,6 +118,8 @@ export class NetBoxTables implements TableView {
         const isAssigned =
           type !== undefined && row.assigned_object_type === type && row.assigned_object_id === id;
         const names = Object.entries(fields).filter(([name, { to }]) => to === path && row[name] === id);
+        if (names.some(([, { protects }]) => protects === true))
+          throw new Refusal(409, { detail: 'Unable to delete object. 1 dependent objects were found' });
         if (isAssigned || names.some(([, { isRequired }]) => isRequired === true))
           this.#removeOne(otherPath, Number(row.id));
         else for (const [name] of names) row[name] = null;
@@ -212,6 +220,7 @@ export class NetBoxTables implements TableView {
           slug: target?.slug,
           model: target?.model,
           vid: target?.vid,
+          address: target?.address,
           ...(facts.to === '/dcim/regions/' ? { _depth: target?.parent == null ? 0 : 1 } : {}),
           // Not in NetBox: lets the list be filtered by the cluster.
           ...(facts.to === '/virtualization/virtual-machines/' ? { clusterId: target?.cluster ?? null } : {}),

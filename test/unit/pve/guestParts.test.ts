@@ -33,8 +33,22 @@ describe('parts of a guest', () => {
       { key: 'scsi10', sizeBytes: 2 ** 40, storage: 'ceph' },
     ]);
     assert.deepEqual(parts?.nics, [
-      { name: 'net0', mac: 'BC:24:11:00:00:65', enabled: true, vlan: 20, fixedAddresses: ['10.0.0.5/24'] },
-      { name: 'net1', mac: 'BC:24:11:00:00:66', enabled: false, vlan: null, fixedAddresses: [] },
+      {
+        name: 'net0',
+        mac: 'BC:24:11:00:00:65',
+        enabled: true,
+        bridge: 'vmbr0',
+        vlan: 20,
+        fixedAddresses: ['10.0.0.5/24'],
+      },
+      {
+        name: 'net1',
+        mac: 'BC:24:11:00:00:66',
+        enabled: false,
+        bridge: null,
+        vlan: null,
+        fixedAddresses: [],
+      },
     ]);
     assert.equal(parts?.name, 'web');
     assert.equal(parts?.hasAgent, true);
@@ -90,6 +104,19 @@ describe('parts of a guest', () => {
       nodeInterfaces(rows)?.map(({ vlan }) => vlan),
       [40, null, 50, 30, 20, null],
     );
+  });
+
+  it('reads what cloud-init is given, the keys decoded and never the password', () => {
+    const config = {
+      digest: 'x',
+      ciuser: 'ops',
+      cipassword: 'hunter2',
+      sshkeys: 'ssh-ed25519%20AA%2B%20100%%0A',
+    };
+    const parts = configuredParts('qemu', config);
+    assert.deepEqual(parts?.cloudInit, { user: 'ops', sshKeys: 'ssh-ed25519 AA+ 100%\n', ipConfig: null });
+    assert.doesNotMatch(JSON.stringify(parts), /hunter2/);
+    assert.equal(configuredParts('qemu', { digest: 'x', cipassword: 'hunter2' })?.cloudInit, null);
   });
 
   it('reads sizes as Proxmox means them', () => {

@@ -28,6 +28,11 @@ const stagesOfRecords: Partial<Record<NetBoxKind, StageName>> = {
   deviceState: 'devices',
   pluginStorage: 'storage',
   vmState: 'virtual-machines',
+  cloudInit: 'virtual-machines',
+  diskState: 'vm-disks',
+  vmInterfaceState: 'vm-interfaces',
+  guestInterface: 'vm-interfaces',
+  guestAddress: 'ip-addresses',
   task: 'task-history',
   backup: 'vm-backups',
   snapshot: 'vm-snapshots',
@@ -38,6 +43,8 @@ const stagesOfRecords: Partial<Record<NetBoxKind, StageName>> = {
 /** The stage that a change belongs to; `null` for what is only written with something that names it. */
 export function stageOf({ action, kind, subject }: Change): StageName | null {
   if (kind === 'tag' && action === 'update') return 'virtual-machines';
+  // It would keep the address, and so the interface, from being removed.
+  if (kind === 'guestAddress' && action === 'remove') return 'vm-interfaces';
   const stages = subject?.startsWith('vm:') === true ? stagesOfGuests : stagesOfNodes;
   return stagesOfRecords[kind] ?? stages[kind] ?? null;
 }

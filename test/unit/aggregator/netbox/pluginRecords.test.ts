@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import type { ClusterExtras } from '../../../../src/netbox/source.ts';
-import { buildCluster } from '../../../support/fleetBuilders.ts';
-import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
+import {
+  endpointHost as host,
+  registerEndpoint,
+  registeredFleet,
+} from '../../../support/netbox/netboxEndpoint.ts';
+import { update } from '../../../support/netbox/netboxFleet.ts';
 import { type NetBoxUnderTest, placesWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
 
 const own = '/plugins/proxbox';
@@ -69,14 +73,8 @@ const extras: ClusterExtras = {
 /** Proxmox ends a description with a line break. */
 const snapshots = [{ name: 'before-upgrade', description: 'kernel 6.8\n', atS: 1_790_000_000, parent: null }];
 
-const host = 'pve1.example.net';
 const withRecords = (more: Partial<ClusterExtras> = {}, parts: object = { snapshots }) => ({
-  ...fleetOf({
-    cluster: {
-      endpoints: buildCluster('prod').endpoints.map((known) => ({ ...known, url: `https://${host}:8006` })),
-    },
-    guests: { 101: { name: 'web', parts } },
-  }),
+  ...registeredFleet({ 101: { name: 'web', parts } }),
   extras: new Map([['prod', { ...extras, ...more }]]),
 });
 
@@ -91,17 +89,7 @@ for (const [place, start] of placesWithPlugin())
     });
     afterEach(() => netbox.stop());
 
-    const register = (more: object = {}): Promise<number> =>
-      netbox.put(`${own}/endpoints/proxmox/`, {
-        name: 'prod',
-        domain: host,
-        port: 8006,
-        mode: 'undefined',
-        username: 'root@pam',
-        token_name: 'netbox',
-        token_value: '00000000-0000-0000-0000-000000000000',
-        ...more,
-      });
+    const register = (more: object = {}): Promise<number> => registerEndpoint(netbox, more);
 
     it('decide about site, tenant and the names of devices, also for a guest that is written alone', async () => {
       const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });

@@ -316,7 +316,14 @@ for (const [place, start] of places())
         disks: [...(partsOf(101).disks ?? []), { key: 'scsi1', sizeBytes: 2 ** 30, storage: 'ceph' }],
         nics: [
           ...partsOf(101).nics,
-          { name: 'net1', mac: 'BC:24:11:AA:00:01', enabled: true, vlan: null, addresses: null },
+          {
+            name: 'net1',
+            mac: 'BC:24:11:AA:00:01',
+            enabled: true,
+            bridge: null,
+            vlan: null,
+            addresses: null,
+          },
         ],
       };
       await update(netbox, fleetOf({ guests: { 101: { parts: two } } }));

@@ -1,0 +1,125 @@
+import type { Guest } from '../contract/model/guest.ts';
+import type { OverwriteFlags } from '../contract/netboxConfig.ts';
+import { hostOf } from './addressObjects.ts';
+import type { NetBoxKind } from './kinds.ts';
+import type { GuestParts } from './source.ts';
+import { atFirst, fact, type Ref, unlessKept, type WantedObject, type WantedObjects } from './wanted.ts';
+
+/** Longest text of SSH keys that the plugin expects, characters. */
+const maxKeysLength = 10_240;
+
+/** The records that the plugin keeps of the parts of a guest, beside NetBox's own objects of them. */
+export class GuestRecords {
+  readonly #guest: Guest;
+  readonly #vm: Ref;
+  readonly #parts: GuestParts;
+  readonly #objects: WantedObjects;
+  /** `prod/105`. */
+  readonly #id: string;
+
+  constructor(guest: Guest, vm: Ref, parts: GuestParts, objects: WantedObjects) {
+    this.#guest = guest;
+    this.#vm = vm;
+    this.#parts = parts;
+    this.#objects = objects;
+    this.#id = `${guest.cluster}/${guest.vmid}`;
+  }
+
+  /** What cloud-init is given. A record that has lost it all is emptied, since the plugin keeps more in it. */
+  addCloudInit({ vm_cloudinit: overwrites }: OverwriteFlags): void {
+    if (this.#guest.kind !== 'qemu') return;
+    const { cloudInit } = this.#parts;
+    const keys = cloudInit?.sshKeys?.trim() ?? '';
+    const isCut = keys.length > maxKeysLength;
+    const wholeKeys = isCut ? keys.slice(0, Math.max(0, keys.lastIndexOf('\n', maxKeysLength))).trim() : keys;
+    this.#add('cloudInit', '', {
+      isSupport: cloudInit === null,
+      fields: {
+        virtual_machine: fact(this.#vm),
+        ciuser: unlessKept(overwrites, cloudInit?.user?.trim() ?? ''),
+        sshkeys: unlessKept(overwrites, wholeKeys),
+        sshkeys_truncated: unlessKept(overwrites, isCut),
+        ipconfig0: unlessKept(overwrites, cloudInit?.ipConfig?.trim() ?? ''),
+      },
+    });
+  }
+
+  /** Which storage each disk is on. @param storages their records, by name */
+  addStorages(storages: ReadonlyMap<string, Ref>): void {
+    for (const { key, storage } of this.#parts.disks ?? []) {
+      const disk = { ref: `disk:${this.#id}/${key}` };
+      const record = storages.get(storage ?? '') ?? null;
+      this.#add('diskState', key, {
+        parent: disk.ref,
+        isSupport: record === null,
+        fields: { virtual_disk: fact(disk), proxbox_storage: fact(record) },
+      });
+    }
+  }
+
+  /** Which interface of its node each card is plugged into; the name alone of one that the node does not list, such as a VNet. */
+  addBridges({ vm_interface_custom_fields: overwrites }: OverwriteFlags): void {
+    const { cluster, node } = this.#guest;
+    for (const { name, bridge } of this.#parts.nics) {
+      const card = this.#cardOf(name);
+      const ref = `deviceInterface:${cluster}/${node}/${bridge}`;
+      const isListed = this.#objects.has(ref);
+      this.#add('vmInterfaceState', name, {
+        parent: card.ref,
+        isSupport: bridge === null,
+        fields: {
+          vm_interface: fact(card),
+          proxbox_bridge: unlessKept(overwrites, isListed ? { ref } : null),
+          proxbox_bridge_raw_value: unlessKept(overwrites, isListed ? '' : (bridge ?? '')),
+        },
+      });
+    }
+  }
+
+  /**
+   * The interfaces that the agent reports. The first with the MAC address of a card is that card; bridges and VLANs on it follow.
+   * None is made of those with neither a card nor an address, such as loopback and the ends of containers, which come and go.
+   */
+  addInside(): void {
+    const claimed = new Set<string>();
+    for (const { name, mac, addresses } of this.#parts.inside ?? []) {
+      const nic = this.#parts.nics.find((card) => mac !== null && card.mac === mac);
+      const card = nic === undefined ? null : this.#cardOf(nic.name);
+      const own = card === null || claimed.has(card.ref) ? null : card;
+      if (own !== null) claimed.add(own.ref);
+      const inside = this.#add('guestInterface', name, {
+        parent: own?.ref ?? this.#vm.ref,
+        isSupport: card === null && addresses.length === 0,
+        fields: {
+          virtual_machine: fact(this.#vm),
+          name: atFirst(name.slice(0, 128).trim()),
+          vm_interface: fact(own),
+          ...(card === null && addresses.length === 0 ? {} : { mac_address: fact(mac ?? '') }),
+        },
+      });
+      // Only the addresses of cards are in NetBox.
+      for (const host of card === null ? [] : addresses.map(hostOf)) {
+        const address = { ref: `ipAddress:${host}@${card?.ref}` };
+        this.#add('guestAddress', `${name}/${host}`, {
+          parent: address.ref,
+          fields: { guest_interface: fact(inside), ip_address: fact(address) },
+        });
+      }
+    }
+  }
+
+  #cardOf(name: string): Ref {
+    return { ref: `vmInterface:${this.#id}/${name}` };
+  }
+
+  #add(kind: NetBoxKind, name: string, object: Pick<WantedObject, 'fields'> & Partial<WantedObject>): Ref {
+    return this.#objects.add({
+      kind,
+      key: `${kind}:${this.#id}${name === '' ? '' : `/${name}`}`,
+      cluster: this.#guest.cluster,
+      parent: this.#vm.ref,
+      label: `${this.#objects.get(this.#vm.ref)?.label} ${name.replace('/', ' ')}`.trim(),
+      ...object,
+    });
+  }
+}

@@ -1,0 +1,85 @@
+import type { Matching } from './matching.ts';
+import type { Change } from './plan.ts';
+import { fieldOf, isRecord, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import type { WantedObjects } from './wanted.ts';
+
+type Owner = Pick<Change, 'cluster' | 'subject'>;
+
+/**
+ * The plugin's records of interfaces inside guests, and of their addresses, that are to go: those that the agent reports no more, and
+ * those that name an address which goes or moves. NetBox deletes no address, interface or machine while such a record names it.
+ *
+ * @param changes of NetBox's own objects
+ */
+export function findInsideLeftovers(
+  wanted: WantedObjects,
+  present: PresentObjects,
+  matching: Matching,
+  changes: readonly Change[],
+): Change[] {
+  // What could not be read was not looked for, which says nothing against it.
+  const isComparable = (['vmInterface', 'ipAddress', 'guestInterface'] as const).every(
+    (kind) => !present.unread.has(kind),
+  );
+  const reporter = (card: PresentObject | undefined): Owner | undefined => {
+    const key = card === undefined ? null : matching.keyOf('vm', Number(fieldOf(card, 'virtual_machine')));
+    const vm = wanted.get(key ?? '');
+    const isWhole = wanted.get(`vmState:${vm?.memory?.id}`)?.whole.includes('guestInterface') === true;
+    return isComparable && isWhole && vm !== undefined ? { cluster: vm.cluster, subject: key } : undefined;
+  };
+  const left = (kind: 'guestInterface' | 'guestAddress'): PresentObject[] =>
+    present.all(kind).filter(({ id }) => matching.keyOf(kind, id) === null);
+  const leaving = leavingAddresses(present, changes);
+  return [
+    ...left('guestAddress').flatMap((link) => {
+      const owner = leaving.get(fieldOf(link, 'ip_address')) ?? reporter(cardOf(link, present));
+      return owner === undefined ? [] : [removalOf(link, owner, 'the guest no longer reports it there')];
+    }),
+    ...left('guestInterface').flatMap((card) => {
+      const owner = reporter(card);
+      return owner === undefined ? [] : [removalOf(card, owner, 'the guest no longer reports it so')];
+    }),
+  ];
+}
+
+/** The records of addresses inside guests, by the number of their machine. */
+export function addressRecordsByMachine(
+  present: PresentObjects,
+): ReadonlyMap<unknown, readonly PresentObject[]> {
+  const records = new Map<unknown, PresentObject[]>();
+  for (const link of present.all('guestAddress')) {
+    const card = cardOf(link, present);
+    const machine = card === undefined ? null : fieldOf(card, 'virtual_machine');
+    records.set(machine, [...(records.get(machine) ?? []), link]);
+  }
+  return records;
+}
+
+/** The change that removes a record of an interface inside a guest, or of one of its addresses. */
+export function removalOf(record: PresentObject, { cluster, subject }: Owner, reason: string): Change {
+  const { kind, id, row } = record;
+  const label = isRecord(row.ip_address) ? String(row.ip_address.address) : textOf(record, 'name');
+  return { action: 'remove', kind, key: `${kind}#${id}`, id, cluster, subject, label, reason, fields: [] };
+}
+
+function cardOf(link: PresentObject, present: PresentObjects): PresentObject | undefined {
+  return present.get('guestInterface', Number(fieldOf(link, 'guest_interface')));
+}
+
+/** Changes by the number of the address that they move, or remove by itself or with its interface. */
+function leavingAddresses(present: PresentObjects, changes: readonly Change[]): ReadonlyMap<unknown, Owner> {
+  const leaving = new Map<unknown, Owner>();
+  const cards = new Map<unknown, Owner>();
+  for (const change of changes) {
+    const { kind, action, id, fields } = change;
+    if (kind === 'vmInterface' && action === 'remove') cards.set(id, change);
+    const isMoved = fields.some(({ field }) => field === 'assigned_object_id');
+    if (kind === 'ipAddress' && (action === 'remove' || isMoved)) leaving.set(id, change);
+  }
+  for (const address of present.all('ipAddress')) {
+    const isOfGuest = fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface';
+    const removal = isOfGuest ? cards.get(fieldOf(address, 'assigned_object_id')) : undefined;
+    if (removal !== undefined) leaving.set(address.id, removal);
+  }
+  return leaving;
+}

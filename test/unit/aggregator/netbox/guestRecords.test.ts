@@ -1,0 +1,224 @@
+import assert from 'node:assert/strict';
+import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
+import { writePlan } from '../../../../src/aggregator/netbox/writePlan.ts';
+import { systemClock } from '../../../../src/base/clock.ts';
+import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
+import { sweepPlan } from '../../../../src/netbox/gone.ts';
+import type { FleetSource, GuestNic, GuestParts } from '../../../../src/netbox/source.ts';
+import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
+import { macOf, type UpdateOptions, update } from '../../../support/netbox/netboxFleet.ts';
+import type { Row } from '../../../support/netbox/netboxRow.ts';
+import {
+  type NetBoxUnderTest,
+  placesWithPlugin,
+  startStandIn,
+} from '../../../support/netbox/netboxUnderTest.ts';
+
+const own = '/plugins/proxbox';
+const nameOf = (value: unknown): unknown => (value as Row | null)?.name ?? null;
+
+const card = (index: number, ...addresses: string[]): GuestNic => ({
+  name: `net${index}`,
+  mac: macOf(index),
+  enabled: true,
+  bridge: 'vmbr0',
+  vlan: null,
+  addresses,
+});
+
+/** A guest whose agent calls its cards so. */
+const reporting = (cards: Readonly<Record<string, GuestNic>>): Partial<GuestParts> => ({
+  nics: Object.values(cards),
+  inside: Object.entries(cards).map(([name, { mac, addresses }]) => ({
+    name,
+    mac,
+    addresses: addresses ?? [],
+  })),
+});
+
+const web = (parts: Partial<GuestParts>): FleetSource => registeredFleet({ 101: { name: 'web', parts } });
+const cloudInit = {
+  user: 'ops',
+  sshKeys: 'ssh-ed25519 AAAA ada\nssh-ed25519 BBBB bob\n',
+  ipConfig: 'ip=dhcp',
+};
+
+for (const [place, start] of placesWithPlugin())
+  describe(`records of the parts of guests in ${place}`, function () {
+    this.timeout(place.includes('real') ? 300_000 : 30_000);
+    let netbox: NetBoxUnderTest;
+
+    beforeEach(async () => {
+      netbox = await start();
+      if (netbox.standIn === null) await netbox.empty();
+      await registerEndpoint(netbox);
+    });
+    afterEach(() => netbox.stop());
+
+    /** Updates NetBox, which takes it all and has nothing to change afterwards. */
+    const settle = async (fleet: FleetSource, options: UpdateOptions = {}): Promise<void> => {
+      const { plan, outcome } = await update(netbox, fleet, options);
+      assert.deepEqual([plan.problems, outcome?.failed], [[], []]);
+      assert.deepEqual((await update(netbox, fleet, options)).plan.changes, []);
+    };
+    /** Each interface inside a guest with its card and its addresses. */
+    const inside = async (): Promise<Row> => {
+      const links = await netbox.all(`${own}/guest-vm-interface-addresses/`);
+      return Object.fromEntries(
+        (await netbox.all(`${own}/guest-vm-interfaces/`)).map(({ id, name, vm_interface: nic }) => [
+          name,
+          [
+            nameOf(nic),
+            ...links
+              .filter((link) => (link.guest_interface as Row).id === id)
+              .map((link) => (link.ip_address as Row).address),
+          ],
+        ]),
+      );
+    };
+
+    it('tell what cloud-init is given, in whole keys, unless that is not to be overwritten', async () => {
+      const given = async () =>
+        (await netbox.all(`${own}/vm-cloudinit/`)).map((row) => [
+          row.ciuser,
+          row.sshkeys,
+          row.sshkeys_truncated,
+          row.ipconfig0,
+        ]);
+      await settle(registeredFleet({ 101: { name: 'web', parts: { cloudInit } }, 102: {} }));
+      const first = [['ops', 'ssh-ed25519 AAAA ada\nssh-ed25519 BBBB bob', false, 'ip=dhcp']];
+      assert.deepEqual(await given(), first);
+      const key = `ssh-rsa ${'A'.repeat(4_000)}`;
+      const many = web({ cloudInit: { ...cloudInit, sshKeys: `${key}\n`.repeat(3) } });
+      await update(netbox, many, { overwrite: { vm_cloudinit: false } });
+      assert.deepEqual(await given(), first);
+      await settle(many);
+      assert.deepEqual(await given(), [['ops', `${key}\n${key}`, true, 'ip=dhcp']]);
+      await settle(web({}));
+      assert.deepEqual(await given(), [['', '', false, '']]);
+    });
+
+    it('link disks to their storage, and cards to the bridge of the node that the guest is on', async () => {
+      const on = (node: string): FleetSource => ({
+        ...registeredFleet(
+          { 101: { node, parts: { nics: [card(0), { ...card(1), bridge: 'vnet7' }] } } },
+          { nodes: [{}, { name: 'pve2', ip: '192.0.2.99' }] },
+        ),
+        extras: new Map([
+          [
+            'prod',
+            {
+              storages: [{ name: 'ceph' }],
+              backups: [],
+              hasAllBackups: false,
+              tasks: null,
+              replications: null,
+              backupJobs: null,
+            },
+          ],
+        ]),
+      });
+      await settle(on('pve1'));
+      await settle(on('pve2'));
+      const disks = await netbox.all(`${own}/sync-state/virtual-disks/`);
+      assert.deepEqual(
+        disks.map((row) => [row.virtual_disk, row.proxbox_storage].map(nameOf)),
+        [['scsi0', 'ceph']],
+      );
+      const bridge = (await netbox.all('/dcim/interfaces/')).find(({ device }) => nameOf(device) === 'pve2');
+      assert.deepEqual(
+        (await netbox.all(`${own}/sync-state/vm-interfaces/`)).map((row) => [
+          (row.proxbox_bridge as Row | null)?.id,
+          row.proxbox_bridge_raw_value,
+        ]),
+        [
+          [bridge?.id, ''],
+          [undefined, 'vnet7'],
+        ],
+      );
+    });
+
+    it('follow the interfaces that the agent reports, and stay while it is silent', async () => {
+      const nics = [card(0, '10.1.0.5/24', '10.2.0.5/24'), card(1, '10.3.0.5/24')];
+      await settle(
+        web({
+          nics,
+          inside: [
+            { name: 'lo', mac: '00:00:00:00:00:00', addresses: [] },
+            { name: 'eth0', mac: macOf(0), addresses: ['10.1.0.5/24'] },
+            { name: 'eth1', mac: macOf(1), addresses: ['10.3.0.5/24'] },
+            { name: 'eth0.7', mac: macOf(0), addresses: ['10.2.0.5/24'] },
+            { name: 'docker0', mac: macOf(9), addresses: ['172.17.0.1/16'] },
+          ],
+        }),
+      );
+      assert.deepEqual(await inside(), {
+        eth0: ['net0', '10.1.0.5/24'],
+        eth1: ['net1', '10.3.0.5/24'],
+        'eth0.7': [null, '10.2.0.5/24'],
+        docker0: [null],
+      });
+      const silent = web({ nics: nics.map((nic) => ({ ...nic, addresses: null })) });
+      assert.deepEqual((await update(netbox, silent)).plan.changes, []);
+      await settle(web(reporting({ eth1: card(0, '10.1.0.5/24'), eth0: card(1, '10.3.0.6/24') })));
+      assert.deepEqual(await inside(), { eth1: ['net0', '10.1.0.5/24'], eth0: ['net1', '10.3.0.6/24'] });
+    });
+
+    it('keep no address, card or machine from being removed', async () => {
+      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24'), eth1: card(1, '10.3.0.5/24') })));
+      const changed = web({ nics: [card(0, '10.1.0.6/24')] });
+      await settle(changed, { changed: ['vm:prod/101'] });
+      assert.deepEqual(await inside(), { eth0: ['net0'], eth1: [null] });
+      await settle(web(reporting({ eth0: card(0, '10.1.0.6/24') })));
+      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.6/24'] });
+
+      const { plan } = await update(netbox, registeredFleet({}));
+      const { url, token } = netbox;
+      const client = openNetBox(
+        { ...netboxConfigSchema.parse({ url, token }), token },
+        () => new Uint8Array(),
+      );
+      const options = { clock: systemClock, message: 'a test', onWritten: () => undefined };
+      const { failed } = await writePlan(sweepPlan(plan.gone, false, plan), client, options).finally(() =>
+        client.dispose(),
+      );
+      assert.deepEqual(failed, []);
+      await netbox.remove('/virtualization/virtual-machines/', plan.gone[0]?.id ?? 0);
+      assert.deepEqual(await inside(), {});
+    });
+  });
+
+describe('a token that may not see a kind of record of the parts of guests', () => {
+  const kinds = {
+    'vm-cloudinit': 'cloud-init record',
+    'guest-vm-interfaces': 'guest interface',
+    'guest-vm-interface-addresses': 'guest address',
+    'sync-state/vm-interfaces': 'interface link',
+  };
+  for (const [route, noun] of Object.entries(kinds))
+    it(`is told so of every ${noun}, and writes the rest`, async () => {
+      const netbox = await startStandIn({ hasPlugin: true });
+      try {
+        await registerEndpoint(netbox);
+        await update(netbox, web({ cloudInit, ...reporting({ eth0: card(0, '10.1.0.5/24') }) }));
+        (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
+          path === `${own}/${route}/` ? { status: 403, body: '{"detail":"No permission."}' } : null;
+        const fleet = web({
+          cloudInit,
+          ...reporting({ eth0: card(0, '10.1.0.5/24'), eth1: card(1, '10.3.0.5/24') }),
+        });
+        const { plan, outcome } = await update(netbox, fleet);
+        assert.deepEqual(
+          [plan.problems.map(({ label, text }) => `${label} ${text}`), outcome?.failed],
+          [[`every ${noun} is left out: NetBox does not list them: No permission.`], []],
+        );
+        assert.deepEqual(
+          plan.changes.filter(({ action }) => action === 'remove'),
+          [],
+        );
+        assert.equal((await netbox.all('/virtualization/interfaces/')).length, 2);
+      } finally {
+        await netbox.stop();
+      }
+    });
+});
