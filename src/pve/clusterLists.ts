@@ -17,6 +17,7 @@ import {
 import {
   haResourceFields,
   haResourceOf,
+  keepHaResource,
   type PveHaGroup,
   type PveHaResource,
   type PveHaRule,
@@ -24,7 +25,13 @@ import {
   pveHaResource,
   pveHaRule,
 } from './haConfig.ts';
-import { haStatusFields, haStatusOf, type PveHaStatusRow, pveHaStatusRow } from './haStatus.ts';
+import {
+  haStatusFields,
+  haStatusOf,
+  keepHaStatusRow,
+  type PveHaStatusRow,
+  pveHaStatusRow,
+} from './haStatus.ts';
 import { keepRows } from './keepRows.ts';
 import { type PveManagerStatus, pveManagerStatus } from './managerStatus.ts';
 import { RowList, type RowTaker } from './rowForm.ts';
@@ -77,10 +84,10 @@ function keepResources(now: PveResources, before: PveResources | undefined): Pve
 type Keep<Parsed> = (now: Parsed, before: Parsed | undefined) => Parsed;
 
 const keepHaStatus: Keep<ParsedLists['haStatus']> = (now, before) =>
-  keepRows(before, now, ({ id, sid, node }) => id ?? sid ?? node);
+  keepRows(before, now, ({ id, sid, node }) => id ?? sid ?? node, keepHaStatusRow);
 
 const keepHaResources: Keep<ParsedLists['haResources']> = (now, before) =>
-  keepRows(before, now, ({ sid }) => sid);
+  keepRows(before, now, ({ sid }) => sid, keepHaResource);
 
 const parsers: {
   readonly [Name in PveListName]: (

@@ -1,5 +1,4 @@
 import { steady } from '../base/steady.ts';
-import { hasSameFields } from './keepRows.ts';
 import { placesOf, RowList, type RowTaker, type RowValues, valuesOf } from './rowForm.ts';
 import {
   isRow,
@@ -55,8 +54,6 @@ function guestOf(row: RowValues): PveGuestRow | null {
   };
 }
 
-const loadFields: ReadonlySet<string> = new Set<keyof PveGuestRow>(['cpu', 'mem']);
-
 /** Each guest whose load leaves these steps is sent to every console, and load wanders all the time. */
 const heldSteps = 2;
 
@@ -67,7 +64,22 @@ const heldSteps = 2;
 export function keepGuestRow(row: PveGuestRow, known: PveGuestRow | undefined): PveGuestRow {
   const cpu = steady(row.cpu, known?.cpu, 0.01, heldSteps);
   const mem = steady(row.mem, known?.mem, (row.maxmem ?? 0) / 100, heldSteps);
-  const isSame = known?.cpu === cpu && known.mem === mem && hasSameFields(known, row, loadFields);
+  const isSame =
+    known?.cpu === cpu &&
+    known.mem === mem &&
+    known.type === row.type &&
+    known.vmid === row.vmid &&
+    known.node === row.node &&
+    known.name === row.name &&
+    known.status === row.status &&
+    known.hastate === row.hastate &&
+    known.template === row.template &&
+    known.lock === row.lock &&
+    known.tags === row.tags &&
+    known.pool === row.pool &&
+    known.maxcpu === row.maxcpu &&
+    known.maxmem === row.maxmem &&
+    known.maxdisk === row.maxdisk;
   return isSame ? known : { ...row, cpu, mem };
 }
 

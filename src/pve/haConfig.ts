@@ -59,6 +59,22 @@ export function haResourceOf(row: RowValues): PveHaResource | null {
   };
 }
 
+/** The known row as long as the new one says the same. */
+export function keepHaResource(row: PveHaResource, known: PveHaResource | undefined): PveHaResource {
+  const isSame =
+    known !== undefined &&
+    known.sid === row.sid &&
+    known.type === row.type &&
+    known.state === row.state &&
+    known.group === row.group &&
+    known.max_restart === row.max_restart &&
+    known.max_relocate === row.max_relocate &&
+    known.failback === row.failback &&
+    known.comment === row.comment &&
+    known.digest === row.digest;
+  return isSame ? known : row;
+}
+
 export function pveHaResource(row: RawRow): PveHaResource | null {
   return haResourceOf(valuesOf(row, haResourceFields));
 }

@@ -74,6 +74,30 @@ export function haStatusOf(row: RowValues): PveHaStatusRow | null {
   };
 }
 
+/** The known row as long as the new one says the same. */
+export function keepHaStatusRow(row: PveHaStatusRow, known: PveHaStatusRow | undefined): PveHaStatusRow {
+  const isSame =
+    known !== undefined &&
+    known.type === row.type &&
+    known.id === row.id &&
+    known.node === row.node &&
+    known.status === row.status &&
+    known.quorate === row.quorate &&
+    known.timestamp === row.timestamp &&
+    known.sid === row.sid &&
+    known.state === row.state &&
+    known.crm_state === row.crm_state &&
+    known.request_state === row.request_state &&
+    known.max_restart === row.max_restart &&
+    known.max_relocate === row.max_relocate &&
+    known.failback === row.failback &&
+    known.group === row.group &&
+    known.comment === row.comment &&
+    known['armed-state'] === row['armed-state'] &&
+    known.resource_mode === row.resource_mode;
+  return isSame ? known : row;
+}
+
 export function pveHaStatusRow(row: RawRow): PveHaStatusRow | null {
   return haStatusOf(valuesOf(row, haStatusFields));
 }

@@ -1,6 +1,9 @@
 import type { PveRows } from './values.ts';
 
-/** Gives the row to go on with: the one known before when the new one says nothing else. */
+/**
+ * Gives the row to go on with: the one known before when the new one says nothing else. Long lists have one of their own, as
+ * fields that are named are compared several times as fast.
+ */
 type KeepRow<T> = (row: T, known: T | undefined) => T;
 
 /**
@@ -44,8 +47,9 @@ export function keepRows<T extends object>(
     changed ||= next !== known;
   }
   if (!changed && added.length === 0) return before;
-  const rows = [...kept.filter((row) => row !== undefined), ...added];
-  if (places !== null && found === old.length && added.length === 0) placesOf.set(rows, places);
+  const isAsBefore = found === old.length && added.length === 0;
+  const rows = isAsBefore ? (kept as T[]) : [...kept.filter((row) => row !== undefined), ...added];
+  if (places !== null && isAsBefore) placesOf.set(rows, places);
   return { rows, dropped: now.dropped };
 }
 
@@ -64,11 +68,7 @@ function placesIn<T extends object>(
 }
 
 function keepEqual<T extends object>(row: T, known: T | undefined): T {
-  return known !== undefined && hasSameFields(known, row) ? known : row;
-}
-
-/** Whether two rows say the same, some fields aside. */
-export function hasSameFields<T extends object>(a: T, b: T, aside?: ReadonlySet<string>): boolean {
-  for (const name in a) if (a[name] !== b[name] && aside?.has(name) !== true) return false;
-  return true;
+  if (known === undefined) return row;
+  for (const name in known) if (known[name] !== row[name]) return row;
+  return known;
 }

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { keepGuestRow, pveGuestRow } from '../../../src/pve/clusterResources.ts';
+import { keepHaResource, pveHaResource } from '../../../src/pve/haConfig.ts';
+import { keepHaStatusRow, pveHaStatusRow } from '../../../src/pve/haStatus.ts';
+
+function noticesEveryField<Row extends object>(
+  row: Row | null,
+  keep: (row: Row, known: Row | undefined) => Row,
+): void {
+  assert.ok(row !== null);
+  const known = keep(row, undefined);
+  assert.equal(keep({ ...known }, known), known);
+  for (const name of Object.keys(known)) assert.notEqual(keep({ ...known, [name]: 7 }, known), known, name);
+}
+
+describe('a row of the answer before is kept until any of its fields changes', () => {
+  it('in the list of guests', () =>
+    noticesEveryField(pveGuestRow({ type: 'qemu', vmid: 100 }), keepGuestRow));
+
+  it('in the HA status', () =>
+    noticesEveryField(pveHaStatusRow({ type: 'service', sid: 'vm:100' }), keepHaStatusRow));
+
+  it('in the HA resources', () => noticesEveryField(pveHaResource({ sid: 'vm:100' }), keepHaResource));
+});
