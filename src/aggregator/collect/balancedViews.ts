@@ -5,6 +5,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { RoundAnswers } from '../model/clusterParts.ts';
+import { haveSameNames } from '../model/diff.ts';
 
 /** How long what a node said at an address counts, milliseconds; behind a balancer each comes up within some rounds. */
 const seenForMs = 30_000;
@@ -58,8 +59,9 @@ export class BalancedViews {
 
   /** Takes the guests of an answer. Those that are new, or whose node has just started or has gone, have no name in it. */
   noteGuests(answer: GuestNames): void {
-    if (answer === this.#answer) return;
+    const before = this.#answer;
     this.#answer = answer;
+    if (haveSameNames(before, answer)) return;
     const guests = answer.filter(({ name }) => name !== null);
     if (guests.length === 0) return;
     if (this.#guests.length > 0 && !haveSameGuests(this.#guests, guests)) {

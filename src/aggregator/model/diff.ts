@@ -1,6 +1,7 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames } from '../../contract/model/fleetLists.ts';
+import type { Guest } from '../../contract/model/guest.ts';
 
 /** What has to be sent so that a reader of `before` knows `after`. */
 export interface RecordsDiff {
@@ -43,4 +44,17 @@ function diffList<List extends FleetListName>(
 /** The record as it was known when the new one tells the same, so that a picture costs what changed in it. */
 export function keepEqual<T>(known: T | undefined, record: T): T {
   return known !== undefined && deepEqual(known, record) ? known : record;
+}
+
+type Named = Pick<Guest, 'vmid' | 'name'>;
+
+/** Whether two lists have the same guests under the same names, in the same order. */
+export function haveSameNames(before: readonly Named[], now: readonly Named[]): boolean {
+  return (
+    before === now ||
+    (before.length === now.length &&
+      before.every(
+        (row, index) => row === now[index] || (row.vmid === now[index]?.vmid && row.name === now[index].name),
+      ))
+  );
 }

@@ -8,8 +8,8 @@ import type { PveHaGroup } from '../../pve/haConfig.ts';
 import type { PveHaStatusRow } from '../../pve/haStatus.ts';
 import type { BuildContext } from './buildContext.ts';
 import type { ClusterParts } from './clusterParts.ts';
-import { keepEqual } from './diff.ts';
-import { guestTies, sharedStorages } from './tieRecords.ts';
+import { haveSameNames, keepEqual } from './diff.ts';
+import { changedTies, guestTies, sharedStorages, type TieSources, tieSources } from './tieRecords.ts';
 
 /** The parts that HA resources are made from, beside the rows of the status. */
 type ResourceSources = Pick<ClusterParts, 'guests' | 'haResources' | 'managerServices'> & {
@@ -58,14 +58,6 @@ function isSameSource(before: ResourceSources, now: ResourceSources): boolean {
     before.services.length === now.services.length &&
     before.services.every((row, index) => row === now.services[index]) &&
     haveSameNames(before.guests ?? [], now.guests ?? [])
-  );
-}
-
-function haveSameNames(before: readonly PveGuestRow[], now: readonly PveGuestRow[]): boolean {
-  return (
-    before === now ||
-    (before.length === now.length &&
-      before.every((row, index) => row.vmid === now[index]?.vmid && row.name === now[index].name))
   );
 }
 
@@ -141,8 +133,17 @@ function failbackOfGroups({
       : null;
 }
 
-/** The rows that each list of guests was made from, in its order. */
-const rowsOf = new WeakMap<readonly Guest[], readonly PveGuestRow[]>();
+/** What guests are made from, beside their rows. */
+interface GuestSources extends TieSources {
+  readonly managed: ReadonlySet<number | null>;
+  readonly configRead: boolean;
+}
+
+/** What each list of guests was made from; the rows are in its order. */
+const guestSourcesOf = new WeakMap<
+  readonly Guest[],
+  GuestSources & { readonly rows: readonly PveGuestRow[] }
+>();
 
 /**
  * Guests of a cluster, each number once; those of which nothing has changed stay the same objects, and so does the list when that
@@ -162,10 +163,19 @@ export function buildGuests(
   const configRead = haResources.state === 'read' && haResources.droppedRows === 0;
   const guests: Guest[] = [];
   const rows = parts.guests ?? [];
-  const rowsBefore = rowsOf.get(previous.guests) ?? [];
+  const sources = { rows, managed, configRead, ...tieSources(context.ties, shared) };
+  const before = guestSourcesOf.get(previous.guests);
+  const rowsBefore = before?.rows ?? [];
+  const retied =
+    before?.managed === managed && before.configRead === configRead ? changedTies(before, sources) : null;
   let isSameList = rows.length === previous.guests.length;
   for (let index = 0; index < rows.length; index += 1) {
     const row = rows[index] as PveGuestRow;
+    // Most of them: to look into each record of a large fleet takes longer than to compare all rows.
+    if (retied !== null && rowsBefore[index] === row && knownGuest.areInPlace && !retied.has(row.vmid)) {
+      guests.push(previous.guests[index] as Guest);
+      continue;
+    }
     const known = knownGuest.find(row.vmid, index);
     const haManaged =
       managed.has(row.vmid) || row.hastate !== undefined ? 'managed' : configRead ? 'notManaged' : 'unknown';
@@ -202,10 +212,13 @@ export function buildGuests(
           },
     );
   }
-  if (isSameList) return previous.guests;
+  if (isSameList) {
+    guestSourcesOf.set(previous.guests, sources);
+    return previous.guests;
+  }
   // Numbers that stand where they stood are each there once, as they were before.
   if (!knownGuest.areInPlace) return uniqueByNumber(guests);
-  rowsOf.set(guests, rows);
+  guestSourcesOf.set(guests, sources);
   return guests;
 }
 

@@ -114,6 +114,31 @@ function tiesOf(
   };
 }
 
+/** What the ties of a cluster's guests were made from at one moment. */
+export interface TieSources {
+  readonly shared: ReadonlyMap<string, boolean | null>;
+  readonly replicas: KnownTies['replicas'];
+  /** The guests that were read, and their readings in the same order. */
+  readonly vmids: readonly number[];
+  readonly readings: readonly TieReading[];
+}
+
+/** Keeps what is known now, as readings come and go in one and the same map. */
+export function tieSources({ readings, replicas }: KnownTies, shared: TieSources['shared']): TieSources {
+  return { shared, replicas, vmids: [...readings.keys()], readings: [...readings.values()] };
+}
+
+/** The guests whose ties may be others than before; `null` when those of any may. */
+export function changedTies(before: TieSources, now: TieSources): ReadonlySet<number> | null {
+  const isSame =
+    before.replicas === now.replicas &&
+    (before.shared === now.shared || deepEqual([...before.shared], [...now.shared])) &&
+    before.vmids.every((vmid, index) => vmid === now.vmids[index]);
+  return isSame
+    ? new Set(now.vmids.filter((_, index) => now.readings[index] !== before.readings[index]))
+    : null;
+}
+
 /** Guests with the ties that are known now; those of which nothing else is known stay the same objects. */
 export function withTies(
   guests: readonly Guest[],

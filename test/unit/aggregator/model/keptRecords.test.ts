@@ -15,11 +15,13 @@ type Row = Record<string, unknown>;
 class World {
   readonly lists: Partial<Record<PveListName, Row[]>>;
   readonly ties = new Map<number, TieReading>();
+  replicas: ReadonlyMap<number, readonly string[]> | null = null;
   readonly #random: Random;
 
   constructor(random: Random) {
     this.#random = random;
     const vmids = Array.from({ length: 12 }, (_, index) => 100 + index);
+    for (const vmid of vmids.slice(0, 8)) this.#readTies(vmid);
     this.lists = {
       status: [
         { type: 'cluster', name: 'prod', quorate: 1, nodes: 2, version: 3 },
@@ -66,6 +68,12 @@ class World {
     return { id: `service:${sid}`, type: 'service', sid, node: 'pve1', state: 'started', group: 'g' };
   }
 
+  #readTies(vmid: number): void {
+    const storages = [{ name: 'nas', use: 'disk', markedShared: this.#random.next() < 0.5 } as const];
+    const value = { storages, hostDevices: [], hostPaths: [], isLinkedClone: false, hasSnapshot: false };
+    this.ties.set(vmid, { value, readAtMs: this.#random.between(1, 9) });
+  }
+
   /** One small thing happens. */
   change(): void {
     const { next, shuffle, between } = this.#random;
@@ -98,11 +106,13 @@ class World {
       () =>
         Object.assign(pick(haResources), { state: pick(['started', 'stopped', undefined]), comment: 'c' }),
       () => Object.assign(pick(haGroups), { nofailback: pick([0, 1]) }),
+      () => this.#readTies(Number(guest.vmid)),
+      () => this.ties.delete(Number(guest.vmid)),
       () => {
-        const storages = [{ name: 'nas', use: 'disk', markedShared: next() < 0.5 } as const];
-        const ties = { storages, hostDevices: [], hostPaths: [], isLinkedClone: false, hasSnapshot: false };
-        this.ties.set(Number(guest.vmid), { value: ties, readAtMs: between(1, 9) });
+        this.replicas = new Map([[Number(guest.vmid), ['pve2']]]);
       },
+      // A row that cannot be read.
+      () => haResources.push({}),
     ];
     pick(changes)();
   }
@@ -131,7 +141,7 @@ function changesBetween(before: FleetRecords, after: FleetRecords): string[] {
 
 describe('records that are kept from the round before', () => {
   it('are those that would be made anew, and what is announced is what differs', () => {
-    for (let seed = 1; seed <= 6; seed += 1) {
+    for (let seed = 1; seed <= 20; seed += 1) {
       const random = createRandom(seed);
       const world = new World(random);
       const known: { [Name in PveListName]?: ParsedLists[Name] } = {};
@@ -161,7 +171,7 @@ describe('records that are kept from the round before', () => {
           },
           duplicateOf: null,
           traits: noTraitsKnown,
-          ties: { readings: world.ties, replicas: null },
+          ties: { readings: world.ties, replicas: world.replicas },
         };
         const anew = buildRecords(parts, context, remembered(records));
         const next = buildRecords(parts, context, records);
