@@ -118,7 +118,7 @@ export class ClusterCollector {
     this.#intervalMs = intervalMs;
     this.#events = events;
     this.#gate = new PatientGate(patienceMs, clock);
-    const turns = createReadingTurns();
+    const turns = createReadingTurns(() => reader.isBusy);
     this.ties = new TieKeeper({
       turns,
       get: (path) => reader.endpoints.getAside(path),

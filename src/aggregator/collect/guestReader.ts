@@ -31,10 +31,12 @@ export interface GuestReaderOptions<T> {
  */
 export interface ReadingTurns {
   lastStartMs: number;
+  /** Whether a list of the cluster is being read, which has the connection then. */
+  readonly isBusy: () => boolean;
 }
 
-export function createReadingTurns(): ReadingTurns {
-  return { lastStartMs: Number.NEGATIVE_INFINITY };
+export function createReadingTurns(isBusy: () => boolean = () => false): ReadingTurns {
+  return { lastStartMs: Number.NEGATIVE_INFINITY, isBusy };
 }
 
 /** Where guests can be read now. */
@@ -165,7 +167,11 @@ export class GuestReader<T> implements Disposable {
     const nowMs = this.#options.clock.monotonicMs();
     const { paceMs } = this.pace;
     while (this.#inFlight < inFlightLimit) {
-      const next = this.#queue.take(this.#on ? 'all' : 'asked', nowMs, nowMs >= this.#nextStartMs(paceMs));
+      const next = this.#queue.take(
+        this.#on ? 'all' : 'asked',
+        nowMs,
+        nowMs >= this.#nextStartMs(paceMs, nowMs),
+      );
       if (next === null) break;
       if (!next.wasAsked) {
         this.#lastStartMs = nowMs;
@@ -178,14 +184,19 @@ export class GuestReader<T> implements Disposable {
     const dueMs = this.#on ? this.#queue.nextDueMs(nowMs) : null;
     this.pace.note(this, dueMs !== null && dueMs <= nowMs + paceMs);
     if (dueMs === null || this.#inFlight >= inFlightLimit) return;
-    const atMs = Math.max(dueMs, this.#nextStartMs(paceMs));
+    const atMs = Math.max(dueMs, this.#nextStartMs(paceMs, nowMs));
     this.#timer = this.#options.clock.setTimeout(() => this.#pump(), Math.max(1, atMs - nowMs));
   }
 
   /** When the next one may be read that nobody waits for, on the monotonic clock. */
-  #nextStartMs(paceMs: number): number {
+  #nextStartMs(paceMs: number, nowMs: number): number {
     const atMs = Math.max(this.#lastStartMs + paceMs, this.#turns.lastStartMs + paceMs / 2);
-    return paceMs < 2 * beatMs ? atMs : Math.round(atMs / beatMs) * beatMs;
+    if (paceMs < 2 * beatMs) return atMs;
+    const onBeatMs = Math.round(atMs / beatMs) * beatMs;
+    // Beside another call it would open a connection, which costs as much as ten calls. One that hangs is not waited out.
+    const waits =
+      nowMs >= onBeatMs && nowMs < onBeatMs + paceMs && (this.#inFlight > 0 || this.#turns.isBusy());
+    return waits ? (Math.floor(nowMs / beatMs) + 1) * beatMs : onBeatMs;
   }
 
   async #read(task: QueuedGuest): Promise<void> {
