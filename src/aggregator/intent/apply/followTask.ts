@@ -115,13 +115,13 @@ async function progressOf(api: ClusterApi, path: string): Promise<number | null>
 /** Lines of a log that are read at a time. */
 const logPage = 500;
 
-/** The end of a task's log. Proxmox counts from the beginning, so a long log is read page by page from where it goes on. */
+/** The end of a task's log. Proxmox counts from the beginning, so a long log is read page by page. */
 async function newestLines(api: ClusterApi, path: string): Promise<readonly PveTaskLogLine[]> {
   let newest: readonly PveTaskLogLine[] = [];
   for (let start = 0; start < logPage * 100; start += logPage) {
     const data = await api.get(`${path}/log?start=${start}&limit=${logPage}`);
     const { rows } = parsePveRows(pveTaskLogLine, Array.isArray(data) ? data : []);
-    if (rows.length > 0) newest = rows;
+    newest = [...newest, ...rows].slice(-logPage);
     if (rows.length < logPage) break;
   }
   return newest;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { followTask } from '../../../../src/aggregator/intent/apply/followTask.ts';
+import { followTask, taskProgress } from '../../../../src/aggregator/intent/apply/followTask.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
@@ -74,5 +74,33 @@ describe('the end of a task', () => {
       ['migration aborted', [], 'migration aborted'],
     ] as const)
       assert.deepEqual(await failed(exitstatus, lines), { state: 'failed', message });
+  });
+});
+
+describe('the progress of a task', () => {
+  const progressOf = (lines: readonly string[]) =>
+    taskProgress(
+      {
+        get: async (path) => {
+          const query = new URL(path, 'https://pve1').searchParams;
+          const start = Number(query.get('start'));
+          return lines
+            .map((t, index) => ({ n: index + 1, t }))
+            .slice(start, start + Number(query.get('limit')));
+        },
+        write: () => Promise.reject(new Error('following writes nothing')),
+      },
+      upid,
+    );
+  const copying = (count: number) =>
+    Array.from({ length: count }, (_, index) => `transferred (${(index + 1) / 20}%)`);
+
+  it('is that of the last line, however long its log is', async () => {
+    assert.equal(await progressOf(copying(1_500)), 0.75);
+    assert.equal(await progressOf(copying(1_600)), 0.8);
+  });
+
+  it('is not lost where a new page of the log begins with other lines', async () => {
+    assert.equal(await progressOf([...copying(1_000), 'drive-scsi0: mirror-job finished']), 0.5);
   });
 });
