@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import https from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
+
+/** A process reads the authorities of its system once. */
+const asking = `
+  const { HttpConnection } = await import('${new URL('../../../src/http/httpConnection.ts', import.meta.url)}');
+  const http = new HttpConnection({ origin: process.argv[1], trust: { mode: 'verified' }, maxSockets: 1, maxBodyBytes: 100 });
+  const reply = http.request({ method: 'GET', path: '/', headers: {}, deadlineMs: 20000 });
+  process.stdout.write(await reply.then(({ body }) => body, ({ code }) => code));
+  http.dispose();`;
+
+describe('the authority of a company', () => {
+  it('is trusted when the system trusts it, and only then', async () => {
+    const [company, other] = await Promise.all([createAuthority('company'), createAuthority('other')]);
+    const server = https.createServer(
+      await createNodeCertificate(company, 'pve1', []),
+      (_request, response) => response.end('answered'),
+    );
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const folder = mkdtempSync(path.join(tmpdir(), 'authorities-'));
+    const answerWith = async (name: string, pem: string): Promise<string> => {
+      const file = path.join(folder, name);
+      writeFileSync(file, pem);
+      const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+      const args = ['--use-bundled-ca', '--input-type=module', '-e', asking, origin];
+      return (await promisify(execFile)(process.execPath, args, { env: { SSL_CERT_FILE: file } })).stdout;
+    };
+    try {
+      const answers = await Promise.all([
+        answerWith('company.pem', company.cert),
+        answerWith('other.pem', other.cert),
+      ]);
+      assert.deepEqual(answers, ['answered', 'tlsUntrusted']);
+    } finally {
+      server.close();
+      rmSync(folder, { recursive: true });
+    }
+  });
+});
