@@ -65,7 +65,7 @@ export function addCluster(
         node.name,
         addNode(
           node,
-          { key: cluster.key, ref, site, owner, name: deviceName(node, cluster, endpoint) },
+          { key: cluster.key, ref, site, owner, label: deviceName(node, cluster, endpoint) },
           source,
           objects,
           shared,
@@ -75,7 +75,12 @@ export function addCluster(
   return { cluster, key: cluster.key, ref, site, owner, devices };
 }
 
-function deviceName(node: ClusterNode, cluster: Cluster, endpoint: PluginEndpoint | undefined): string {
+/** What the plugin's template makes of a node's name; `null` where none is known. */
+function deviceName(
+  node: ClusterNode,
+  cluster: Cluster,
+  endpoint: PluginEndpoint | undefined,
+): string | null {
   const parts = {
     node: node.name,
     cluster: cluster.name,
@@ -86,13 +91,13 @@ function deviceName(node: ClusterNode, cluster: Cluster, endpoint: PluginEndpoin
     endpoint?.deviceName?.replace(
       /\{(node|cluster|cluster_slug|endpoint)\}/g,
       (_all, name: keyof typeof parts) => parts[name],
-    ) ?? node.name
+    ) ?? null
   );
 }
 
 function addNode(
   node: ClusterNode,
-  place: VlanPlace & { readonly name: string },
+  place: VlanPlace & { readonly label: string | null },
   source: FleetSource,
   objects: WantedObjects,
   shared: SharedObjects,
@@ -100,6 +105,7 @@ function addNode(
 ): Ref {
   const id = `${node.cluster}/${node.name}`;
   const key = `device:${id}`;
+  const label = place.label ?? node.name;
   const interfaces = source.nodes.get(node.id);
   const isRead = interfaces !== undefined && !('unread' in interfaces);
   if (interfaces !== undefined && 'unread' in interfaces)
@@ -121,12 +127,12 @@ function addNode(
     key,
     cluster: node.cluster,
     parent: place.ref.ref,
-    label: place.name,
+    label,
     tags: [markTag],
     tagUpkeep: overwrite.device_tags ? 'always' : 'once',
-    memory: { id, name: node.name },
+    memory: { id, name: node.name, ...(place.label === null ? {} : { label }) },
     fields: {
-      name: fact(place.name),
+      name: fact(label),
       ...place.owner,
       device_type: unlessKept(overwrite.device_type, shared.deviceType()),
       role: unlessKept(overwrite.device_role, shared.nodeRole()),

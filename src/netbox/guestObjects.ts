@@ -45,6 +45,8 @@ export function addGuest(
   const device = guest.node === null ? undefined : place.devices.get(guest.node);
   const platform = platformOf(read?.osType ?? null);
   const proxmoxTags = overwrite.vm_proxmox_tags ? guest.tags : [];
+  const endpoint = settings.endpoints?.get(guest.cluster);
+  const role = endpoint?.nodeRoles.get(guest.node ?? '')?.[kind] ?? endpoint?.roles[kind] ?? null;
   return objects.add({
     kind: 'vm',
     key,
@@ -56,6 +58,7 @@ export function addGuest(
     memory: {
       id,
       name: givenName ?? '',
+      ...(role === null ? {} : { role }),
       tags: [...proxmoxTags].sort(),
       ...(read !== null && notesOf(read.notes).rest !== null ? { comments: true } : {}),
     },
@@ -67,9 +70,7 @@ export function addGuest(
       ...place.owner,
       ...(device === undefined ? {} : { device: fact(device) }),
       status: statusOf(guest),
-      ...(settings.hasVmTypes
-        ? { virtual_machine_type: unlessKept(overwrite.vm_type, shared.vmType(kind)) }
-        : { role: unlessKept(overwrite.vm_role, shared.guestRole(kind)) }),
+      ...typeAndRole(kind, role, shared, settings),
       ...known('vcpus', guest.maxCpu),
       ...known('memory', guest.maxMemoryBytes === null ? null : megabytes(guest.maxMemoryBytes)),
       ...(platform === null
@@ -79,6 +80,25 @@ export function addGuest(
       ...(read === null ? {} : addParts({ guest, name, key, place, parts: read }, objects, shared, settings)),
     },
   });
+}
+
+/**
+ * Since NetBox has types, roles are what people say a machine is for: the plugin's default is for those of which they said nothing.
+ *
+ * @param role number of that default
+ */
+function typeAndRole(
+  kind: 'qemu' | 'lxc',
+  role: number | null,
+  shared: SharedObjects,
+  { overwrite, hasVmTypes }: NetBoxSettings,
+): Record<string, WantedField> {
+  if (!hasVmTypes) return { role: unlessKept(overwrite.vm_role, role ?? shared.guestRole(kind)) };
+  const upkeep = overwrite.vm_role ? 'ifOurRole' : 'once';
+  return {
+    virtual_machine_type: unlessKept(overwrite.vm_type, shared.vmType(kind)),
+    ...(role === null ? {} : { role: { value: role, upkeep, isFact: false } }),
+  };
 }
 
 /** Running and not: NetBox has no word for the rest. What nobody reported leaves the status as it stands there. */

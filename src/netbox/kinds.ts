@@ -159,7 +159,16 @@ export const kindFacts = {
     reads: ['proxmox_cluster', 'proxmox_cluster_name'],
   }),
   pluginNode: record('/proxmox-nodes/', 'node record', ['endpoint', 'name'], {
-    reads: ['proxmox_cluster', 'netbox_device', 'ip_address', 'online', 'max_cpu', 'max_memory'],
+    reads: [
+      'proxmox_cluster',
+      'netbox_device',
+      'ip_address',
+      'online',
+      'max_cpu',
+      'max_memory',
+      'default_role_qemu',
+      'default_role_lxc',
+    ],
   }),
   deviceState: record('/sync-state/devices/', 'device link', ['device'], {
     reads: ['proxmox_node', 'proxmox_node_name', 'proxmox_cluster_name'],

@@ -19,7 +19,7 @@ export interface GivenName {
 
 /**
  * Gives names. NetBox wants them short, and unique where Proxmox lets guests share one: the second `web` becomes `web (2)`. A
- * name that stands is kept until the object is called otherwise in Proxmox, or the name that was taken has become free, and when
+ * name that stands is kept until the object is called otherwise in Proxmox or by the template, or the name that was taken has become free, and when
  * people changed it in NetBox, for good.
  */
 export class Naming {
@@ -33,11 +33,15 @@ export class Naming {
   }
 
   nameFor(wanted: WantedObject & { readonly kind: NamedKind }, present: PresentObject | null): GivenName {
-    const proxmoxName = wanted.memory?.name ?? '';
+    const proxmoxName = wanted.memory?.label ?? wanted.memory?.name ?? '';
     if (present !== null) {
       const standing = textOf(present, 'name');
+      const noted = memoryOf(present);
+      // The template that made the name is not known now.
+      if (noted?.label !== undefined && wanted.memory?.label === undefined)
+        return { name: standing, why: null };
       // What was found by its name is called so.
-      const last = memoryOf(present)?.name ?? proxmoxName;
+      const last = noted?.label ?? noted?.name ?? wanted.memory?.name ?? '';
       const isCalledTheSame = proxmoxName === '' || last === proxmoxName;
       const limit = maxLength[wanted.kind];
       const whole = numbered(wanted.label, 1, limit);

@@ -41,6 +41,10 @@ export function isListNeeded(
 ): boolean {
   if (present.wasAsked(kind)) return false;
   if (kind === 'customField') return !wanted.ofKind(kind).every((field) => isInUse(field, present));
+  // People are shown the name of a role that the plugin names by its number.
+  const isUnnamed = ({ memory }: WantedObject): boolean =>
+    memory?.role !== undefined && present.get('role', memory.role) === undefined;
+  if (kind === 'role' && wanted.ofKind('vm').some(isUnnamed)) return true;
   const slugs = new Set<unknown>(present.all(kind).map((object) => textOf(object, 'slug')));
   return wanted
     .ofKind(kind)

@@ -88,6 +88,8 @@ export function memoryOf({ row }: PresentObject): Memory | null {
   return {
     id: memory.id,
     name: memory.name,
+    ...(typeof memory.label === 'string' ? { label: memory.label } : {}),
+    ...(typeof memory.role === 'number' ? { role: memory.role } : {}),
     ...(Array.isArray(memory.tags)
       ? { tags: memory.tags.filter((tag): tag is string => typeof tag === 'string') }
       : {}),

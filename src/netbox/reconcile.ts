@@ -252,6 +252,7 @@ class Reconciler {
   ): boolean {
     if (upkeep === 'once' || (isPeoples && !isFact)) return false;
     if (upkeep === 'ifOurs' && memory?.comments !== true) return false;
+    if (upkeep === 'ifOurRole' && before !== (memory?.role ?? null)) return false;
     const isAddress = isRef(value) && this.#wanted.get(value.ref)?.kind === 'ipAddress';
     if (upkeep === 'ifEmpty' && before !== blank && !(isAddress && this.#loses(key, Number(before))))
       return false;
@@ -338,7 +339,7 @@ function reasonOf(object: WantedObject, memory: Memory | null, isAdopted: boolea
 
 /** Custom fields as they are to be, with what must not be forgotten of the last time. */
 function customFieldsOf(
-  { memory, customFields, whole }: WantedObject,
+  { memory, customFields, whole, fields }: WantedObject,
   last: Memory | null,
   isPeoples: boolean,
 ): Readonly<Record<string, unknown>> {
@@ -346,9 +347,19 @@ function customFieldsOf(
   const name = memory.name === '' ? (last?.name ?? '') : memory.name;
   // What was not read says nothing of the notes.
   const comments = last?.comments === true && whole.length === 0 ? { comments: true } : {};
+  const { role: wantedRole, ...rest } = memory;
+  const role = last !== null && fields.role?.upkeep === 'once' ? last.role : (wantedRole ?? last?.role);
+  const label = memory.label ?? last?.label;
   return {
     ...customFields,
-    [memoryField]: { ...memory, name, ...comments, ...(isPeoples ? { adopted: true } : {}) },
+    [memoryField]: {
+      ...rest,
+      name,
+      ...(label === undefined ? {} : { label }),
+      ...(role === undefined ? {} : { role }),
+      ...comments,
+      ...(isPeoples ? { adopted: true } : {}),
+    },
   };
 }
 

@@ -7,14 +7,22 @@ export interface PluginChoices {
   readonly off: readonly string[];
 }
 
+/** Numbers of the roles that guests get, by their kind. */
+export type DefaultRoles = Readonly<Record<'qemu' | 'lxc', number | null>>;
+
 /** A Proxmox endpoint of the plugin, with what people set there for the objects of its cluster. */
 export interface PluginEndpoint {
   readonly id: number;
   readonly name: string;
   readonly siteSlug: string | null;
   readonly tenantId: number | null;
-  /** Name of a node's device, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}` in it; `null`: that of the node. */
+  /** Name of a node's device, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}` in it; `null`: not known. */
   readonly deviceName: string | null;
+  readonly roles: DefaultRoles;
+  /** Those that come first on a node, by its name. */
+  readonly nodeRoles: ReadonlyMap<string, DefaultRoles>;
+  /** Why the plugin's general settings, which stand in for what is not set here, were not read; `null` when they were. */
+  readonly unreadSettings: string | null;
   /** Left out where the configuration decides. */
   readonly choices?: PluginChoices;
 }

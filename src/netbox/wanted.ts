@@ -10,9 +10,10 @@ export type FieldValue = Scalar | Ref | readonly string[];
 
 /**
  * When a field of an object that is there already is brought in line. `once`: only when we make the object. `ifEmpty`: only
- * when nothing stands there. `ifOurs`: only when we wrote it the last time.
+ * when nothing stands there. `ifOurs`: only when we wrote it the last time. `ifOurRole`: only while it is the role
+ * that we gave it the last time, or none if we gave none.
  */
-export type Upkeep = 'always' | 'once' | 'ifEmpty' | 'ifOurs';
+export type Upkeep = 'always' | 'once' | 'ifEmpty' | 'ifOurs' | 'ifOurRole';
 
 export interface WantedField {
   readonly value: FieldValue;
@@ -32,6 +33,10 @@ export interface Memory {
   readonly id: string;
   /** Name in Proxmox when it was last written. */
   readonly name: string;
+  /** What the plugin's template made of that name. */
+  readonly label?: string;
+  /** Number of the role that the plugin's settings gave it. */
+  readonly role?: number;
   /** Tags in Proxmox when they were last written. */
   readonly tags?: readonly string[];
   /** True when the comments are ours: the notes did not fit into the description. */

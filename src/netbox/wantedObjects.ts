@@ -33,6 +33,12 @@ export function wantedObjects(source: FleetSource, general: NetBoxSettings): Wan
         cluster.name,
         'has no Proxmox endpoint in the plugin, whose own records are left out',
       );
+    if (endpoint?.unreadSettings != null)
+      objects.remark(
+        cluster.key,
+        cluster.name,
+        `goes without the names of devices and the roles in the plugin's general settings, which NetBox does not show: ${endpoint.unreadSettings}`,
+      );
     records?.addCluster(source);
     for (const guest of guests) {
       const parts = source.guests.get(guest.id);

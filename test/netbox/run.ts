@@ -9,7 +9,7 @@ import { realNetBox } from '../support/netbox/netboxUnderTest.ts';
  * of its own.
  */
 
-const files = ['update', 'identities', 'pluginRecords', 'guestRecords', 'vlans'].map(
+const files = ['update', 'identities', 'pluginRecords', 'pluginDefaults', 'guestRecords', 'vlans'].map(
   (name) => `test/unit/aggregator/netbox/${name}.test.ts`,
 );
 

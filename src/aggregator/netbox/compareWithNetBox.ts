@@ -83,7 +83,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   // Both sides take their time, and neither needs the other for the most of it.
   const [all, registered] = await settled([
     fleet.refresh(),
-    readPluginEndpoints(client, config.readsPluginChoices === true),
+    readPluginEndpoints(client, present, config.readsPluginChoices === true),
     readFilters(client, present, changed !== null),
   ]);
   const only = knowsGuests(present) ? changed : null;

@@ -3,8 +3,10 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { fieldOf, isRecord, type PresentObjects, textOf } from '../../netbox/present.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
-import { choiceFields, choicesOf, readGeneralChoices } from './pluginChoices.ts';
-import { readClusterRecords } from './readNetBox.ts';
+import { choiceFields, choicesOf } from './pluginChoices.ts';
+import { defaultFields, deviceNameIn, readPluginSettings, rolesIn } from './pluginDefaults.ts';
+import { readRecords } from './readNetBox.ts';
+import { settled } from './settled.ts';
 
 /** A Proxmox endpoint that the plugin netbox-proxbox has, with its addresses (`host:port`). */
 export interface RegisteredEndpoint extends PluginEndpoint {
@@ -12,41 +14,63 @@ export interface RegisteredEndpoint extends PluginEndpoint {
 }
 
 /**
- * The plugin's Proxmox endpoints; `null` where NetBox has no such plugin.
+ * The plugin's Proxmox endpoints, each with what its general settings and its nodes say; `null` where NetBox has no such plugin.
  *
  * @param withChoices whether what may be written of each is wanted too
+ * @throws Error when that is wanted and the token may not see it: nothing may be overwritten by guess
  */
 export async function readPluginEndpoints(
   client: NetBoxClient,
-  withChoices = false,
+  present: PresentObjects,
+  withChoices: boolean,
 ): Promise<RegisteredEndpoint[] | null> {
-  const text = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null);
-  const rows = await listEndpoints(client, withChoices ? choiceFields : []);
+  const fields = [...defaultFields, ...(withChoices ? choiceFields : [])];
+  const rows = await listEndpoints(client, fields);
   if (rows === null) return null;
-  const general = withChoices ? await readGeneralChoices(client) : null;
-  return rows.map(
-    ({
-      id,
-      name,
-      domain,
-      ip_address: ip,
-      port,
-      site,
-      tenant,
-      node_device_name_template: template,
-      ...rest
-    }) => ({
-      id: Number(id),
-      name: text(name) ?? '',
-      siteSlug: isRecord(site) ? text(site.slug) : null,
-      tenantId: isRecord(tenant) && typeof tenant.id === 'number' ? tenant.id : null,
-      deviceName: text(template),
-      ...(general === null ? {} : { choices: choicesOf(rest, general) }),
-      addresses: [text(domain), isRecord(ip) ? text(ip.address) : null].flatMap((host) =>
-        host === null ? [] : `${host.split('/', 1)[0]?.toLowerCase()}:${port ?? 8006}`,
-      ),
-    }),
-  );
+  if (rows.length === 0 && !withChoices) return [];
+  const [settings, nodes] = await settled([
+    readPluginSettings(client, fields),
+    readRecords(client, present, 'pluginNode'),
+  ]);
+  const isRefused = settings instanceof NetBoxRefusal;
+  if (isRefused && withChoices)
+    throw new Error(
+      `the settings of the plugin, which say what may be overwritten, cannot be read: ${settings.message} Let the token view them`,
+    );
+  const general = isRefused ? {} : settings;
+  return rows.map((row) => ({
+    ...toEndpoint(row),
+    deviceName: deviceNameIn(row, general) ?? (isRefused ? null : '{node}'),
+    roles: rolesIn(row, general),
+    nodeRoles: new Map(
+      nodes
+        .filter((node) => fieldOf(node, 'endpoint') === row.id)
+        .map((node) => [textOf(node, 'name'), rolesIn(node.row)]),
+    ),
+    unreadSettings: isRefused ? settings.message : null,
+    ...(withChoices ? { choices: choicesOf(row, general) } : {}),
+  }));
+}
+
+function toEndpoint({
+  id,
+  name,
+  domain,
+  ip_address: ip,
+  port,
+  site,
+  tenant,
+}: Readonly<Record<string, unknown>>) {
+  const text = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null);
+  return {
+    id: Number(id),
+    name: text(name) ?? '',
+    siteSlug: isRecord(site) ? text(site.slug) : null,
+    tenantId: isRecord(tenant) && typeof tenant.id === 'number' ? tenant.id : null,
+    addresses: [text(domain), isRecord(ip) ? text(ip.address) : null].flatMap((host) =>
+      host === null ? [] : `${host.split('/', 1)[0]?.toLowerCase()}:${port ?? 8006}`,
+    ),
+  };
 }
 
 /**
@@ -62,7 +86,7 @@ export async function endpointsOfClusters(
   const found = new Map<string, PluginEndpoint>();
   if (registered.length === 0) return found;
   const byName = async (name: string): Promise<RegisteredEndpoint[]> => {
-    const records = (await readClusterRecords(client, present)).filter(
+    const records = (await readRecords(client, present, 'pluginCluster')).filter(
       (record) => textOf(record, 'name') === name,
     );
     return registered.filter(({ id }) => records.some((record) => fieldOf(record, 'endpoint') === id));
@@ -96,7 +120,7 @@ async function listEndpoints(
   more: readonly string[],
 ): Promise<Readonly<Record<string, unknown>>[] | null> {
   try {
-    const fields = ['id,name,domain,ip_address,port,site,tenant,node_device_name_template', ...more].join();
+    const fields = ['id,name,domain,ip_address,port,site,tenant', ...more].join();
     return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
     if (error instanceof NetBoxRefusal) return error.status === 404 ? null : [];

@@ -90,13 +90,14 @@ class Reading {
   }
 }
 
-/** The clusters that the plugin knows; NetBox is asked for them once. */
-export async function readClusterRecords(
+/** The clusters or nodes that the plugin knows; NetBox is asked for them once. */
+export async function readRecords(
   client: NetBoxClient,
   present: PresentObjects,
+  kind: 'pluginCluster' | 'pluginNode',
 ): Promise<readonly PresentObject[]> {
-  if (!present.wasAsked('pluginCluster')) await new Reading(client, present).all('pluginCluster');
-  return present.all('pluginCluster');
+  if (!present.wasAsked(kind)) await new Reading(client, present).all(kind);
+  return present.all(kind);
 }
 
 /** Reads NetBox's clusters, which every comparison begins with. */
@@ -143,7 +144,7 @@ export async function readMembers(
   const read = new Reading(client, present);
   // The plugin may have linked a cluster of any name.
   if (wanted.ofKind('pluginCluster').length > 0 && namesToLookFor('cluster', wanted, present).length > 0)
-    await readClusterRecords(client, present);
+    await readRecords(client, present, 'pluginCluster');
   const clusters = clusterIds(wanted, present);
   const marked = isMarkKnown(present) ? [markSlug] : [];
   // What takes NetBox longest comes first, so that nothing long is left for the end.

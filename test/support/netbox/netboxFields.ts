@@ -34,6 +34,14 @@ const named = { name: text(100, true), slug: text(100, true), ...described };
 /** Where the plugin keeps its records. */
 export const pluginPath = '/plugins/proxbox';
 
+/** Has one row, which is neither made nor deleted. */
+export const settingsPath = `${pluginPath}/settings/`;
+export const usualSettings = {
+  node_device_name_template: '{node}',
+  default_role_qemu: null,
+  default_role_lxc: null,
+};
+
 export const netboxFields: Readonly<Record<string, Readonly<Record<string, FieldFacts>>>> = {
   '/extras/tags/': {
     name: text(100, true),
@@ -168,7 +176,12 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
   const node = relation('/plugins/proxbox/proxmox-nodes/');
   const storage = relation('/plugins/proxbox/storage/');
   const state = choice('active', 'stale');
+  const roles = {
+    default_role_qemu: relation('/dcim/device-roles/'),
+    default_role_lxc: relation('/dcim/device-roles/'),
+  };
   const own = {
+    '/settings/': { node_device_name_template: text(128), ...roles },
     '/endpoints/proxmox/': {
       name: text(255),
       domain: text(),
@@ -176,6 +189,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       site: relation('/dcim/sites/'),
       tenant,
       node_device_name_template: text(128),
+      ...roles,
       mode: choice('undefined', 'standalone', 'cluster'),
     },
     '/proxmox-clusters/': {
@@ -200,6 +214,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       online: flag,
       max_cpu: number,
       max_memory: number,
+      ...roles,
     },
     '/sync-state/devices/': {
       device: relation('/dcim/devices/', true),

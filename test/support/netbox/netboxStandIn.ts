@@ -1,6 +1,6 @@
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { type FieldFacts, netboxFields, pluginPath } from './netboxFields.ts';
+import { type FieldFacts, netboxFields, pluginPath, settingsPath, usualSettings } from './netboxFields.ts';
 import { Refusal, type Row } from './netboxRow.ts';
 import { NetBoxTables } from './netboxTables.ts';
 
@@ -48,6 +48,7 @@ export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<
   const release = options.release ?? '4.7';
   const token = options.token ?? 'nbt_standin.0123456789abcdef0123456789abcdef01234567';
   const tables = new NetBoxTables(release);
+  if (options.hasPlugin === true) tables.rows.get(settingsPath)?.set(1, { id: 1, ...usualSettings });
   const server = http.createServer((request, response) => {
     let text = '';
     request.setEncoding('utf8');

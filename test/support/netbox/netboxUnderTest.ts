@@ -1,4 +1,4 @@
-import { netboxFields, pluginPath } from './netboxFields.ts';
+import { netboxFields, pluginPath, settingsPath, usualSettings } from './netboxFields.ts';
 import type { Row } from './netboxRow.ts';
 import { type NetBoxStandIn, type StandInOptions, startNetBoxStandIn } from './netboxStandIn.ts';
 
@@ -91,7 +91,9 @@ function accessTo({ url, token }: { readonly url: string; readonly token: string
       const isThere = (path: string): boolean => !path.startsWith(pluginPath) || 'netbox_proxbox' in plugins;
       for (const path of Object.keys(netboxFields).filter(isThere).reverse()) {
         const rows = await all(path);
-        if (rows.length > 0)
+        if (path === settingsPath)
+          for (const { id } of rows) await call('PATCH', `${path}${id}/`, usualSettings);
+        else if (rows.length > 0)
           await call(
             'DELETE',
             path,

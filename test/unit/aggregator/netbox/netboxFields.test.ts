@@ -23,7 +23,7 @@ describe('what the stand-in knows of NetBox', () => {
   it('covers every kind that is kept', () => {
     assert.deepEqual(
       Object.keys(netboxFields)
-        .filter((path) => !/\/(endpoints|tenants|regions)\//.test(path))
+        .filter((path) => !/\/(endpoints|tenants|regions|settings)\//.test(path))
         .sort(),
       Object.values(kindFacts)
         .map(({ path }) => path)
@@ -38,8 +38,9 @@ describe('what the stand-in knows of NetBox', () => {
       for (const [path, fields] of Object.entries(netboxFields)) {
         // Only tests make tenants, and the schema at hand leaves them out.
         if (path === '/tenancy/tenants/') continue;
-        const body = paths[`/api${path}`]?.post?.requestBody.content['application/json']?.schema;
-        const name = body?.oneOf?.[0]?.$ref?.split('/').at(-1) ?? '';
+        const operation = paths[`/api${path}`]?.post ?? paths[`/api${path}{id}/`]?.patch;
+        const body = operation?.requestBody.content['application/json']?.schema;
+        const name = (body?.oneOf?.[0] ?? body)?.$ref?.split('/').at(-1) ?? '';
         const schema = components.schemas[name] ?? assert.fail(`${path} has no schema`);
         for (const [field, facts] of Object.entries(fields)) {
           const known = schema.properties?.[field] ?? assert.fail(`${path} has no field ${field}`);

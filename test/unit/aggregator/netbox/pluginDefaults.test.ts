@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
+import { settingsPath } from '../../../support/netbox/netboxFields.ts';
+import { update } from '../../../support/netbox/netboxFleet.ts';
+import type { Row } from '../../../support/netbox/netboxRow.ts';
+import {
+  type NetBoxUnderTest,
+  placesWithPlugin,
+  startStandIn,
+} from '../../../support/netbox/netboxUnderTest.ts';
+
+const endpoints = '/plugins/proxbox/endpoints/proxmox/';
+const nodes = '/plugins/proxbox/proxmox-nodes/';
+const vms = '/virtualization/virtual-machines/';
+
+const fleet = registeredFleet(
+  { 101: {}, 102: { node: 'pve2' }, 103: {}, 201: { kind: 'lxc' } },
+  { nodes: [{}, { name: 'pve2', ip: '192.0.2.99' }] },
+);
+
+async function set(netbox: NetBoxUnderTest, fields: Row): Promise<void> {
+  await netbox.change(settingsPath, Number((await netbox.all(settingsPath))[0]?.id), fields);
+}
+
+const role = (netbox: NetBoxUnderTest, name: string): Promise<number> =>
+  netbox.put('/dcim/device-roles/', { name, slug: name, vm_role: true });
+const rolesOf = async (netbox: NetBoxUnderTest): Promise<unknown[]> =>
+  (await netbox.all(vms)).map((vm) => (vm.role as Row | null)?.name ?? null);
+const devicesOf = async (netbox: NetBoxUnderTest): Promise<unknown[]> =>
+  (await netbox.all('/dcim/devices/')).map(({ name }) => name);
+
+for (const [place, start] of placesWithPlugin())
+  describe(`the general settings of the plugin in ${place}`, function () {
+    this.timeout(place.includes('real') ? 300_000 : 30_000);
+    let netbox: NetBoxUnderTest;
+    let endpoint: number;
+
+    beforeEach(async () => {
+      netbox = await start();
+      if (netbox.standIn === null) await netbox.empty();
+      endpoint = await registerEndpoint(netbox);
+    });
+    afterEach(() => netbox.stop());
+
+    it('name devices unless the endpoint does, and a new template renames those that people did not', async () => {
+      await set(netbox, { node_device_name_template: '{node}.{cluster}' });
+      await update(netbox, fleet);
+      assert.deepEqual(await devicesOf(netbox), ['pve1.prod', 'pve2.prod']);
+      const { id } = await netbox.named('/dcim/devices/', 'pve2.prod');
+      await netbox.change('/dcim/devices/', Number(id), { name: 'rack-7' });
+      await netbox.change(endpoints, endpoint, { node_device_name_template: '{endpoint}-{node}' });
+      await update(netbox, fleet);
+      assert.deepEqual(await devicesOf(netbox), ['prod-pve1', 'rack-7']);
+      assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
+    });
+
+    it('give roles unless the endpoint or the node does, to guests that people gave none', async () => {
+      const general = await role(netbox, 'general');
+      await set(netbox, { default_role_qemu: general, default_role_lxc: general });
+      await update(netbox, fleet);
+      assert.deepEqual(await rolesOf(netbox), ['general', 'general', 'general', 'general']);
+      await netbox.change(endpoints, endpoint, { default_role_qemu: await role(netbox, 'endpoint') });
+      await netbox.change(nodes, Number((await netbox.named(nodes, 'pve2')).id), {
+        default_role_qemu: await role(netbox, 'node'),
+      });
+      await netbox.change(vms, Number((await netbox.named(vms, 'guest-103')).id), {
+        role: await role(netbox, 'mine'),
+      });
+      assert.deepEqual((await update(netbox, fleet, { overwrite: { vm_role: false } })).plan.changes, []);
+      const { plan } = await update(netbox, fleet);
+      assert.partialDeepStrictEqual(plan.changes[0]?.fields, [{ before: 'general', afterText: 'endpoint' }]);
+      assert.deepEqual(await rolesOf(netbox), ['endpoint', 'node', 'mine', 'general']);
+      assert.deepEqual((await update(netbox, fleet, { changed: ['vm:prod/102'] })).plan.changes, []);
+    });
+  });
+
+describe('the general settings of the plugin', () => {
+  let netbox: NetBoxUnderTest;
+  afterEach(() => netbox.stop());
+
+  it('give the role in place of that for the kind of guest, before NetBox had types', async () => {
+    netbox = await startStandIn({ hasPlugin: true, release: '4.5' });
+    await registerEndpoint(netbox);
+    await set(netbox, { default_role_qemu: await role(netbox, 'server') });
+    await update(netbox, fleet);
+    assert.deepEqual(await rolesOf(netbox), ['server', 'server', 'server', 'Container (LXC)']);
+  });
+
+  it('take back no name and no role when the token may not see them, which is said', async () => {
+    netbox = await startStandIn({ hasPlugin: true });
+    await registerEndpoint(netbox);
+    await set(netbox, {
+      node_device_name_template: '{node}.{cluster}',
+      default_role_qemu: await role(netbox, 'server'),
+    });
+    await update(netbox, fleet);
+    (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
+      path === settingsPath ? { status: 403, body: '{"detail":"No permission."}' } : null;
+    const { plan } = await update(netbox, fleet);
+    assert.deepEqual([plan.changes, plan.problems], [[], []]);
+    assert.match(
+      plan.remarks.map(({ text }) => text).join(),
+      /general settings, which NetBox does not show: No permission/,
+    );
+  });
+});
