@@ -23,6 +23,7 @@ const overwriteSchema = z.strictObject({
   cluster_tags: z.boolean().default(true),
   cluster_description: z.boolean().default(true),
   node_interface_tags: z.boolean().default(true),
+  storage_tags: z.boolean().default(true),
   vm_interface_tags: z.boolean().default(true),
   /** The plugin's record of the bridge that a card is plugged into. */
   vm_interface_custom_fields: z.boolean().default(true),

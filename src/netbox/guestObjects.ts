@@ -7,7 +7,7 @@ import { descriptionWithoutNotes, notesOf } from './notes.ts';
 import { platformOf } from './platforms.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { markTag, type SharedObjects, vmidField } from './sharedObjects.ts';
-import type { GuestNic, GuestParts, Unread } from './source.ts';
+import type { GuestDisk, GuestNic, GuestParts, Unread } from './source.ts';
 import { addVlan } from './vlanObjects.ts';
 import {
   atFirst,
@@ -153,7 +153,7 @@ function addParts(
         virtual_machine: fact({ ref: key }),
         name: atFirst(disk.key),
         size: fact(megabytes(disk.sizeBytes)),
-        description: unlessKept(true, disk.storage === null ? '' : `Storage: ${disk.storage}`),
+        description: unlessKept(true, descriptionOf(disk)),
       },
     });
   const hostName = parts.hostName === null ? null : dnsNameOf(parts.hostName);
@@ -184,6 +184,13 @@ function addParts(
       ([field, value]) => (value === null ? [] : [[field, whereEmpty(value)]]),
     ),
   );
+}
+
+function descriptionOf({ storage, format }: GuestDisk): string {
+  return [
+    ...(storage === null ? [] : [`Storage: ${storage}`]),
+    ...(format === null ? [] : [`Format: ${format}`]),
+  ].join(' | ');
 }
 
 /** An interface, its MAC address as an object of its own, and the link that makes it the interface's. */

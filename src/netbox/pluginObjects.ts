@@ -4,6 +4,7 @@ import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { ClusterInPlan } from './clusterObjects.ts';
 import { GuestRecords } from './guestRecords.ts';
 import type { NetBoxKind } from './kinds.ts';
+import { markTag } from './sharedObjects.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
 import { atFirst, type FieldValue, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
 
@@ -246,6 +247,9 @@ export class PluginRecords {
       parent: parent.ref,
       label,
       whole,
+      ...(kind === 'pluginStorage'
+        ? { tags: [markTag], tagUpkeep: this.#overwrite.storage_tags ? 'always' : 'once' }
+        : {}),
       fields: Object.fromEntries(
         Object.entries(values).flatMap(([field, value]): [string, WantedField][] =>
           value === undefined ? [] : [[field, toField(field, value, this.#overwrite)]],

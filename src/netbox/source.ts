@@ -7,6 +7,8 @@ export interface GuestDisk {
   readonly sizeBytes: number;
   /** `null` for a path of the node. */
   readonly storage: string | null;
+  /** `qcow2`, `raw`, …; `null` where the configuration does not tell. */
+  readonly format: string | null;
 }
 
 /** A network card of a guest. */
@@ -83,11 +85,11 @@ export interface GuestSnapshot {
 
 /**
  * What only the plugin keeps of a cluster. `null`: was not read. Names of a storage's settings are those of Proxmox, but for
- * `storage_type`.
+ * `storage_type`, and with `_` for `-`.
  */
 export interface ClusterExtras {
   readonly storages:
-    | readonly ({ readonly name: string } & Readonly<Record<string, string | boolean | null>>)[]
+    | readonly ({ readonly name: string } & Readonly<Record<string, string | number | boolean | null>>)[]
     | null;
   /** Those that could be seen. */
   readonly backups: readonly GuestBackup[];

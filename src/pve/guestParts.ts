@@ -11,7 +11,12 @@ export interface ConfiguredParts {
   readonly name: string | null;
   /** `null` when the size of one cannot be read: the others are not the whole then. */
   readonly disks:
-    | readonly { readonly key: string; readonly sizeBytes: number; readonly storage: string | null }[]
+    | readonly {
+        readonly key: string;
+        readonly sizeBytes: number;
+        readonly storage: string | null;
+        readonly format: string | null;
+      }[]
     | null;
   readonly nics: readonly ConfiguredNic[];
   /** Containers only; a machine's name is no host name. */
@@ -131,7 +136,13 @@ function toDisk(key: string, text: string): Disk | null {
   if (key.startsWith('mp') && volume.startsWith('/')) return null;
   const sizeBytes = parseSize(pairs.get('size') ?? '');
   const colon = volume.indexOf(':');
-  return { key, sizeBytes, storage: volume.startsWith('/') || colon <= 0 ? null : volume.slice(0, colon) };
+  const storage = volume.startsWith('/') || colon <= 0 ? null : volume.slice(0, colon);
+  return {
+    key,
+    sizeBytes,
+    storage,
+    format: pairs.get('format') ?? /\.(qcow2|raw|vmdk)$/.exec(volume)?.[1] ?? null,
+  };
 }
 
 const units = { K: 1024, M: 1024 ** 2, G: 1024 ** 3, T: 1024 ** 4 } as const;

@@ -73,8 +73,20 @@ export async function readGuestSnapshots(
   );
 }
 
-function toStorage({ type, shared, disable, ...rest }: StorageRecord) {
-  return { ...rest, storage_type: type, shared: shared === true, enabled: disable !== true };
+function toStorage(storage: StorageRecord) {
+  const { type, shared, disable, 'prune-backups': prune, 'max-protected-backups': kept, ...rest } = storage;
+  // Proxmox makes these lists from sets, in any order.
+  const sorted = (list: string | null): string | null => list?.split(',').sort().join() ?? null;
+  return {
+    ...rest,
+    storage_type: type,
+    content: sorted(rest.content),
+    nodes: sorted(rest.nodes),
+    prune_backups: prune,
+    max_protected_backups: kept,
+    shared: shared === true,
+    enabled: disable !== true,
+  };
 }
 
 function toBackupJob({ id, enabled, vmid, all, pool, ...job }: BackupJobRecord) {

@@ -20,6 +20,7 @@ export const overwriteParameters = z.object({
   overwrite_cluster_tags: flag,
   overwrite_cluster_description: flag,
   overwrite_node_interface_tags: flag,
+  overwrite_storage_tags: flag,
   overwrite_vm_interface_tags: flag,
   overwrite_vm_interface_custom_fields: flag,
   overwrite_ip_status: flag,

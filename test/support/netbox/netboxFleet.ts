@@ -61,7 +61,7 @@ export function partsOf(vmid: number, over: Partial<GuestParts> = {}): GuestPart
   return {
     name: null,
     snapshots: null,
-    disks: [{ key: 'scsi0', sizeBytes: 32 * 2 ** 30, storage: 'ceph' }],
+    disks: [{ key: 'scsi0', sizeBytes: 32 * 2 ** 30, storage: 'ceph', format: null }],
     nics: [
       {
         name: 'net0',

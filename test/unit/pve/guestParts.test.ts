@@ -28,9 +28,9 @@ describe('parts of a guest', () => {
       ipconfig0: 'ip=10.0.0.5/24,gw=10.0.0.1,ip6=auto',
     });
     assert.deepEqual(parts?.disks, [
-      { key: 'efidisk0', sizeBytes: 528 * 1024, storage: 'ceph' },
-      { key: 'scsi2', sizeBytes: 32 * 2 ** 30, storage: 'ceph' },
-      { key: 'scsi10', sizeBytes: 2 ** 40, storage: 'ceph' },
+      { key: 'efidisk0', sizeBytes: 528 * 1024, storage: 'ceph', format: null },
+      { key: 'scsi2', sizeBytes: 32 * 2 ** 30, storage: 'ceph', format: null },
+      { key: 'scsi10', sizeBytes: 2 ** 40, storage: 'ceph', format: null },
     ]);
     assert.deepEqual(parts?.nics, [
       {
@@ -65,7 +65,9 @@ describe('parts of a guest', () => {
       mp0: '/srv/data,mp=/data',
       net0: 'name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:C9,ip=dhcp,ip6=2001:DB8:0:0:0::5/64',
     });
-    assert.deepEqual(parts?.disks, [{ key: 'rootfs', sizeBytes: 8 * 2 ** 30, storage: 'local-zfs' }]);
+    assert.deepEqual(parts?.disks, [
+      { key: 'rootfs', sizeBytes: 8 * 2 ** 30, storage: 'local-zfs', format: null },
+    ]);
     assert.deepEqual(parts?.nics[0]?.fixedAddresses, ['2001:db8::5/64']);
     assert.equal(parts?.nics[0]?.name, 'eth0');
     assert.equal(parts?.hostName, 'dns.example.net');
@@ -117,6 +119,18 @@ describe('parts of a guest', () => {
     assert.deepEqual(parts?.cloudInit, { user: 'ops', sshKeys: 'ssh-ed25519 AA+ 100%\n', ipConfig: null });
     assert.doesNotMatch(JSON.stringify(parts), /hunter2/);
     assert.equal(configuredParts('qemu', { digest: 'x', cipassword: 'hunter2' })?.cloudInit, null);
+  });
+
+  it('knows the format of a disk by its option, else by the name of its file', () => {
+    const config = {
+      digest: 'x',
+      scsi0: 'nas:1/vm-1-disk-0.qcow2,size=1G',
+      scsi1: 'lvm:vm-1-disk-1,format=raw,size=1G',
+    };
+    assert.deepEqual(
+      configuredParts('qemu', config)?.disks?.map(({ format }) => format),
+      ['qcow2', 'raw'],
+    );
   });
 
   it('reads sizes as Proxmox means them', () => {

@@ -16,6 +16,8 @@ const storage = {
   storage_type: 'dir',
   content: 'backup',
   path: '/mnt/nas',
+  prune_backups: 'keep-last=3',
+  max_protected_backups: 5,
   shared: true,
   enabled: true,
 };
@@ -129,6 +131,10 @@ for (const [place, start] of placesWithPlugin())
       assert.equal(state?.proxmox_link, `https://${host}:8006/#v1:0:=qemu%2F101`);
       for (const path of ['snapshots', 'backups', 'task-history', 'replications', 'backup-routines'])
         assert.equal((await netbox.all(`${own}/${path}/`)).length, 1, path);
+      assert.partialDeepStrictEqual((await netbox.all(`${own}/storage/`))[0], {
+        ...storage,
+        tags: [{ slug: 'proxbox' }],
+      });
       const again = await update(netbox, withRecords());
       assert.deepEqual(again.plan.changes, []);
       assert.equal(again.sent.writes, 0);

@@ -37,3 +37,22 @@ describe('the backups that are read for the plugin', () => {
     assert.equal((await read(auditor)).hasAllBackups, false);
   });
 });
+
+describe('the storages that are read for the plugin', () => {
+  it('have its names of settings, their lists in one order, and nothing that it has no field for', async () => {
+    const row = {
+      storage: 'pbs',
+      type: 'pbs',
+      content: 'iso,backup',
+      port: 8007,
+      'prune-backups': 'keep-last=3',
+      password: 'hunter2',
+    };
+    const get = async (path: string): Promise<unknown> => (path === '/storage' ? [row] : []);
+    const { storages } = await readExtras({ key: 'prod', get }, { nodes: [] });
+    assert.partialDeepStrictEqual(storages, [
+      { name: 'pbs', content: 'backup,iso', port: 8007, prune_backups: 'keep-last=3' },
+    ]);
+    assert.doesNotMatch(JSON.stringify(storages), /hunter2/);
+  });
+});

@@ -31,8 +31,12 @@ for (const [place, start] of places())
     afterEach(() => netbox.stop());
 
     it('makes clusters, nodes and guests with their parts, and has nothing to do the next time', async () => {
+      const file = { key: 'scsi0', sizeBytes: 2 ** 35, storage: 'nas', format: 'qcow2' };
       const fleet = fleetOf({
-        guests: { 101: { name: 'web', tags: ['front'] }, 201: { kind: 'lxc', name: 'dns' } },
+        guests: {
+          101: { name: 'web', tags: ['front'], parts: { disks: [file] } },
+          201: { kind: 'lxc', name: 'dns' },
+        },
       });
       const first = await update(netbox, fleet);
       assert.deepEqual(refusalsOf(first.outcome), []);
@@ -55,10 +59,10 @@ for (const [place, start] of places())
       assert.equal(address?.dns_name, 'host-101');
       assert.equal(address?.assigned_object_id, card?.id);
       assert.deepEqual(
-        (await netbox.all(disks)).map((row) => [row.name, row.size]),
+        (await netbox.all(disks)).map((row) => [row.name, row.size, row.description]),
         [
-          ['scsi0', 32768],
-          ['scsi0', 32768],
+          ['scsi0', 32768, 'Storage: nas | Format: qcow2'],
+          ['scsi0', 32768, 'Storage: ceph'],
         ],
       );
 
@@ -313,7 +317,10 @@ for (const [place, start] of places())
 
     it('removes disks and cards that a guest lost, and changes a MAC address in its place', async () => {
       const two = {
-        disks: [...(partsOf(101).disks ?? []), { key: 'scsi1', sizeBytes: 2 ** 30, storage: 'ceph' }],
+        disks: [
+          ...(partsOf(101).disks ?? []),
+          { key: 'scsi1', sizeBytes: 2 ** 30, storage: 'ceph', format: null },
+        ],
         nics: [
           ...partsOf(101).nics,
           {
