@@ -1,6 +1,7 @@
 import { NetBoxClient } from '../../src/aggregator/netbox/netboxClient.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { netboxFields, pluginPath } from '../support/netbox/netboxFields.ts';
 import { fleetOf, update as updateFleet } from '../support/netbox/netboxFleet.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
@@ -18,14 +19,14 @@ import { measureBesideProxboxApi } from './proxboxApiBench.ts';
 const nodeCounts = { real: [32], standIn: [32, 100] };
 
 /**
- * Updates of NetBox. Times need a real one (`PROXBOX_TEST_NETBOX`, which is emptied); requests are counted on the stand-in as
+ * Updates of NetBox. Times need a real one with the plugin (`PROXBOX_TEST_NETBOX`, which is emptied); requests are counted on the stand-in as
  * well. `BENCH_PROXBOX_API` names a Python that has proxbox-api installed: then the same is done with that one, and nothing else.
  */
 export async function measureNetBox(): Promise<Figure[]> {
   const python = process.env.BENCH_PROXBOX_API;
   if (python !== undefined) return measureBeside(python);
   const address = realNetBox();
-  const netbox = address === null ? await startStandIn() : useRealNetBox(address);
+  const netbox = address === null ? await startStandIn({ hasPlugin: true }) : useRealNetBox(address);
   try {
     return [
       ...(await measureDemo(netbox, address !== null)),
@@ -54,14 +55,17 @@ const update = ({ clusters }: Simulator, { url, token }: NetBoxUnderTest): Promi
 
 const requestsOf = ({ requests }: NetBoxReport): number => requests.reads + requests.writes;
 
-/** The clusters of the demo: 3 clusters, 9 nodes, 46 guests. */
+/** The clusters of the demo: 3 clusters, 9 nodes, 46 guests, with the plugin's records of them. */
 async function measureDemo(netbox: NetBoxUnderTest, isReal: boolean): Promise<Figure[]> {
   const simulator = await startSimulator({ calm: true });
   try {
     if (isReal) await netbox.empty();
+    await registerClusters(netbox, simulator.clusters);
     const writing = watchWrites();
     const first = await update(simulator, netbox);
     const writingMs = writing.stop();
+    const [refused] = first.failed;
+    if (refused !== undefined) throw new Error(`NetBox refused ${refused.object}: ${refused.why}`);
     const again = await update(simulator, netbox);
     const guest = [...(simulator.world.clusters.get('lab')?.world.guests.values() ?? [])][0];
     if (guest === undefined) throw new Error('the demo has guests');

@@ -4,8 +4,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SimulatedCluster } from '../../src/simulator/simulator.ts';
+import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { type RealNetBox, startNetBox } from '../support/netbox/netboxServer.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
+import { useRealNetBox } from '../support/netbox/netboxUnderTest.ts';
 import { freePort, startOwned, waitUntil } from '../support/processes.ts';
 import { startCountingProxy } from './countingProxy.ts';
 import type { Figure } from './figure.ts';
@@ -51,7 +53,7 @@ async function updateWithSync(clusters: readonly SimulatedCluster[]): Promise<Me
   const netbox = await startNetBox(say);
   try {
     const { url, token } = netbox;
-    await registerClusters(callsTo(netbox), clusters);
+    await registerClusters(useRealNetBox(netbox), clusters);
     const updates: MeasuredUpdate[] = [];
     for (const _time of ['first', 'again']) {
       const { requests, durationMs, failed } = await syncOnce(clusters, {
@@ -108,7 +110,8 @@ async function updateWithProxboxApi(
     if (backend.child.exitCode !== null) throw new Error(`proxbox-api ended.\n${backend.output()}`);
     const call = callsTo(netbox);
     await registerServers(call, { backendPort: port, netboxPort: proxy.port, token: netbox.token });
-    for (const endpoint of await registerClusters(call, clusters)) await approve(call, endpoint);
+    for (const id of await registerClusters(useRealNetBox(netbox), clusters))
+      await approve(call, `${plugin}/endpoints/proxmox/${id}`);
     netbox.startWorker();
     const updates: MeasuredUpdate[] = [];
     for (const _time of ['first', 'again']) {
@@ -165,28 +168,6 @@ async function registerServers(
     token_secret: secret,
   });
   await approve(call, `${plugin}/endpoints/netbox/${id}`);
-}
-
-/** Enters clusters into the plugin; returns the routes of their endpoints. */
-async function registerClusters(call: Call, clusters: readonly SimulatedCluster[]): Promise<string[]> {
-  const address = await call<{ id: number }>('POST', '/ipam/ip-addresses/', { address: '127.0.0.1/8' });
-  const routes: string[] = [];
-  for (const cluster of clusters) {
-    const [name = '', tokenSecret = ''] = cluster.token.split('=');
-    const [username, tokenName] = name.split('!');
-    const { id } = await call<{ id: number }>('POST', `${plugin}/endpoints/proxmox/`, {
-      ...onThisMachine,
-      name: cluster.name,
-      ip_address: address.id,
-      port: Number(new URL(cluster.url).port),
-      mode: 'cluster',
-      username,
-      token_name: tokenName,
-      token_value: tokenSecret,
-    });
-    routes.push(`${plugin}/endpoints/proxmox/${id}`);
-  }
-  return routes;
 }
 
 /** Says that a target is meant, as the plugin asks a person to before it sends credentials there. */

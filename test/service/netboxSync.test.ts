@@ -11,6 +11,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { removeGuest } from '../../src/simulator/world/guestBirth.ts';
+import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { configFor } from './harness.ts';
@@ -165,14 +166,18 @@ describe('the command sync, for the whole demo and a NetBox with its plugin', ()
     const simulator = await startSimulator({ calm: true });
     const netbox = await startStandIn({ hasPlugin: true });
     try {
-      for (const { name, url } of simulator.clusters) {
-        const { hostname: domain, port } = new URL(url);
-        await netbox.put('/plugins/proxbox/endpoints/proxmox/', { name, domain, port: Number(port) });
-      }
+      await registerClusters(netbox, simulator.clusters);
       const update = () => syncOnce(simulator.clusters, { url: netbox.url, token: netbox.token });
       const first = await update();
       assert.deepEqual(first.failed, []);
       assert.equal((await netbox.all('/plugins/proxbox/sync-state/virtual-machines/')).length, 46);
+      assert.deepEqual((await netbox.all('/ipam/vlans/')).map(({ vid }) => vid).sort(), [20, 30, 40]);
+      assert.equal((await netbox.named('/extras/tags/', 'prod')).color, 'c62828');
+      const given = await netbox.all('/plugins/proxbox/vm-cloudinit/');
+      assert.match(given.map(({ sshkeys }) => sshkeys).join(), /ssh-ed25519 \w+ ops@example\.net/);
+      assert.partialDeepStrictEqual((await netbox.all('/plugins/proxbox/guest-vm-interface-addresses/'))[0], {
+        guest_interface: { name: 'ens18' },
+      });
       assert.ok(first.requests.reads + first.requests.writes <= 60, JSON.stringify(first.requests));
       const { requests } = await update();
       assert.ok(requests.reads <= 25 && requests.writes === 0, JSON.stringify(requests));

@@ -1,4 +1,5 @@
 import type { FleetSource } from '../../../src/netbox/source.ts';
+import type { SimulatedCluster } from '../../../src/simulator/simulator.ts';
 import { buildCluster } from '../fleetBuilders.ts';
 import { pluginPath } from './netboxFields.ts';
 import { type FleetOfTest, fleetOf } from './netboxFleet.ts';
@@ -18,6 +19,32 @@ export function registerEndpoint(netbox: NetBoxUnderTest, more: object = {}): Pr
     token_value: '00000000-0000-0000-0000-000000000000',
     ...more,
   });
+}
+
+/** Enters simulated clusters into the plugin; returns the numbers of their endpoints. */
+export async function registerClusters(
+  netbox: NetBoxUnderTest,
+  clusters: readonly SimulatedCluster[],
+): Promise<number[]> {
+  const address = await netbox.put('/ipam/ip-addresses/', { address: '127.0.0.1/8' });
+  const ids: number[] = [];
+  for (const { name, url, token } of clusters) {
+    const [username, tokenName, secret] = token.split(/[!=]/);
+    ids.push(
+      await registerEndpoint(netbox, {
+        name,
+        domain: 'localhost',
+        ip_address: address,
+        port: Number(new URL(url).port),
+        verify_ssl: false,
+        mode: 'cluster',
+        username,
+        token_name: tokenName,
+        token_value: secret,
+      }),
+    );
+  }
+  return ids;
 }
 
 /** A fleet whose cluster is at the address of that endpoint. */

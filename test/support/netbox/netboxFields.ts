@@ -185,6 +185,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
     '/endpoints/proxmox/': {
       name: text(255),
       domain: text(),
+      ip_address: relation('/ipam/ip-addresses/'),
       port: number,
       site: relation('/dcim/sites/'),
       tenant,
