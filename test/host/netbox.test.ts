@@ -121,4 +121,46 @@ describe('NetBox in a real extension host', () => {
     );
     assert.match(parts.services.tree.tooltip(guest).markdown, /Site: Proxmox Default Site/);
   });
+
+  /** Compares anew, runs a command, agrees to its question, and waits for the update. Resolves with the question. */
+  const agreeTo = async (command: string, button: string): Promise<string> => {
+    const target = { connectionId: 'kept', subjects: [] };
+    const isAtRest = () => (picture()?.difference == null || picture()?.isComparing ? undefined : true);
+    await eventually('the comparison after the last update', isAtRest, picture);
+    await vscode.commands.executeCommand('proxbox.netbox.compare', target);
+    const before = picture()?.state.lastUpdate?.run;
+    let question = '';
+    await answering(
+      'showWarningMessage',
+      (...args) => {
+        question = JSON.stringify(args);
+        return button;
+      },
+      () => vscode.commands.executeCommand(command, target) as Promise<unknown>,
+    );
+    const hasEnded = () => (picture()?.state.lastUpdate?.run === before ? undefined : true);
+    await eventually('the update', hasEnded, () => [question, picture()?.state]);
+    return question;
+  };
+
+  it('adopts a machine that people entered, after a question that names it', async () => {
+    const cluster = (await netbox.named('/virtualization/clusters/', 'lab')).id;
+    const id = await netbox.put(vms, { name: 'scratch', cluster, description: 'ours' });
+    assert.match(await agreeTo('proxbox.netbox.adopt', 'It Is the Same'), /Is scratch in NetBox the one/);
+    const machine = await netbox.named(vms, 'scratch');
+    assert.deepEqual([machine.id, machine.description], [id, 'ours']);
+    assert.equal(parts.services.model.netbox('guest:kept.lab/150')?.object?.netboxId, id);
+  });
+
+  it('marks the machine of a guest that is gone, and deletes it after a second question', async () => {
+    simulated.simulator.world.clusters.get('lab')?.world.guests.delete(150);
+    const marking = await agreeTo('proxbox.netbox.sweep', 'Mark as Decommissioning');
+    assert.match(marking, /Mark 1 virtual machine .*150 scratch/);
+    assert.match(JSON.stringify((await netbox.named(vms, 'scratch')).status), /decommissioning/);
+    assert.match(await agreeTo('proxbox.netbox.sweep', 'Delete from NetBox'), /Delete 1 virtual machine/);
+    assert.deepEqual(
+      (await netbox.all(vms)).map(({ name }) => name),
+      ['web-1'],
+    );
+  });
 });

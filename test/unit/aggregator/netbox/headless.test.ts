@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
+import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
+import { NetBoxKeeper } from '../../../../src/aggregator/netbox/netboxKeeper.ts';
+import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
+import { showProgress } from '../../../../src/aggregator/netbox/syncProgress.ts';
+import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
+import { nullLogger } from '../../../../src/base/logger.ts';
+import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
+import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { fleetOf } from '../../../support/netbox/netboxFleet.ts';
+import { type NetBoxUnderTest, startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
+
+describe('updates of NetBox on a schedule', () => {
+  const everyMs = 30 * 60_000;
+  let netbox: NetBoxUnderTest;
+  let clock: FakeClock;
+  let keeper: NetBoxKeeper;
+
+  beforeEach(async () => {
+    netbox = await startStandIn();
+    clock = new FakeClock(Date.now() - 10 * everyMs);
+    const { url, token } = netbox;
+    const config = { ...netboxConfigSchema.parse({ url, token, everyMinutes: 30 }), token };
+    const source = fleetOf({ guests: { 101: { name: 'web' } } });
+    keeper = new NetBoxKeeper({
+      config,
+      // Only what follows changes looks at it.
+      collector: {} as FleetCollector,
+      openFleet: () => ({ paths: [], refresh: async () => source.records, readParts: async () => source }),
+      openClient: () => openNetBox(config, () => new Uint8Array()),
+      clock,
+      logger: nullLogger,
+    });
+    keeper.start();
+  });
+  afterEach(async () => {
+    keeper.dispose();
+    await netbox.stop();
+  });
+
+  const pass = async (ms: number): Promise<void> => {
+    await clock.advance(ms);
+    while (keeper.state.running !== null) await settle();
+  };
+
+  it('come at their time, say who started them, and go on after one that failed', async () => {
+    const standIn = netbox.standIn ?? assert.fail();
+    assert.equal(keeper.state.nextUpdateAtMs, clock.now() + everyMs);
+    await pass(everyMs - 1);
+    assert.equal(standIn.requests.length, 0);
+    standIn.interfere = () => ({ status: 503, body: '' });
+    await pass(1);
+    assert.match(keeper.state.lastError ?? '', /503/);
+    standIn.interfere = () => null;
+    await pass(everyMs);
+    assert.deepEqual([keeper.state.lastError, keeper.state.lastUpdate?.failed], [null, []]);
+    assert.match(JSON.stringify(standIn.requests.at(-1)?.body), /started by the schedule/);
+  });
+
+  it('leave out one while another update runs', async () => {
+    const other = takeUpdateLock(netbox.url, clock) ?? assert.fail();
+    await pass(everyMs);
+    other.dispose();
+    assert.equal(netbox.standIn?.requests.length, 0);
+    await pass(everyMs);
+    assert.equal((await netbox.named('/virtualization/virtual-machines/', 'web')).name, 'web');
+  });
+});
+
+describe('the progress of the command sync', () => {
+  const printed = (isTerminal: boolean): string => {
+    const steps: SyncProgress[] = [
+      { step: 'clusters', done: 0, of: null },
+      { step: 'writing', done: 1, of: 2 },
+      { step: 'writing', done: 2, of: 2 },
+    ];
+    let text = '';
+    const progress = showProgress((more) => {
+      text += more;
+    }, isTerminal);
+    for (const step of steps) progress.show(step);
+    progress.end();
+    return text;
+  };
+
+  it('is one plain line for each step in a log', () => {
+    assert.equal(printed(false), 'Reading clusters …\nWriting …\n');
+  });
+
+  it('is one line that counts on a terminal, and is gone in the end', () => {
+    assert.deepEqual(printed(true).split('\r\u001b[K'), [
+      '',
+      'Reading clusters …',
+      'Writing 1 of 2 …',
+      'Writing 2 of 2 …',
+      '',
+    ]);
+  });
+});
