@@ -89,7 +89,7 @@ describe('everyday jobs from the row where the trouble shows', function () {
 
   it('shuts a guest down', async () => {
     await menu('251 netbox', 'Shut Down…');
-    await answer(/Its services end until somebody starts it again/, 'Shut Down');
+    await answer(/Its services are down until somebody starts it again/, 'Shut Down');
     await says(/ct 251 netbox: Shut down/);
     await shows('251 netbox', 'stopped');
   });

@@ -211,7 +211,7 @@ describe('intent documents in a real extension host', () => {
       () => now.standing(),
     );
     assert.ok(now.plan);
-    assert.equal(now.refusals()[0]?.short, 'document has faults');
+    assert.equal(now.refusals()[0]?.short, 'document has errors');
   });
 
   it('are not applied while writes are off, and are once they were opened', async () => {

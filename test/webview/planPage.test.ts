@@ -53,7 +53,7 @@ describe('plan page', function () {
 
   it('asks for a plan while there is none', async () => {
     await post();
-    assert.match(await text('#empty'), /Nothing was planned yet/);
+    assert.match(await text('#empty'), /Nothing has been planned yet/);
     await shown.page.getByText('Plan', { exact: true }).last().click();
     assert.deepEqual(await last(), input('planAgain'));
   });

@@ -95,7 +95,7 @@ describe('what-if page in a browser', function () {
       );
     await postMaintenance('pve3');
     const text = await shown.page.locator('main').innerText();
-    assert.match(text, /pve3 cannot be taken out of service as things are\./);
+    assert.match(text, /pve3 cannot be taken out of service now\./);
     assert.match(
       await shown.page.locator('#reasons').innerText(),
       /vm:104 cannot leave\. Rule gpu allows only pve3\./,

@@ -205,7 +205,7 @@ function growthBlock(
       : growthTimeframe !== timeframe
         ? text([{ quiet: `Reading the last ${timeframe}…` }])
         : points.length === 0
-          ? text([{ quiet: 'Nothing was recorded for this time.' }])
+          ? text([{ quiet: 'Nothing was recorded for this period.' }])
           : null;
   return section(
     'growth',

@@ -17,7 +17,7 @@ export function drainSentence(drain: DrainProgress, node: string): string | null
     case 'lost':
       return `${name} went away before it was drained, with ${plural(drain.left ?? 0, 'HA resource')} on it.`;
     case 'unknown':
-      return `How far the maintenance of ${name} has got is not known.`;
+      return `How far the maintenance of ${name} has progressed is not known.`;
   }
 }
 

@@ -61,8 +61,8 @@ function verdictText(foreseen: WhatIf): string {
     ['recovers', 'recovers', 'recover'],
     [
       'takenOver',
-      'is given to another node without being started',
-      'are given to other nodes without being started',
+      'is assigned to another node without being started',
+      'are assigned to other nodes without being started',
     ],
     ['moves', 'moves by rule', 'move by rule'],
     ['stuck', 'finds no node', 'find no node'],
@@ -79,7 +79,7 @@ function verdictText(foreseen: WhatIf): string {
   return [
     first,
     rest === '' ? 'No HA resource is affected.' : `${rest.charAt(0).toUpperCase()}${rest.slice(1)}.`,
-    isExact ? 'Exact, given what was reported.' : 'Approximate: what is not known stands below.',
+    isExact ? 'Exact, given what was reported.' : 'Approximate: the unknowns are listed below.',
   ].join(' ');
 }
 
@@ -96,7 +96,7 @@ function columnOf(
     node,
     isLost,
     state: isLost
-      ? stateView('lost', 'fail', 'debug-disconnect', 'This node is lost in the question.')
+      ? stateView('lost', 'fail', 'debug-disconnect', 'This node is assumed to fail.')
       : isReset
         ? stateView('resets itself', 'fail', 'error', 'Without quorum its watchdog resets it.')
         : targetState(node, picture, target),

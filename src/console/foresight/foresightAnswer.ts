@@ -37,7 +37,7 @@ export interface ForesightAnswer {
   readonly subtitle: string;
   /** The answer in one sentence. */
   readonly verdict: string;
-  /** What speaks against it, worst first, a sentence each. */
+  /** Concerns, worst first, a sentence each. */
   readonly reasons: readonly string[];
   /** Nodes of the cluster, in order. */
   readonly columns: readonly NodeColumn[];

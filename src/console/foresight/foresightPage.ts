@@ -75,7 +75,7 @@ class ForesightPage extends BasePage implements ConsolePage {
         ? maintenanceAnswer(picture, name, nodes[0] ?? '')
         : failureAnswer(picture, name, nodes);
     const freshness =
-      model.context(clusterId)?.freshness ?? notReportedState('How old the picture is was not reported.');
+      model.context(clusterId)?.freshness ?? notReportedState('The age of this data was not reported.');
     return foresightContent(this.#question, answer, freshness);
   }
 
@@ -117,7 +117,7 @@ class ForesightPage extends BasePage implements ConsolePage {
 const titles = { failure: 'What if', maintenance: 'Maintenance' } as const;
 
 function unknownCluster(mode: ForesightQuestion['mode']): PageContent {
-  const verdict = 'This cluster is not known now, so nothing can be foreseen.';
+  const verdict = 'This cluster is not connected, so nothing can be predicted.';
   return {
     tab: titles[mode],
     title: titles[mode],
@@ -148,7 +148,7 @@ export function foresightContent(
     summary: verdict,
     blocks: [
       { id: 'verdict', ...text([{ strong: verdict }]) },
-      ...list('reasons', 'What speaks against it', reasons),
+      ...list('reasons', 'Concerns', reasons),
       {
         id: 'question',
         kind: 'choices',
@@ -157,7 +157,7 @@ export function foresightContent(
         form: mode === 'maintenance' ? 'one' : 'several',
         options: columns.map(({ node }) => ({ value: node, label: node, isChosen: nodes.includes(node) })),
       },
-      ...list('notes', 'Not known, or not as it should be', notes),
+      ...list('notes', 'Unknowns and warnings', notes),
       section(
         'fates',
         'What changes',

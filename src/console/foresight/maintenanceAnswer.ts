@@ -68,7 +68,7 @@ function answerSentence({ answer, node, drain }: MaintenanceReadiness): string {
     case 'attention':
       return `${what}, with care.`;
     case 'blocked':
-      return `${name} cannot be taken out of service as things are.`;
+      return `${name} cannot be taken out of service now.`;
     case 'unknown':
       return `Whether ${name} can be taken out of service is not known.`;
   }
@@ -119,7 +119,7 @@ function columnOf(
 function leavingState({ state }: DrainProgress): StateView {
   switch (state) {
     case 'inUse':
-      return stateView('leaves', 'held', 'tools', 'This node is taken out of service in the question.');
+      return stateView('leaves', 'held', 'tools', 'This node is assumed to be out of service.');
     case 'draining':
       return stateView('maintenance, draining', 'held', 'tools', 'HA resources are moving off this node.');
     case 'drained':
@@ -133,7 +133,7 @@ function leavingState({ state }: DrainProgress): StateView {
         'not reported',
         'unknown',
         'question',
-        'How far its maintenance has got is not known.',
+        'How far its maintenance has progressed is not known.',
       );
   }
 }

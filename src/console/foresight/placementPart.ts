@@ -48,7 +48,7 @@ function movementState({ movement, isExact }: PlacementExplanation): StateView {
     case 'moves':
       return stateView('moves', 'busy', 'arrow-swap', 'HA moves it now or in its next round.');
     case 'later':
-      return stateView('moves later', 'busy', 'history', 'HA moves it once something happens that is named.');
+      return stateView('moves later', 'busy', 'history', 'HA moves it once the stated condition is met.');
     case 'unknown':
       return notReportedState('Whether HA would move it is not known.');
   }
@@ -69,13 +69,13 @@ function factsOf({ node, best, scheduler, failback, movement, isExact }: Placeme
     {
       label: 'If placed now',
       value: anew,
-      hint: 'Where HA would put it if it ran nowhere yet. A running resource is not moved for that alone.',
+      hint: 'Where HA would place it if it were not running yet. A running resource is not moved for that alone.',
     },
     { label: 'Nodes compared', value: schedulerWords[scheduler] },
     {
       label: 'Failback',
       value: failback === null ? 'not reported' : failback ? 'on' : 'off',
-      hint: 'Whether it goes back by itself when a node of higher priority is there again.',
+      hint: 'Whether it goes back by itself when a node of higher priority is back.',
     },
   ];
 }
@@ -87,7 +87,7 @@ function effectState({ effect }: ConsideredRule): StateView {
     case 'holds':
       return stateView('no effect now', 'off', 'law', 'In force, but it makes no difference now.');
     case 'ignored':
-      return stateView('left out', 'warn', 'circle-slash', 'HA does not weigh it.');
+      return stateView('left out', 'warn', 'circle-slash', 'HA ignores it.');
     case 'unknown':
       return notReportedState('What it does is not known.');
   }

@@ -97,12 +97,7 @@ interface Drawn {
 function fitting(cells: readonly Drawn[]): GuestCell[] {
   if (cells.length <= mostCells) return cells.map(({ cell }) => cell());
   const shown = [...cells].sort((a, b) => Number(b.isAffected) - Number(a.isAffected)).slice(0, mostCells);
-  const state = stateView(
-    'not drawn',
-    'calm',
-    'ellipsis',
-    'The table tells what becomes of them, if anything.',
-  );
+  const state = stateView('not drawn', 'calm', 'ellipsis', 'The table lists them.');
   return [
     ...shown.map(({ cell }) => cell()),
     { id: 'more', label: `and ${cells.length - mostCells} more`, state },
@@ -143,19 +138,24 @@ export function targetState(
 ): StateView {
   const node = nodes.find((candidate) => candidate.name === name);
   if (node?.online === false)
-    return stateView('not online', 'off', 'debug-disconnect', 'It takes nothing, because it is not online.');
+    return stateView(
+      'not online',
+      'off',
+      'debug-disconnect',
+      'It takes no guests, because it is not online.',
+    );
   if (node?.haState === 'maintenance')
     return stateView(
       'maintenance',
       'held',
       'tools',
-      'It takes nothing, because it is in maintenance itself.',
+      'It takes no guests, because it is in maintenance itself.',
     );
   if (node?.online !== true)
     return stateView('not reported', 'unknown', 'question', 'Whether it is online was not reported.');
   return target !== undefined && isShortOfMemory(target)
     ? stateView('short of memory', 'warn', 'warning', shortOfMemory(plainText(name, 60)))
-    : stateView('stays', 'calm', 'server', 'This node goes on.');
+    : stateView('stays', 'calm', 'server', 'This node keeps running.');
 }
 
 function percent(ratio: number | null): string {

@@ -56,7 +56,7 @@ interface Loss {
  */
 export function survivalState(foresights: readonly WhatIf[], gaps: readonly string[]): Survival {
   if (foresights.length === 0)
-    return unknown('No node is online as far as reported, so the loss of one cannot be foreseen.');
+    return unknown('No node is online as far as reported, so the loss of one cannot be predicted.');
   const losses = foresights.flatMap((foreseen): Loss[] => {
     const node = plainText(foreseen.lost[0] ?? '', 40);
     if (foreseen.quorum.holds === false) return [{ node, stuck: null, failing: 0, stranded: [] }];
@@ -83,7 +83,7 @@ export function survivalState(foresights: readonly WhatIf[], gaps: readonly stri
         'warn',
         'warning',
         'When one of these nodes fails, HA cannot keep everything running.',
-        'Ask What If… for the node.',
+        'Run What If… on the node.',
       ),
       badge: lossBadge(worst, losses.length - 1),
       stranded: worst.stranded,
@@ -125,12 +125,12 @@ function shortOfMemoryState(tight: readonly { readonly without: string; readonly
       'warn',
       'warning',
       'Every HA resource finds a node, but not enough memory there if every guest that arrives uses its limit.',
-      'Ask What If… for the node.',
+      'Run What If… on the node.',
     ),
     badge: `short of memory without ${tight[0]?.without ?? ''}${losses.size > 1 ? ` +${losses.size - 1}` : ''}`,
     stranded: tight
       .slice(0, strandedShown)
-      .map(({ without, node }) => `${plainText(node, 40)} gets short of memory without ${without}.`),
+      .map(({ without, node }) => `${plainText(node, 40)} runs short of memory without ${without}.`),
   };
 }
 

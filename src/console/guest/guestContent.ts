@@ -235,8 +235,8 @@ function configBlock(
     entries.map(({ key, value }) => ({ label: key, value, isCode: true }));
   const waiting: Card = {
     id: 'pending',
-    title: 'Waits for the next start',
-    text: 'Saved in Proxmox, not in force yet.',
+    title: 'Pending changes',
+    text: 'Saved in Proxmox; they take effect at the next start.',
     facts: facts(pending),
     ...(revert === null ? {} : { buttons: [revert] }),
   };

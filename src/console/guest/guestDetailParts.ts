@@ -91,7 +91,7 @@ export function guestConfigPart(facts: GuestPageFacts): GuestPageModel['config']
 /** Why nothing was asked about a guest that the list of its cluster does not name. */
 export function whyNotListed(entry: ClusterEntry | undefined): string {
   const hidden = entry === undefined ? null : whyHidden(entry.record, 'guests');
-  return `Not reported. ${hidden ?? 'No guest with this number is in the last known list.'}`;
+  return `Not reported. ${hidden ?? 'No guest with this VMID is in the last known list.'}`;
 }
 
 function absentNotice(reading: GuestReading, part: string): string {

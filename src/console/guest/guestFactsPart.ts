@@ -51,7 +51,7 @@ const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>>
     'does not answer',
     'warn',
     'warning',
-    'It is switched on for this guest, and nothing answers inside. Backups cannot freeze its file systems.',
+    'It is enabled for this guest, but does not respond. Backups cannot freeze its file systems.',
     'Install and start qemu-guest-agent in the guest.',
   ),
   forbidden: stateView(
@@ -62,7 +62,7 @@ const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>>
   ),
   off: stateView('disabled', 'off', 'dash', 'The configuration of this guest has no agent.'),
   stopped: stateView('guest is off', 'off', 'dash', 'It answers only while the guest runs.'),
-  unknown: notReportedState('It answered in a form that this version does not know.'),
+  unknown: notReportedState('Its answer was not understood.'),
 };
 
 /** The last backup of a guest, and how its replication goes. */
@@ -103,7 +103,7 @@ function backupFact({ backups, hasAllBackups }: GuestBackups, agoText: (seconds:
   };
 }
 
-const noBackup = stateView('none', 'warn', 'warning', 'No storage for backups has one of this guest.');
+const noBackup = stateView('none', 'warn', 'warning', 'No backup storage holds a backup of this guest.');
 
 function replicationFacts(
   { replications, replicationError }: GuestFacts,
@@ -123,7 +123,7 @@ function replicationFacts(
 function replicationState(job: GuestReplication, agoText: (seconds: number) => string): StateView {
   const { isOff, lastSyncS, failures, error } = job;
   const last = lastSyncS === null ? 'never done' : `last ${agoText(lastSyncS)}`;
-  if (isOff) return stateView(`off · ${last}`, 'off', 'dash', 'Somebody switched this job off.');
+  if (isOff) return stateView(`off · ${last}`, 'off', 'dash', 'This job is disabled.');
   if (failures !== null && failures > 0)
     return stateView(
       `failed ${failures === 1 ? 'once' : plural(failures, 'time')} · ${last}`,
@@ -132,8 +132,8 @@ function replicationState(job: GuestReplication, agoText: (seconds: number) => s
       `Proxmox said: "${plainText(error ?? 'nothing', 200)}".`,
       'Fix the cause; Proxmox tries again by itself.',
     );
-  if (failures === null) return notReportedState('How it went was not reported.');
-  return stateView(last, 'calm', 'pass', 'The copy is as old as that.');
+  if (failures === null) return notReportedState('Its result was not reported.');
+  return stateView(last, 'calm', 'pass', 'The replica dates from then.');
 }
 
 function unread(error: FleetError | null): string {

@@ -27,7 +27,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
             'no such guest',
             'unknown',
             'question',
-            'No guest with this number is in the last known list.',
+            'No guest with this VMID is in the last known list.',
           )
         : notReportedState('Nothing has been read about this guest yet.'),
       facts: [],

@@ -67,7 +67,7 @@ export function taskState(
           'running',
           'busy',
           'sync',
-          'Proxmox works on it.',
+          'Proxmox is working on it.',
           null,
           task.startS === null ? null : task.startS * 1000 + clockOffsetMs,
         )
@@ -81,7 +81,7 @@ export function taskState(
   }
   if (status === 'OK') {
     return task.type.startsWith('ha')
-      ? stateView('requested', 'calm', 'pass', 'HA took the request; the HA state tells what came of it.')
+      ? stateView('requested', 'calm', 'pass', 'HA accepted the request; the HA state shows the result.')
       : stateView('done', 'calm', 'pass', 'Proxmox finished.');
   }
   const words = plainText(redactText(status), 200);

@@ -87,7 +87,7 @@ const verbs = {
   create: 'Create',
   update: 'Change',
   delete: 'Ask to delete',
-  unknown: 'Do an unknown thing with',
+  unknown: 'Unknown action on',
 } as const;
 
 function capital(text: string): string {

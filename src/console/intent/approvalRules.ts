@@ -30,14 +30,13 @@ export function approvalRuleRows(settings: IntentSettings): RuleRow[] {
       rule: 'ttl',
       label: 'Time to decide',
       description: ttl === null ? 'not reported' : plural(ttl, 'day'),
-      detail:
-        'A request that nobody decides on in this time is rejected, and so is one that nobody executes.',
+      detail: 'A request expires if nobody decides on it, or executes it, in this time.',
     },
     {
       rule: 'plaintextWarning',
-      label: 'Warning of plain-text passwords',
+      label: 'Warn about plain-text passwords',
       description: settings.intent_warn_plaintext_password ? 'on' : 'off',
-      detail: 'A plan warns of a password that stands readable in cloud-init data.',
+      detail: 'A plan warns when cloud-init data contains a password in plain text.',
     },
   ];
 }

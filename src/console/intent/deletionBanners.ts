@@ -24,7 +24,7 @@ export function deletionBanners(
           banner(
             'unknown',
             'warning',
-            'The server could not be read; this is what was known last.',
+            'The server could not be read; this is the last known state.',
             failure,
             'It is tried again.',
           ),
@@ -50,8 +50,8 @@ function endBanners(request: DeletionRequest): Banner[] {
         `Not ${done} yet. The approval stands.`,
         plainText(error, 300),
         request.executed_at === null
-          ? 'Execute it once nothing stands against it.'
-          : 'The server goes on by itself once this has passed.',
+          ? 'Execute it once nothing blocks it.'
+          : 'The server continues by itself once this is resolved.',
       ),
     ];
   if (state === 'failed')
@@ -79,7 +79,7 @@ function changeBanners(reading: ComparisonReading): Banner[] {
         banner(
           'fail',
           'error',
-          'This is not the guest that it was.',
+          'Another guest has this VMID now.',
           message === null ? null : plainText(message, 300),
           'Reject the request.',
         ),
@@ -99,11 +99,11 @@ function changeBanners(reading: ComparisonReading): Banner[] {
             .join('; '),
           material === false
             ? 'Compare before you decide.'
-            : 'Reject the request and ask again: only what was asked for can be approved.',
+            : 'Reject the request and ask again: only what was requested can be approved.',
         ),
       ];
     case 'gone':
-      return [banner('warn', 'question', 'The guest is not there any more.', null, 'Reject the request.')];
+      return [banner('warn', 'question', 'The guest no longer exists.', null, 'Reject the request.')];
     default:
       return [];
   }

@@ -68,12 +68,12 @@ export function comparisonTexts(
   const head = `# ${guestLabel(request)}`;
   const ended =
     comparison.live === 'gone'
-      ? ['# not there any more']
+      ? ['# no longer exists']
       : comparison.live === 'unknown'
         ? ['# could not be read']
         : side('now');
   return {
-    asked: `${[head, '# when this was asked for', ...side('when_asked')].join('\n')}\n`,
+    asked: `${[head, '# at the time of the request', ...side('when_asked')].join('\n')}\n`,
     now: `${[head, '# now', ...ended].join('\n')}\n`,
   };
 }

@@ -19,11 +19,11 @@ export function deletionObstacle(request: DeletionRequest, comparison: DeletionC
     case 'changed':
       return material === false
         ? null
-        : `${label} has changed since this was asked for (${changes.map(({ key }) => plainText(key, 40)).join(', ')}). Compare, reject the request and ask again.`;
+        : `${label} has changed since the request (${changes.map(({ key }) => plainText(key, 40)).join(', ')}). Compare, reject the request and ask again.`;
     case 'replaced':
-      return `${label} is not the guest that it was. ${plainText(message ?? 'Reject the request.', 300)}`;
+      return `${label} is another guest now. ${plainText(message ?? 'Reject the request.', 300)}`;
     case 'gone':
-      return `${label} is not there any more. Reject the request.`;
+      return `${label} no longer exists. Reject the request.`;
     default:
       return `${label} could not be compared with the request: ${plainText(message ?? 'the cluster did not report', 200)}`;
   }

@@ -290,14 +290,14 @@ function fourEyesState(me: Me | null): StateView {
       'server does not enforce four eyes',
       'warn',
       'unverified',
-      `This server does not check who asked. Your second pair of eyes is a convention here. ${who}`,
+      `This server does not check who asked. Four eyes rest on trust here. ${who}`,
     );
   if (me.self_approval_allowed === true)
     return stateView(
       'own requests may be approved',
       'warn',
       'unverified',
-      `An administrator allowed people to approve what they asked for. ${who}`,
+      `An administrator allowed people to approve their own requests. ${who}`,
     );
   return stateView('four eyes enforced by the server', 'calm', 'shield', who);
 }

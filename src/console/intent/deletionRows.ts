@@ -113,8 +113,8 @@ function identityRows(picture: DeskPicture): ListRow[] {
         me.four_eyes ? 'calm' : 'warn',
         me.four_eyes ? 'account' : 'unverified',
         me.four_eyes
-          ? 'Who asked cannot decide; the server checks that by the key.'
-          : 'This server does not check who asked. Your second pair of eyes is a convention here.',
+          ? 'The requester cannot decide; the server checks this by the API key.'
+          : 'This server does not check who asked. Four eyes rest on trust here.',
       ),
       accessibleLabel: `You are ${actor} on ${name}, ${may ? 'you may decide' : 'you may not decide'} requests, ${me.four_eyes ? 'the server enforces four eyes' : 'the server does not enforce four eyes'}`,
       tooltip: [

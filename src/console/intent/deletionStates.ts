@@ -25,18 +25,18 @@ export function deletionState(request: DeletionRequest): StateView {
           `approved by ${nameOf(request.authorizer)}, held up`,
           'warn',
           'verified',
-          `Agreed; something stood against it, and nothing is ${done} yet.`,
+          `Approved, but something blocked it, and nothing is ${done} yet.`,
           'Read the reason.',
         );
       return stateView(
         `approved by ${nameOf(request.authorizer)}`,
         'busy',
         'verified',
-        `Agreed; nothing is ${done} yet.`,
+        `Approved; nothing is ${done} yet.`,
         'Execute',
       );
     case 'executing':
-      return stateView(doing, 'busy', 'sync', 'Proxmox works on it.');
+      return stateView(doing, 'busy', 'sync', 'Proxmox is working on it.');
     case 'succeeded':
       return request.outcome === 'done_with_warnings'
         ? stateView(`${done} with warnings`, 'warn', 'warning', ends.warned, 'Read the task log.')
@@ -62,7 +62,7 @@ export function deletionState(request: DeletionRequest): StateView {
         'failed, guest state unclear',
         'fail',
         'error',
-        'Stopped on the way.',
+        'Stopped partway.',
         'Compare with the live guest.',
       );
     case 'rejected':
@@ -72,10 +72,10 @@ export function deletionState(request: DeletionRequest): StateView {
             `rejected: ${plainText(request.reject_reason ?? 'no reason given', 80)}`,
             'off',
             'circle-slash',
-            'Somebody said no.',
+            'Somebody rejected it.',
           );
     case 'unknown':
-      return notReportedState('The server did not report how this request stands.');
+      return notReportedState('The server did not report the state of this request.');
   }
 }
 

@@ -39,22 +39,17 @@ export function journalState({ result, outcome }: AuditEntry): StateView {
   if (ended !== null) return ended;
   switch (result) {
     case 'succeeded':
-      return stateView('done', 'calm', 'pass', 'It ended well.');
+      return stateView('done', 'calm', 'pass', 'It succeeded.');
     case 'failed':
       return stateView('failed', 'fail', 'error', 'It was tried and failed.');
     case 'blocked':
       return stateView('refused', 'off', 'circle-slash', 'The server refused it; nothing was done.');
     case 'skipped':
-      return stateView('left out', 'off', 'circle-slash', 'Nothing was to do.');
+      return stateView('left out', 'off', 'circle-slash', 'There was nothing to do.');
     case 'outcome_unknown':
       return stateView('outcome unknown', 'unknown', 'question', 'It may have happened. Look at the guest.');
     case 'open':
-      return stateView(
-        'not completed',
-        'unknown',
-        'question',
-        'It was begun; its end was never written down.',
-      );
+      return stateView('not completed', 'unknown', 'question', 'It was started; its end was never recorded.');
     case 'unknown':
       return notReportedState('The server did not report how it ended.');
   }

@@ -20,7 +20,7 @@ export function journalText({ connectionName, entries, isCut }: JournalInput): s
     '',
     ...entries.flatMap(entryLines),
   ];
-  if (entries.length === 0) lines.push('Nothing was done through this server yet.');
+  if (entries.length === 0) lines.push('Nothing has been done through this server yet.');
   if (isCut) lines.push('', `# Older entries are not shown here. Export Audit Journal has them.`);
   return `${lines.join('\n')}\n`;
 }

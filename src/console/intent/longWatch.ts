@@ -52,5 +52,5 @@ export async function watchLong(options: LongWatchOptions): Promise<'ended' | 's
 
 /** What is asked about: "lab/vm 105 db-01: not ended after 2:00.", with what that means. */
 export function longWatchSentence(who: string, watched: string): string {
-  return `${who}: not ended after ${watched}. It goes on in Proxmox whether or not you watch.`;
+  return `${who}: not ended after ${watched}. It continues in Proxmox whether or not you watch.`;
 }

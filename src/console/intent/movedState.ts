@@ -42,7 +42,7 @@ export function movedSince(before: SeenGuests, now: SeenGuests): string | null {
   for (const [vmid, was] of before) {
     const is = now.get(vmid) ?? null;
     if (was === null && is === null) continue;
-    if (was === null) return `A guest ${vmid} has come up since this plan was made.`;
+    if (was === null) return `A guest ${vmid} has appeared since this plan was made.`;
     if (is === null) return `Guest ${vmid} is gone since this plan was made.`;
     const fields = ['node', 'status', 'name', 'lock'] as const;
     const changed = fields.find((field) => was[field] !== is[field]);

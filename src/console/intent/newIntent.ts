@@ -57,7 +57,7 @@ export function newIntentText({ cluster, node, vmid, storage, examples }: NewInt
   const [changed = unknownGuest, removed = changed] = examples;
   const named = ({ vmid: number, name }: ExampleGuest): string =>
     name === null ? String(number) : `${number} # ${plainText(name, 60)}`;
-  return `# Guests that shall be created, changed or deleted on one cluster. Nothing happens before Apply.
+  return `# Guests to create, change or delete on one cluster. Nothing happens before Apply.
 version: 1
 cluster: ${cluster}
 guests:
@@ -101,7 +101,7 @@ export function changeGuestText(guest: Guest, config: Readonly<Record<string, st
       ? []
       : [`    #   - { key: ${key}, size_gib: ${Number(size[1]) * (size[2] === 'T' ? 1024 : 1)} }`];
   });
-  return `# Write over what shall change, or take its # away, then plan. Nothing happens before Apply.
+  return `# Edit or uncomment what should change, then plan. Nothing happens before Apply.
 version: 1
 cluster: ${cluster}
 guests:

@@ -54,7 +54,7 @@ function runBlock({ title, state, done, total, end, cancel, report }: RunSection
             text([
               {
                 quiet:
-                  'Cancel Rest leaves out changes that have not begun. What Proxmox works on goes on; nothing is undone.',
+                  'Cancel Rest skips changes that have not started. Running tasks continue; nothing is undone.',
               },
             ]),
           ]),

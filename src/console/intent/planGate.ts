@@ -68,7 +68,7 @@ export function applyRefusals(facts: GateFacts): ApplyRefusal[] {
   if (!facts.clusterKnown)
     refuse('cluster not connected', `The console has no connection to this cluster now. ${nothingChanged}`);
   else if (facts.lastKnown === 'stale' || facts.lastKnown === 'neverRead')
-    refuse('stale', `What is known of the cluster is old. ${nothingChanged} Refresh, then plan again.`);
+    refuse('stale', `The data of this cluster is out of date. ${nothingChanged} Refresh, then plan again.`);
   else if (facts.lastKnown === 'quorumUnknown')
     refuse(
       'quorum unknown',
@@ -81,8 +81,8 @@ export function applyRefusals(facts: GateFacts): ApplyRefusal[] {
     );
   if (plan.plan_hash === null)
     refuse(
-      'plan without name',
-      `The server did not name this plan, so it cannot be bound to it. ${nothingChanged}`,
+      'plan has no ID',
+      `The server gave this plan no ID, so it cannot be applied safely. ${nothingChanged}`,
     );
   if (refusals.length === 0 && changesOf(counts) === 0)
     refuse('nothing to change', nothingLeft(plan.verdicts));
@@ -99,8 +99,8 @@ function nothingLeft(verdicts: PlanReply['verdicts']): string {
   if (verdicts.some(({ findings }) => findings.some(({ code }) => code === 'waits_for_restart')))
     return 'There is nothing left to apply: what is missing waits for the next start of its guest.';
   return verdicts.some(({ op }) => op === 'delete')
-    ? 'There is nothing left to apply: the deletion was asked for already, and its request says how it stands.'
-    : 'Everything is as the document wants it already.';
+    ? 'There is nothing left to apply: the deletion was asked for already, and its request shows the state.'
+    : 'The cluster already matches the document.';
 }
 
 /** The votes that the console itself reads, while it sees no quorum either. */
@@ -120,8 +120,8 @@ function standingRefusal(standing: PlanStanding): ApplyRefusal | null {
       return words('not planned', `${standing.message} ${nothingChanged}`);
     case 'unreadable':
       return words(
-        'document has faults',
-        `The document has faults, so this plan is from an earlier version. ${nothingChanged} Correct it and plan again.`,
+        'document has errors',
+        `The document has errors, so this plan is from an earlier version. ${nothingChanged} Correct it and plan again.`,
       );
     case 'documentChanged':
       return words(
@@ -131,7 +131,7 @@ function standingRefusal(standing: PlanStanding): ApplyRefusal | null {
     case 'moved':
       return words('state moved', `${standing.what} ${nothingChanged} Plan again.`);
     case 'expired':
-      return words('expired', `The plan has ended. ${nothingChanged} Plan again.`);
+      return words('expired', `The plan has expired. ${nothingChanged} Plan again.`);
     case 'sending':
       return words('sending', 'This plan is being handed to the server. Wait for it.');
     case 'applied':

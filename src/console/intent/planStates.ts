@@ -61,7 +61,7 @@ export function planState(standing: PlanStanding): StateView {
         'document changed',
         'warn',
         'git-compare',
-        'The document says something else than this plan.',
+        'The document has changed since this plan.',
         planAgain,
       );
     case 'unreadable':
@@ -69,11 +69,11 @@ export function planState(standing: PlanStanding): StateView {
         'last good plan',
         'unknown',
         'question',
-        'The document has a fault; this is from the last version without one.',
+        'The document has an error; this is from the last version without one.',
         'Go to the line.',
       );
     case 'sending':
-      return stateView('sending', 'busy', 'loading', 'The server has not taken it over yet.');
+      return stateView('sending', 'busy', 'loading', 'The server has not accepted it yet.');
     case 'applied':
       return stateView('applied', 'off', 'pass', 'This plan was applied; the run is below.', planAgain);
   }
@@ -82,13 +82,13 @@ export function planState(standing: PlanStanding): StateView {
 export function verdictState(verdict: PlanVerdict['verdict']): StateView {
   switch (verdict) {
     case 'permitted':
-      return stateView('permitted', 'calm', 'pass', 'Can go.');
+      return stateView('permitted', 'calm', 'pass', 'Can be applied.');
     case 'warning':
-      return stateView('warning', 'warn', 'warning', 'Can go; read this first.');
+      return stateView('warning', 'warn', 'warning', 'Can be applied; read this first.');
     case 'blocked':
-      return stateView('blocked', 'fail', 'circle-slash', 'Cannot go.', 'Fix it and plan again.');
+      return stateView('blocked', 'fail', 'circle-slash', 'Cannot be applied.', 'Fix it and plan again.');
     case 'unknown':
-      return notReportedState('The server did not report whether this can go.');
+      return notReportedState('The server did not report whether this can be applied.');
   }
 }
 

@@ -54,9 +54,9 @@ const words: Readonly<Record<DeletionRequest['action'], RequestWords>> = {
     doing: 'rolling back',
     done: 'rolled back',
     ends: {
-      well: 'The guest is as the snapshot has it.',
-      warned: 'The guest is as the snapshot has it; something failed after that.',
-      partly: 'The guest is stopped and locked, with some disks turned back and others not.',
+      well: 'The guest is back at the snapshot.',
+      warned: 'The guest is back at the snapshot; a later step failed.',
+      partly: 'The guest is stopped and locked, with some disks rolled back and others not.',
     },
     loss({ snapshot }, serverNowMs) {
       const takenS = snapshot?.taken_at ?? null;

@@ -109,7 +109,7 @@ export class RunFollower implements Disposable {
       onItem: (item) => this.#takeItem(item),
       onEnd: (trouble) => {
         if (this.#disposed || this.isOver) return;
-        this.#trouble = trouble ?? 'The server ended the events before the end of the run.';
+        this.#trouble = trouble ?? 'The server closed the event stream before the run ended.';
         this.#changed.fire();
         const pauseMs = retryPausesMs[Math.min(this.#tries, retryPausesMs.length - 1)] ?? 10_000;
         this.#tries += 1;

@@ -52,7 +52,7 @@ export function runSection(picture: RunPicture, known: KnownRequests | null): Ru
       : {
           label: 'Cancel Rest',
           off: picture.cancelling
-            ? 'items not begun are left out'
+            ? 'changes not started are skipped'
             : items.some(({ status }) => status === 'queued') || run === null
               ? null
               : 'nothing is left to cancel',
@@ -70,7 +70,7 @@ export function runSentence(run: IntentRun): string {
     run.overall === 'succeeded'
       ? `Applied: ${good} of ${total}.`
       : run.overall === 'no_op'
-        ? 'Nothing was to be done.'
+        ? 'There was nothing to do.'
         : run.overall === 'partial'
           ? `${good === 0 ? 'Not applied as planned' : 'Applied in part'}: ${good} of ${total}.`
           : run.overall === 'failed'

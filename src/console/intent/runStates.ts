@@ -11,19 +11,19 @@ export function runItemState(
   if (outcome !== null && isItemEnded(item)) return outcome;
   switch (item.status) {
     case 'queued':
-      return stateView('waiting', 'off', 'circle-large-outline', 'Not begun.');
+      return stateView('waiting', 'off', 'circle-large-outline', 'Not started.');
     case 'running':
-      return stateView('running', 'busy', 'sync', 'Proxmox works on it.', null, sinceMs);
+      return stateView('running', 'busy', 'sync', 'Proxmox is working on it.', null, sinceMs);
     case 'succeeded':
       return stateView('done', 'calm', 'pass', 'Proxmox finished.');
     case 'skipped':
-      return stateView('no change', 'off', 'circle-slash', 'Already so, or left out.');
+      return stateView('no change', 'off', 'circle-slash', 'Already in place, or skipped.');
     case 'not_implemented':
       return stateView('not supported', 'warn', 'circle-slash', 'The server cannot do it.');
     case 'cancelled':
-      return stateView('cancelled', 'off', 'circle-slash', 'Stopped before it began.');
+      return stateView('cancelled', 'off', 'circle-slash', 'Cancelled before it started.');
     case 'failed':
-      return stateView('failed', 'fail', 'error', 'Proxmox or the server said no.', 'Read the message.');
+      return stateView('failed', 'fail', 'error', 'Proxmox or the server refused it.', 'Read the message.');
     case 'outcome_unknown':
       return stateView(
         'outcome unknown',
@@ -37,11 +37,11 @@ export function runItemState(
         'asked for',
         'held',
         'inbox',
-        'A second person decides. The request says how it stands.',
+        'A second person decides. The request shows the state.',
         'Open Request',
       );
     case 'unknown':
-      return notReportedState('The server did not report how this item stands.');
+      return notReportedState('The server did not report the state of this change.');
   }
 }
 
@@ -55,8 +55,8 @@ export function outcomeState(outcome: RunItem['outcome']): StateView | null {
         'waits for the next start',
         'held',
         'debug-restart',
-        'Saved, and in force after the next start of the guest.',
-        'Restart the guest when it suits.',
+        'Saved; it takes effect at the next start of the guest.',
+        'Restart the guest when convenient.',
       );
     case 'refused':
       return stateView('refused', 'fail', 'error', 'Nothing was changed.', 'Read the message.');
@@ -93,18 +93,18 @@ export function isItemEnded(item: Pick<RunItem, 'status'>): boolean {
 export function runState(run: IntentRun, sinceMs: number | null = null): StateView {
   const total = run.results.length;
   const ended = run.results.filter(isItemEnded).length;
-  if (run.state === 'queued') return stateView('queued', 'busy', 'clock', 'It begins soon.');
+  if (run.state === 'queued') return stateView('queued', 'busy', 'clock', 'It starts soon.');
   if (run.state === 'running' && run.is_paused)
     return stateView(
       `${ended} of ${total} · paused`,
       'held',
       'debug-pause',
-      'It begins nothing more until somebody resumes it.',
+      'No further change starts until somebody resumes it.',
       'Resume or cancel it.',
     );
   if (run.state === 'running')
     return stateView(`${ended} of ${total} · running`, 'busy', 'sync', 'It is being applied.', null, sinceMs);
-  if (run.state === 'unknown') return notReportedState('The server did not report how this run stands.');
+  if (run.state === 'unknown') return notReportedState('The server did not report the state of this run.');
   const good = run.results.filter(isItemGood).length;
   switch (run.overall) {
     case 'succeeded': {
@@ -123,7 +123,7 @@ export function runState(run: IntentRun, sinceMs: number | null = null): StateVi
             `applied · ${waiting} ${waiting === 1 ? 'waits' : 'wait'} for a restart`,
             'held',
             'debug-restart',
-            'What waits is in force after the next start of the guest.',
+            'Pending changes take effect at the next start of the guest.',
           )
         : stateView('applied', 'ok', 'pass-filled', 'Everything went as planned.');
     }
@@ -141,7 +141,7 @@ export function runState(run: IntentRun, sinceMs: number | null = null): StateVi
         `${good === 0 ? 'not applied as planned' : 'applied in part'} ${good}/${total}`,
         'warn',
         'warning',
-        open === 0 ? 'Some changes did not go.' : `What became of ${open} is not known.`,
+        open === 0 ? 'Some changes were not applied.' : `What became of ${open} is not known.`,
         'Read the rows below.',
       );
     }
@@ -151,12 +151,12 @@ export function runState(run: IntentRun, sinceMs: number | null = null): StateVi
             'partly done',
             'fail',
             'error',
-            'No change went as planned, and a part was done.',
+            'No change was applied as planned; some were applied in part.',
             'Read the rows below.',
           )
-        : stateView('failed', 'fail', 'error', 'No change went.', 'Read the rows below.');
+        : stateView('failed', 'fail', 'error', 'No change was applied.', 'Read the rows below.');
     case 'no_op':
-      return stateView('nothing to do', 'off', 'pass', 'Everything was so already.');
+      return stateView('nothing to do', 'off', 'pass', 'Everything was already in place.');
     default:
       return notReportedState('The server did not report the result of this run.');
   }

@@ -108,7 +108,7 @@ function syntaxFault({ code, message, pos: [start, end] }: YAMLError, text: stri
   if (code === 'DUPLICATE_KEY') {
     const key = /^"[^"\n]*"|^[^\s:]+/.exec(text.slice(start, start + 200))?.[0] ?? '';
     return {
-      message: `"${plainText(key.replaceAll('"', ''), 60)}" stands twice in the same place. Only one can count.`,
+      message: `"${plainText(key.replaceAll('"', ''), 60)}" appears twice in the same place. Remove one.`,
       range: { start, end: start + Math.max(1, key.length) },
     };
   }
@@ -121,7 +121,7 @@ function syntaxFault({ code, message, pos: [start, end] }: YAMLError, text: stri
   const tab = /^[ ]*\t/.exec(text.slice(text.lastIndexOf('\n', start - 1) + 1, line.end));
   if (tab !== null)
     return {
-      message: 'This line is indented with a tab. YAML takes blanks only.',
+      message: 'This line is indented with a tab. YAML allows only spaces.',
       range: { start: line.start, end: Math.max(line.end, line.start + 1) },
     };
   return { message: firstLine(message), range: { start, end: Math.max(end, start + 1) } };

@@ -97,7 +97,7 @@ export function taskLogText(log: TaskLog, connectionName: string): string {
   if (log.left_out === 'beginning') lines.push('# The beginning is left out; Proxmox has all of it.', '');
   // The lines are cut and cleaned where they are read; a document is no place for what steers a terminal either.
   lines.push(...log.lines.map((line) => plainText(line, 2_000)));
-  if (log.lines.length === 0) lines.push('# It wrote nothing so far.');
+  if (log.lines.length === 0) lines.push('# No output so far.');
   if (log.left_out === 'end')
     lines.push('', '# It wrote more than could be read in time. Open it again, or look in Proxmox.');
   if (log.left_out === 'unknown') lines.push('', '# Whether lines are missing was not reported.');
@@ -105,8 +105,7 @@ export function taskLogText(log: TaskLog, connectionName: string): string {
 }
 
 function standing({ state, exit_status: exit }: TaskLog): string {
-  if (state === 'running')
-    return 'It runs. It goes on in Proxmox whether or not anybody watches. Open the log again for what came since.';
+  if (state === 'running') return 'It is still running. Open the log again for newer lines.';
   if (state === 'unknown') return 'Whether it has ended was not reported.';
   return exit === null ? 'It has ended without a status.' : `It has ended: ${plainText(exit)}.`;
 }

@@ -72,7 +72,7 @@ function planButton({ standing, plan }: PlanFacts, runGoesOn: boolean): PlanButt
     standing.kind === 'planning' || standing.kind === 'sending'
       ? standing.kind
       : standing.kind === 'unreadable'
-        ? 'document has faults'
+        ? 'document has errors'
         : runGoesOn
           ? 'a run is under way'
           : null;
@@ -187,8 +187,8 @@ function emptyText({ plan, standing, run, fault }: PlanFacts): string | null {
     return run.run === null ? 'The server has not reported the changes of this run yet.' : null;
   if (plan !== null) return plan.verdicts.length === 0 ? 'The document asks for no change.' : null;
   if (standing.kind === 'planning') return 'The changes are being checked against the live cluster…';
-  if (fault !== null) return 'The document has a fault; correct it, then plan.';
-  return 'Nothing was planned yet. Planning only reads.';
+  if (fault !== null) return 'The document has an error; correct it, then plan.';
+  return 'Nothing has been planned yet. Planning only reads.';
 }
 
 const quiet = new Set([
@@ -212,7 +212,7 @@ const refusalIcons: Readonly<Record<string, string>> = {
   expired: 'history',
   'state moved': 'git-compare',
   'document changed': 'git-compare',
-  'document has faults': 'question',
+  'document has errors': 'question',
   stale: 'history',
   'quorum unknown': 'question',
   'no quorum': 'error',
@@ -251,14 +251,14 @@ function banners(input: PlanFacts): Banner[] {
       'plan/failure',
       'fail',
       'error',
-      'Planning did not work.',
-      `${input.failure} ${input.plan === null ? '' : 'The plan below is the one before.'}`.trim(),
+      'Planning failed.',
+      `${input.failure} ${input.plan === null ? '' : 'The previous plan is shown below.'}`.trim(),
     );
   if (run !== null) return list;
   for (const { short, sentence } of input.refusals) {
     if (quiet.has(short) || /^\d+ blocked$/.test(short)) continue;
     const why =
-      short === 'document has faults' && input.fault !== null
+      short === 'document has errors' && input.fault !== null
         ? `Line ${input.fault.line}: ${input.fault.message} ${sentence}`
         : sentence;
     add(

@@ -86,7 +86,10 @@ export abstract class ServerDesk<
     for (const { id, name, isLive } of connections) {
       const known = this.known.get(id);
       if (!isLive && known !== undefined)
-        this.known.set(id, { ...known, failure: `${name} cannot be read now; this is what was known last.` });
+        this.known.set(id, {
+          ...known,
+          failure: `${name} cannot be read now; this is the last known state.`,
+        });
     }
     await Promise.all(connections.filter(({ isLive }) => isLive).map((connection) => this.read(connection)));
     this.announce();

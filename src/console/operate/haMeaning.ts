@@ -22,8 +22,8 @@ export function wishStops(wish: HaWish, guests: readonly Pick<Guest, 'status'>[]
   const running = guests.filter(({ status }) => status !== 'stopped').length;
   if (running === 0) return null;
   return guests.length === 1
-    ? 'HA shuts it down. Its services end until somebody starts it again.'
-    : `HA shuts ${running} of them down. Their services end until somebody starts them again.`;
+    ? 'HA shuts it down. Its services are down until somebody starts it again.'
+    : `HA shuts ${running} of them down. Their services are down until somebody starts them again.`;
 }
 
 /** What a move ends for a while: whatever runs and is relocated, and containers, which cannot move while they run. */
@@ -36,8 +36,8 @@ export function moveStops(
   );
   if (stopped.length === 0) return null;
   return guests.length === 1
-    ? 'It is shut down, moved and started again: its services are away for that time.'
-    : `${stopped.length} of them are shut down, moved and started again: their services are away for that time.`;
+    ? 'It is shut down, moved and started again: its services are down meanwhile.'
+    : `${stopped.length} of them are shut down, moved and started again: their services are down meanwhile.`;
 }
 
 /** What becomes of the rules of guests that leave HA: "Rule web-apart keeps 2 of 3 resources." */

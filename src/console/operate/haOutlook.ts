@@ -30,7 +30,7 @@ export function outlookOf(model: FleetModel, clusterId: string, change: HaChange
   const picture = pictureOf(model, clusterId);
   const entry = model.clusterEntry(clusterId);
   if (picture === null || entry === undefined)
-    return { lines: ['What HA would make of it is not known.'], isQuiet: false };
+    return { lines: ['How HA would react is not known.'], isQuiet: false };
   const outlook = afterChange(
     {
       picture,

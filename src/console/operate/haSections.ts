@@ -5,7 +5,7 @@ import type { HaGroupOptions, HaRuleOptions } from '../../contract/operate/haCon
 export const ruleKinds = {
   apart: { label: 'Keep apart', detail: 'Each of them on another node, so that they do not fail together.' },
   together: { label: 'Keep together', detail: 'All of them on one node; they move together.' },
-  prefer: { label: 'Prefer nodes', detail: 'There as long as one of these nodes is up, else anywhere.' },
+  prefer: { label: 'Prefer nodes', detail: 'On these nodes while one of them is up, otherwise anywhere.' },
   only: { label: 'Only on nodes', detail: 'Nowhere else, even when all of these nodes are down.' },
 } as const;
 export type RuleKind = keyof typeof ruleKinds;
@@ -130,7 +130,7 @@ export function parseNodes(text: string, known: readonly string[]): HaGroupOptio
     if (!known.includes(name)) return `There is no node ${name}. Known: ${known.join(', ')}.`;
     if (rest.length > 0 || (priority !== undefined && !/^\d{1,3}$/.test(priority)))
       return `${part}: write a priority as ${name}:2, from 0 to 999.`;
-    if (nodes.some((one) => one.name === name)) return `${name} stands there twice.`;
+    if (nodes.some((one) => one.name === name)) return `${name} is listed twice.`;
     nodes.push({
       name,
       ...(priority === undefined || Number(priority) === 0 ? {} : { priority: Number(priority) }),

@@ -46,7 +46,7 @@ export const haVerbWords: Readonly<
     doing: 'HA relocates',
     icon: 'arrow-circle-right',
     command: 'proxbox.ha.relocate',
-    stops: 'It is shut down, moved and started again: its services are away for that time.',
+    stops: 'It is shut down, moved and started again: its services are down meanwhile.',
   },
   arm_ha: {
     title: 'Arm HA',

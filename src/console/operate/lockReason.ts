@@ -9,7 +9,7 @@ const reasons: Readonly<Record<string, string>> = {
   snapshot: 'A snapshot is being taken.',
   'snapshot-delete': 'A snapshot is being deleted.',
   suspending: 'It is being suspended to disk.',
-  suspended: 'It is suspended to disk. Start it instead: it goes on where it was.',
+  suspended: 'It is suspended to disk. Start it instead: it resumes where it was.',
   disk: 'One of its disks is being worked on.',
   mounted: 'Its disks are mounted on the node.',
   fstrim: 'Its disks are being trimmed.',

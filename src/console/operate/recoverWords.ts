@@ -52,7 +52,7 @@ export function recoverLines(failed: readonly FailedResource[], offsetMs: number
     ...(failed.length > guestsShown ? [`and ${failed.length - guestsShown} more`] : []),
     ...(isOne ? logLines(failed[0]?.log ?? null) : []),
     '',
-    `Fix the cause first, or it fails again. Then HA is reported to disable ${isOne ? 'it' : 'them'}, which clears the error, and to take ${isOne ? 'it' : 'them'} up again.`,
+    `Fix the cause first, or it fails again. Then HA is told to disable ${isOne ? 'it' : 'them'}, which clears the error, and to take ${isOne ? 'it' : 'them'} up again.`,
     ...(running === 0
       ? []
       : [

@@ -52,7 +52,7 @@ export function failedTaskTable(
       answers === null
         ? 'Asking the nodes…'
         : gaps.length === 0
-          ? 'No task failed in this time.'
+          ? 'No task failed in this period.'
           : 'No failed task is known, but not every node answered.',
     notice: gaps.length === 0 ? null : gaps.join(' '),
     sortedBy: 'time',

@@ -146,7 +146,7 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
     verbs: [editVerb, testVerb],
   }),
   unreachable: (error) => ({
-    what: `no way to the server${at(error)}.`,
+    what: `no route to the server${at(error)}.`,
     why: error.message.startsWith('the proxy ') ? `T${error.message.slice(1)}.` : null,
     next: 'Check network, VPN and firewall.',
     verbs: [testVerb],

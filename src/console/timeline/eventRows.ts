@@ -121,7 +121,7 @@ export function eventRow(event: FleetEvent, context: RowContext): TableRow {
 
 /** The same state of a guest as something to look into. */
 function unasked(state: StateView): StateView {
-  return { ...state, tone: 'warn', explanation: 'It ran, and no task of Proxmox asked for it to be off.' };
+  return { ...state, tone: 'warn', explanation: 'It was running, and no Proxmox task stopped it.' };
 }
 
 /** A row that stands at the time of an event and is about the same; the words are its own. */

@@ -81,8 +81,8 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
     title: 'Events',
     columns: isAlone ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    empty: picture.isReading ? 'Reading events…' : 'No events in this time.',
-    notice: picture.hasMore ? 'Older events of this time are not read yet.' : null,
+    empty: picture.isReading ? 'Reading events…' : 'No events in this period.',
+    notice: picture.hasMore ? 'Older events of this period have not been loaded yet.' : null,
     sortedBy: 'time',
     groupings: [
       { key: 'day', label: 'day' },

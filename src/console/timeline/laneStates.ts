@@ -36,7 +36,7 @@ export function laneState({ kind, subject, state, node }: LaneState): StateView 
     case 'rule':
       // So the record words what was not reported.
       return stateView(
-        plainText(state.replaceAll('not told', 'not reported'), 420),
+        plainText(state.replaceAll('not reported', 'not reported'), 420),
         'calm',
         'law',
         'What the rule or group says.',
@@ -65,7 +65,7 @@ function downWithNode(node: string | null): StateView {
 function removedState(kind: FleetEventKind | 'unknown'): StateView {
   return kind === 'service'
     ? stateView('not in HA', 'off', 'remove', 'It left HA, which says nothing about the guest.')
-    : stateView('removed', 'off', 'circle-slash', 'It is not there any more.');
+    : stateView('removed', 'off', 'circle-slash', 'It no longer exists.');
 }
 
 function wantedState(state: string): StateView {
@@ -190,7 +190,7 @@ function readingState(state: string): StateView {
         'The cluster did not answer, which says nothing about how it was.',
       );
     case 'paused':
-      return stateView('not watched', 'unknown', 'debug-pause', 'Nobody asked, so nothing was read.');
+      return stateView('not watched', 'unknown', 'debug-pause', 'No console was open, so nothing was read.');
     default:
       return unlistedState(state);
   }

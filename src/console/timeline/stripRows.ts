@@ -38,7 +38,7 @@ export function stripRows(input: StripRowsInput): {
     notice:
       left === 0
         ? null
-        : `${plural(left, 'more guest')} had events; the table has them all. Choose a guest or a shorter time.`,
+        : `${plural(left, 'more guest')} had events; the table has them all. Choose a guest or a shorter period.`,
   };
 }
 

@@ -29,7 +29,7 @@ export interface StripInput {
 const sharpMs = 60_000;
 
 const unknownWhen = stateView('changed, unknown when', 'unknown', 'question', 'Seen only afterwards.');
-const notRecorded = stateView('not recorded', 'unknown', 'question', 'The record does not go back so far.');
+const notRecorded = stateView('not recorded', 'unknown', 'question', 'The record does not go back that far.');
 const notWatched = stateView('not known', 'unknown', 'question', 'The cluster was not read then.');
 const notReported = stateView('not reported', 'unknown', 'question', 'This was not reported.');
 
@@ -141,7 +141,7 @@ const mostSpoken = 12;
 
 /** "pve3: online until 12:03:14, lost until 12:05:20, then online". */
 export function stripText(label: string, segments: readonly StripSegment[], nowMs: number): string {
-  if (segments.length === 0) return `${label}: not there in this time`;
+  if (segments.length === 0) return `${label}: not present in this period`;
   const spoken = segments.slice(-mostSpoken);
   const left = segments.length - spoken.length;
   const parts = spoken.map((segment, index) =>

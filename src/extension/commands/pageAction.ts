@@ -108,7 +108,7 @@ async function runConnectionVerb(
       }
       const answer = await askModal(
         `Read ${endpoint === undefined ? setting.name : `${setting.name} at ${endpoint}`} without checking its certificate?`,
-        'Anyone on the way could read the key. The status stays marked "not verified".',
+        'Anybody in between could read the key. The status stays marked "not verified".',
         turnOff,
       );
       if (answer === turnOff) await services.registry.save(unverified);

@@ -130,7 +130,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     const node = id === null ? null : (model.guest(id)?.node ?? model.resource(id)?.node ?? null);
     const clusterId = id === null ? undefined : model.clusterIdOf(id);
     if (clusterId === undefined) return;
-    if (node === null) throw new OperatorError('The node of this is not reported, so it cannot be shown.');
+    if (node === null) throw new OperatorError('Its node is not reported, so it cannot be revealed.');
     await treeView.reveal(model.nodeId(clusterId, node));
   });
   on('proxbox.row.revealInTree', async (argument) => {

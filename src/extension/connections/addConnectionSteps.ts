@@ -53,7 +53,7 @@ export const kindStep: Step = async (draft, position) =>
 export const aggregatorAddressStep: Step = async (draft, position) =>
   settle(
     await askText(position, {
-      prompt: 'Address of the aggregator; a pasted URL is taken apart.',
+      prompt: 'Address of the aggregator; you can paste a URL.',
       placeholder: 'aggregator.example.net:8800',
       value: draft.host === '' ? '' : `${draft.host}:${draft.port}`,
       check: (text) => addressFault(parseTypedAddress(text)),
@@ -98,7 +98,7 @@ export const verifySslStep: Step = async (draft, position) =>
         },
         off: {
           label: 'Do not verify',
-          description: 'anybody on the way could read the key; stays marked "not verified"',
+          description: 'anybody in between could read the key; stays marked "not verified"',
           value: false,
         },
       }),

@@ -208,7 +208,7 @@ async function applyChoice(
       const connect = 'Connect Unverified';
       const answer = await askModal(
         'Connect without checking the certificate?',
-        'Anyone on the way could read the key. The status stays marked "not verified".',
+        'Anybody in between could read the key. The status stays marked "not verified".',
         connect,
       );
       if (answer === connect) chooseTls(draft, { verifySsl: false }, offeredBy(draft, error));

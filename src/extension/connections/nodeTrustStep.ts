@@ -62,9 +62,9 @@ function questionOf({ name }: ProbedCluster, { nodes, error }: ClusterAddresses)
     error === null
       ? ''
       : error.code === 'forbidden'
-        ? ' The token lacks Sys.Audit on /, so not all is known of them.'
-        : ' Not all could be read of them.';
-  return `${plainText(name, 40)} has ${plural(nodes.length, 'node')}. How do they prove who they are?${lack}`;
+        ? ' The token lacks Sys.Audit on /, so some details are missing.'
+        : ' Some details could not be read.';
+  return `${plainText(name, 40)} has ${plural(nodes.length, 'node')}. How should they be verified?${lack}`;
 }
 
 function choicesFor(

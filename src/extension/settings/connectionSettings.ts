@@ -17,7 +17,7 @@ export const hostSchema = z
   .max(253)
   .regex(/^[^\s/?#@]+$/, 'give a host name or address without scheme, path or user')
   .refine((host) => URL.canParse(connectionUrl({ host, port: 1, useHttps: true })), {
-    error: 'this is no host name or address; a port goes into "port"',
+    error: 'this is not a host name or address; a port goes into "port"',
   });
 export const portSchema = z.number().int().min(1).max(65535);
 
@@ -76,7 +76,7 @@ export const connectionSettingSchema = z.discriminatedUnion('kind', [
     .refine(({ useHttps, fingerprint }) => useHttps || fingerprint === undefined, {
       path: ['fingerprint'],
       error:
-        'a pinned certificate needs "useHttps"; without HTTPS nothing checks it and the key travels readable',
+        'a pinned certificate needs "useHttps"; without HTTPS nothing checks it and the key is sent unencrypted',
     }),
 ]);
 export type ConnectionSetting = z.infer<typeof connectionSettingSchema>;

@@ -63,7 +63,7 @@ describe('failed tasks', () => {
     const { page, asked } = await open('node:demo.prod/pve2', { tasks: [] });
     assert.deepEqual([asked[0]?.cluster, asked[0]?.node], ['prod', 'pve2']);
     assert.equal(page.build(builtAtMs).title, 'Failed tasks on pve2');
-    assert.equal(table(page).empty, 'No task failed in this time.');
+    assert.equal(table(page).empty, 'No task failed in this period.');
     void page.handle({ kind: 'input', name: 'range', value: 'week' });
     void page.handle({ kind: 'input', name: 'cluster', value: 'all' });
     void page.handle({ kind: 'input', name: 'range', value: 'century' });

@@ -57,7 +57,7 @@ describe('surviving the loss of any one node', () => {
       [tight.label, tight.badge, tight.tone],
       ['short of memory (pve1 without pve3)', 'short of memory without pve3', 'warn'],
     );
-    assert.deepEqual(tight.stranded, ['pve1 gets short of memory without pve3.']);
+    assert.deepEqual(tight.stranded, ['pve1 runs short of memory without pve3.']);
     const gaveUp = service(103, 'pve3', { crmState: 'error', state: 'error' });
     const state = stateOf(pictureWith({ resources: [service(101, 'pve1'), gaveUp] }));
     assert.equal(state.label, 'no (pve3: 1 guest cannot start elsewhere)');
@@ -225,7 +225,7 @@ describe('the picture of a loss', () => {
   const page = (fields: Partial<ClusterPicture>, ...lost: string[]) =>
     failureAnswer(pictureWith(fields), 'prod', lost);
 
-  it('calls no node fine that is off, or that gets short of memory', () => {
+  it('calls no node fine that is off, or that runs short of memory', () => {
     const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((name) =>
       buildNode(name, {
         online: name !== 'pve5',

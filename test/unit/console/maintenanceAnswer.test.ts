@@ -40,7 +40,7 @@ describe('the page of a node to be taken out of service', () => {
       resources: [service(103, 'pve3'), service(104, 'pve3')],
       guests: [guest(103, 'pve3'), guest(104, 'pve3'), guest(200, 'pve3', { haManaged: 'notManaged' })],
     });
-    assert.match(shown.verdict, /^pve3 cannot be taken out of service as things are\./);
+    assert.match(shown.verdict, /^pve3 cannot be taken out of service now\./);
     assert.doesNotMatch(shown.verdict, /ha-manager/);
     assert.deepEqual(
       shown.fates.map(({ id, state }) => [id, state.label]),

@@ -252,7 +252,7 @@ describe('strips', () => {
       stripText('pve3', list, builtAtMs),
       /^pve3: online until .*\d\d:\d\d:\d\d, lost until .*\d\d:\d\d:\d\d, then online$/,
     );
-    assert.equal(stripText('pve3', [], builtAtMs), 'pve3: not there in this time');
+    assert.equal(stripText('pve3', [], builtAtMs), 'pve3: not present in this period');
   });
 
   it('have an axis with few round marks', () => {

@@ -66,7 +66,7 @@ describe('the setting of NetBox', () => {
     assert.equal(parseNetBoxSetting({}), null);
     assert.match(JSON.stringify(parseNetBoxSetting({ host: 'a', overwrite: { vm_nmae: true } })), /vm_nmae/);
     assert.match(JSON.stringify(parseNetBoxSetting({ host: 'https://a' })), /host: give a host name/);
-    assert.match(JSON.stringify(parseNetBoxSetting({ host: 'a:b:c' })), /host: this is no host name/);
+    assert.match(JSON.stringify(parseNetBoxSetting({ host: 'a:b:c' })), /host: this is not a host name/);
     const pinned = { host: 'a', useHttps: false, fingerprint: Array(32).fill('AB').join(':') };
     assert.match(JSON.stringify(parseNetBoxSetting(pinned)), /fingerprint: .* only be pinned with https/);
   });
@@ -234,7 +234,7 @@ describe('connection settings', () => {
   it('name every fault of a connection of which no cluster can be used', () => {
     assert.match(
       parseConnectionSettings([proxmox(cluster('bad', '%zz'))]).problems[0]?.message ?? '',
-      /^clusters\.0\.endpoints\.0\.host: this is no host name/,
+      /^clusters\.0\.endpoints\.0\.host: this is not a host name/,
     );
   });
   it('refuse a list that is none with one message', () => {

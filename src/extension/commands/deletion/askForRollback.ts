@@ -41,7 +41,7 @@ export async function askForRollback(views: WriteViews, pages: ConsolePages, gue
   const reason = await askLine({
     title: `Ask to Roll Back ${who} to ${chosen.label}`,
     prompt:
-      'Why? The second person reads this, and it stays in the journal. Nothing happens before they agree.',
+      'Why? The second person reads this, and it stays in the journal. Nothing happens until they approve.',
     validateInput: (text) => (text.trim().length <= 255 ? null : 'Enter at most 255 characters.'),
   });
   if (reason === undefined) return;
@@ -57,7 +57,7 @@ export async function askForRollback(views: WriteViews, pages: ConsolePages, gue
     });
     // The editor names the frame of a page once, so the page has to know what it is about.
     await views.desk.refresh();
-    void showInfo(`${guestLabel(request)}: asked for. Somebody else has to agree.`);
+    void showInfo(`${guestLabel(request)}: requested. Somebody else has to approve it.`);
     await pages.open('proxbox.deletion', aboutDeletion({ connectionId: setting.id, requestId: request.id }));
   } catch (error) {
     throw new OperatorError(intentSentence(error, setting.name));

@@ -10,6 +10,9 @@ export async function removeDemo({ registry }: Services): Promise<void> {
 export async function offerToRemoveDemo(services: Services): Promise<void> {
   if (!services.registry.settings.some(({ kind }) => kind === 'demo')) return;
   const remove = 'Remove Demo';
-  const answer = await showInfo('Simulated clusters stand beside your own, marked "demo".', remove);
+  const answer = await showInfo(
+    'The simulated clusters are still listed beside your own, marked "demo".',
+    remove,
+  );
   if (answer === remove) await removeDemo(services);
 }

@@ -54,5 +54,7 @@ async function callSimulator(
 }
 
 function notRunning(): OperatorError {
-  return new OperatorError('Demo: the simulated clusters do not run. Turn the demo connection on first.');
+  return new OperatorError(
+    'Demo: the simulated clusters are not running. Turn the demo connection on first.',
+  );
 }

@@ -39,7 +39,7 @@ async function pickNodes(model: FleetModel, called: string | null): Promise<read
   const nodes = [...model.index(clusterId).ids.node];
   if (nodes.length === 0)
     throw new OperatorError(
-      `${model.cluster(clusterId)?.name ?? 'This cluster'}: its nodes are not known yet, so nothing can be foreseen.`,
+      `${model.cluster(clusterId)?.name ?? 'This cluster'}: its nodes have not been read yet, so nothing can be predicted.`,
     );
   const chosen = await chooseSome(
     nodes.map((id) => ({ id, label: model.node(id)?.name ?? id })),

@@ -13,7 +13,7 @@ export async function checkMaintenance(
   const called = knownRecordId(model, argument) ?? '';
   const id =
     model.node(called) === undefined
-      ? (await pickBySearch(model, 'is:node', 'Which node is to be taken out of service?'))?.id
+      ? (await pickBySearch(model, 'is:node', 'Take which node out of service?'))?.id
       : called;
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);

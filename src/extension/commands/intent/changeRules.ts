@@ -34,7 +34,7 @@ export async function changeRules(views: WriteViews): Promise<void> {
     );
   const row = await chooseOne(approvalRuleRows(settings), {
     title: `Approval Rules of ${name}`,
-    placeHolder: 'They hold for everyone on this server. Which one should change?',
+    placeHolder: 'They apply to everyone on this server. Which one should change?',
   });
   const change = row === undefined ? undefined : await changeOf(row.rule, settings, server.name);
   if (change === undefined) return;
@@ -62,7 +62,7 @@ async function changeOf(
     case 'ttl': {
       const text = await askLine({
         title: 'Time to Decide',
-        prompt: 'After how many days without a decision is a deletion rejected?',
+        prompt: 'After how many days without a decision does a request expire?',
         value: String(settings.intent_deletion_request_ttl_days ?? ''),
         validateInput: ttlFault,
       });

@@ -26,7 +26,8 @@ async function pickTask(write: WriteFeature): Promise<TaskAddress | undefined> {
       address,
     })),
   );
-  if (items.length === 0) throw new OperatorError('No run and no deletion has begun a task in Proxmox yet.');
+  if (items.length === 0)
+    throw new OperatorError('No run and no deletion has started a task in Proxmox yet.');
   const placeHolder = 'Show the log of which task?';
   return (await chooseOne(items, { placeHolder }))?.address;
 }

@@ -20,7 +20,7 @@ export async function pickDocument(
   const open = workbench.documents.sessionOf(await vscode.workspace.openTextDocument(uri));
   if (open === null)
     throw new OperatorError(
-      `${path.posix.basename(uri.path)} is no intent document. Their names end in .proxbox-intent.yaml or .proxbox-intent.json.`,
+      `${path.posix.basename(uri.path)} is not an intent document. Their names end in .proxbox-intent.yaml or .proxbox-intent.json.`,
     );
   return open;
 }
@@ -42,7 +42,7 @@ async function pickedUri(placeholder: string): Promise<vscode.Uri | undefined> {
   const files = await vscode.workspace.findFiles(intentFileGlob, undefined, mostFiles);
   if (files.length === 0)
     throw new OperatorError(
-      'No intent document is in this workspace. Make one with Proxbox: New Intent Document.',
+      'This workspace has no intent document. Create one with Proxbox: New Intent Document.',
     );
   const items = files
     .map((uri) => ({

@@ -46,7 +46,7 @@ async function chooseConnection({ session }: OpenIntent): Promise<boolean> {
       description: connection.name,
       connectionId: connection.id,
     })),
-    { placeHolder: 'Several connections have this cluster. Plan over which?' },
+    { placeHolder: 'Several connections have this cluster. Plan through which one?' },
   );
   if (chosen === undefined) return false;
   session.chooseConnection(chosen.connectionId);

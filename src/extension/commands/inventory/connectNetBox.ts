@@ -114,7 +114,7 @@ const trustStep =
       { label: 'Verify SSL', description: 'the certificate must be trusted', value: 'verified' },
       {
         label: 'Do not verify',
-        description: 'anybody on the way could read the token',
+        description: 'anybody in between could read the token',
         value: 'notVerified',
       },
     ]);

@@ -6,5 +6,5 @@ import { knownRecordId } from '../knownRecord.ts';
 /** Says what cannot be done to a row now, and why. */
 export async function explainOff({ model }: Services, argument: unknown): Promise<void> {
   const sentences = offSentences(model, knownRecordId(model, argument) ?? '');
-  await showWarning(sentences.length === 0 ? 'Nothing is off any more.' : sentences.join(' '));
+  await showWarning(sentences.length === 0 ? 'These actions are available again.' : sentences.join(' '));
 }

@@ -40,7 +40,7 @@ export function askForHaOptions(model: FleetModel, clusterId: string): Asked {
           description: `${state === now ? 'as it is · ' : ''}${wishWords[state]}`,
           state,
         })),
-        { placeHolder: `What is HA to do with ${whom(guests)}?` },
+        { placeHolder: `What should HA do with ${whom(guests)}?` },
       );
       return chosen === undefined ? undefined : { state: chosen.state };
     },
@@ -52,13 +52,13 @@ export function askForHaOptions(model: FleetModel, clusterId: string): Asked {
         [
           {
             key: 'max_restart',
-            label: 'Max. restart',
+            label: 'Max restart',
             description: reported(now?.maxRestart),
             detail: restartHint,
           },
           {
             key: 'max_relocate',
-            label: 'Max. relocate',
+            label: 'Max relocate',
             description: reported(now?.maxRelocate),
             detail: relocateHint,
           },
@@ -126,7 +126,7 @@ async function askForSetting(
     }
     default: {
       const value = await askLine({
-        title: key === 'max_restart' ? 'Max. restart' : 'Max. relocate',
+        title: key === 'max_restart' ? 'Max restart' : 'Max relocate',
         prompt: key === 'max_restart' ? restartHint : relocateHint,
         value: reported(key === 'max_restart' ? now?.maxRestart : now?.maxRelocate),
         validateInput: (text) =>

@@ -46,7 +46,7 @@ export async function askNodes(
   const nodes = chosen.map(({ label }) => present.find(({ name }) => name === label) ?? { name: label });
   if (nodes.length === 1) return nodes;
   const text = await askLine({
-    title: 'Which of Them First?',
+    title: 'Node Priorities',
     prompt: `A higher number is preferred, as in ${nodes[0]?.name}:2. Without numbers all are equal.`,
     value: nodesText(nodes),
     validateInput: (typed) => {

@@ -84,7 +84,7 @@ async function newRule(
   clusterId: string,
   rows: readonly string[],
 ): Promise<RuleDraft | undefined> {
-  const kind = await pickOne(ruleKinds, 'What is the rule to do with its guests?');
+  const kind = await pickOne(ruleKinds, 'What should the rule do with its guests?');
   if (kind === undefined) return undefined;
   const called = rows.flatMap(
     (id) => (model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? ''))?.sid ?? [],

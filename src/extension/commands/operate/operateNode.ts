@@ -59,7 +59,7 @@ export async function operateNode(
   const rows = rowIdsOf(argument, all).flatMap((row) => knownRecordId(model, row) ?? []);
   const selected = rows.filter((id) => model.node(id) !== undefined);
   if (stops !== null && selected.length > 1)
-    throw new OperatorError(`${title}: one at a time. Look how the cluster is before the next one.`);
+    throw new OperatorError(`${title}: one at a time. Check the cluster before the next one.`);
   const chosen = await chooseNode(views, argument, `${title}: which one?`, title, verb);
   if (chosen === undefined) return;
   const { node, connection, cluster, clusterId } = chosen;
@@ -141,7 +141,8 @@ async function chooseDown(node: string, undecided: readonly DrainStep[]): Promis
     })),
     {
       title: `Drain ${node}`,
-      placeHolder: 'Where these can go is not known. Shut down which of them? The others keep running here.',
+      placeHolder:
+        'No target node is known for these. Which should be shut down? The others keep running here.',
     },
   );
   return chosen?.map(({ vmid }) => vmid);

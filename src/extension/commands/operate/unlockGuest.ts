@@ -19,7 +19,7 @@ export async function unlockGuest({ model }: Services, guestId: string): Promise
   const button = 'Open Terminal';
   const chosen = await askModal(
     `${changeLabel(guest)} is locked: ${plainText(lock, 40)}`,
-    `${lockReason(lock)} Unlock it only when no task works on it any more.`,
+    `${lockReason(lock)} Unlock it only when no task is working on it.`,
     button,
   );
   if (chosen !== button) return;

@@ -16,7 +16,7 @@ export function editFilter(services: Services): void {
   const pick = vscode.window.createQuickPick<vscode.QuickPickItem & { readonly flag: Flag }>();
   const before = services.tree.filter;
   pick.title = 'Filter Clusters';
-  pick.placeholder = 'Words that a row must hold';
+  pick.placeholder = 'Words that a row must contain';
   pick.canSelectMany = true;
   pick.ignoreFocusOut = true;
   pick.value = before.text;

@@ -79,7 +79,7 @@ describe('the page that foresees', () => {
 
   it('says that it knows nothing of a cluster that is not there, and is not opened about nonsense', () => {
     const page = openAbout('["cluster:demo.gone",["pve1"]]');
-    assert.match(page === null ? '' : pageText(page.build(0)), /so nothing can be foreseen/);
+    assert.match(page === null ? '' : pageText(page.build(0)), /so nothing can be predicted/);
     page?.dispose();
     for (const nonsense of ['', '{}', '["x"]', 'cluster:demo.prod'])
       assert.equal(openAbout(nonsense), null, nonsense);

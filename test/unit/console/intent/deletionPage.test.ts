@@ -147,7 +147,10 @@ describe('page of a deletion request', () => {
     const { what, why, next } = banner({}) ?? {};
     assert.deepEqual([what, why], ['Not destroyed yet. The approval stands.', error]);
     assert.match(next ?? '', /^Execute it/);
-    assert.match(banner({ executed_by: 'tom', executed_at: 1 })?.next ?? '', /^The server goes on by itself/);
+    assert.match(
+      banner({ executed_by: 'tom', executed_at: 1 })?.next ?? '',
+      /^The server continues by itself/,
+    );
     assert.equal(page({ request: requestWith({ state: 'approved' }) }).banners.length, 0);
   });
 
@@ -188,8 +191,8 @@ describe('page of a deletion request', () => {
       /has changed .*\(name\).*ask again/,
     );
     assert.match(obstacle({ live: 'changed', changes }) ?? '', /has changed/, 'a server that does not tell');
-    assert.match(obstacle({ live: 'replaced' }) ?? '', /is not the guest that it was/);
-    assert.match(obstacle({ live: 'gone' }) ?? '', /not there any more/);
+    assert.match(obstacle({ live: 'replaced' }) ?? '', /is another guest now/);
+    assert.match(obstacle({ live: 'gone' }) ?? '', /no longer exists/);
     assert.match(obstacle({ live: 'unknown' }) ?? '', /could not be compared/);
     assert.match(obstacle({ live: 'word of tomorrow' }) ?? '', /could not be compared/);
   });
@@ -219,7 +222,7 @@ describe('page of a deletion request', () => {
     assert.match(texts.now, /^cores: 4$/m);
     assert.match(texts.now, /^scsi0: /m);
     const gone = comparisonTexts(requestWith(), compared({ live: 'gone' }));
-    assert.match(gone.now, /not there any more/);
+    assert.match(gone.now, /no longer exists/);
     assert.doesNotMatch(gone.now, /scsi0/);
   });
 

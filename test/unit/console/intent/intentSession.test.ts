@@ -90,11 +90,11 @@ describe('an intent document from plan to run', () => {
   it('shows the last plan, marked, while the document has a fault', async () => {
     await opened.session.makePlan();
     opened.session.setText(documentText.replace('vmid: 140', 'vmid 140'));
-    assert.deepEqual(short(), ['document has faults']);
+    assert.deepEqual(short(), ['document has errors']);
     assert.equal(page().header.freshness.label, 'last good plan');
     assert.equal(page().groups.flatMap(({ rows }) => rows).length, 3);
     assert.match(page().header.banners[0]?.why ?? '', /^Line 6: /);
-    assert.equal(page().planAgain?.off, 'document has faults');
+    assert.equal(page().planAgain?.off, 'document has errors');
     opened.session.setText(documentText);
     assert.deepEqual(short(), []);
   });
@@ -177,9 +177,9 @@ describe('an intent document from plan to run', () => {
   it('is off when nothing is left to apply, and tells what is not in force yet', async () => {
     const waits = { code: 'waits_for_restart', verdict: 'warning', message: 'cores is saved already.' };
     for (const [verdict, sentence] of [
-      [wireVerdict(0, 'update', 101, { no_change: true }), /^Everything is as the document wants it/],
+      [wireVerdict(0, 'update', 101, { no_change: true }), /^The cluster already matches the document/],
       [wireVerdict(0, 'update', 101, { no_change: true, findings: [waits] }), /waits for the next start/],
-      [wireVerdict(0, 'delete', 105, { no_change: true }), /its request says how it stands/],
+      [wireVerdict(0, 'delete', 105, { no_change: true }), /its request shows the state/],
     ] as const) {
       opened.port.planReply = buildPlan({ verdicts: [verdict] });
       await opened.session.makePlan();
@@ -308,7 +308,7 @@ describe('an intent document from plan to run', () => {
     const follower = await opened.session.apply();
     await Promise.all([follower.cancelRest(), follower.cancelRest()]);
     assert.deepEqual(opened.port.cancelled, ['run-1']);
-    assert.equal(page().run?.cancel?.off, 'items not begun are left out');
+    assert.equal(page().run?.cancel?.off, 'changes not started are skipped');
   });
 
   it('loses nothing when the server refuses', async () => {

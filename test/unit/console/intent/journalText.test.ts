@@ -51,6 +51,6 @@ describe('the journal as a text', () => {
 
   it('says that older entries exist, and that nothing was done', () => {
     assert.match(journalText({ connectionName: 'x', entries: [entry({})], isCut: true }), /Older entries/);
-    assert.deepEqual(entriesOf([]), ['Nothing was done through this server yet.']);
+    assert.deepEqual(entriesOf([]), ['Nothing has been done through this server yet.']);
   });
 });

@@ -116,7 +116,7 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
       ['node: pve2', 'node: *home', '*home → Nothing above is named &home.'],
       ['guests:', 'guests: &all\n  - *all', '*all → *all would contain itself.'],
       ['name: web-4', 'name: !secret web-4', '!secret → Unresolved tag: !secret.'],
-      ['name: web-4', 'node: pve1', 'node → "node" stands twice in the same place. Only one can count.'],
+      ['name: web-4', 'node: pve1', 'node → "node" appears twice in the same place. Remove one.'],
       [
         'reason: decommissioned\n',
         'reason: decommissioned\n---\nversion: 1\n',

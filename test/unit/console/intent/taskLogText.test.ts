@@ -57,7 +57,7 @@ describe('the log of a task', () => {
     assert.match(taskLogText(log({ left_out: 'beginning' }), 'x'), /beginning is left out/);
     assert.match(taskLogText(log({ left_out: 'end' }), 'x'), /more than could be read/);
     assert.match(taskLogText(log({ left_out: 7 }), 'x'), /Whether lines are missing/);
-    assert.match(taskLogText(log({ lines: [] }), 'x'), /wrote nothing/);
+    assert.match(taskLogText(log({ lines: [] }), 'x'), /No output so far/);
   });
 
   it('keeps control characters of a task out of the text', () => {

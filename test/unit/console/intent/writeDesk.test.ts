@@ -71,7 +71,7 @@ describe('the desk that reads the write side', () => {
     await desk.refresh();
     assert.equal(server.asked, 1);
     assert.equal(desk.request('api', 42)?.vmid, 105);
-    assert.match(desk.picture('api')?.failure ?? '', /cannot be read now; this is what was known last/);
+    assert.match(desk.picture('api')?.failure ?? '', /cannot be read now; this is the last known state/);
   });
 
   it('keeps the last picture with the reason when a reading fails', async () => {

@@ -82,7 +82,7 @@ describe('what an order to HA means', () => {
     };
     assert.equal(stops('migrate_with_ha', {}), null);
     assert.match(stops('migrate_with_ha', { kind: 'lxc' }) ?? '', /shut down, moved and started again/);
-    assert.match(stops('relocate_with_ha', {}) ?? '', /services are away/);
+    assert.match(stops('relocate_with_ha', {}) ?? '', /services are down meanwhile/);
     assert.equal(stops('relocate_with_ha', { status: 'stopped' }), null);
   });
 
