@@ -26,12 +26,17 @@ export function activeAfter(
   activeId: string | null,
   after: readonly SearchHit[],
 ): string | null {
-  const present = new Set(after.map(({ id }) => id));
+  const present = new Map(after.map((hit) => [subjectOf(hit), hit]));
+  const isPresent = (hit: SearchHit): boolean => present.has(subjectOf(hit));
   const index = before.findIndex(({ id }) => id === activeId);
   if (index === -1) return after[0]?.id ?? null;
-  const following = before.slice(index).find(({ id }) => present.has(id));
-  const preceding = before.slice(0, index).findLast(({ id }) => present.has(id));
-  return (following ?? preceding ?? after[0])?.id ?? null;
+  const nearest = before.slice(index).find(isPresent) ?? before.slice(0, index).findLast(isPresent);
+  return (nearest === undefined ? after[0] : present.get(subjectOf(nearest)))?.id ?? null;
+}
+
+/** A guest is listed by its own row or by that of its HA resource, whichever is worse off at the moment. */
+function subjectOf({ id, target }: SearchHit): string {
+  return target.kind === 'guest' ? target.guestId : id;
 }
 
 /**

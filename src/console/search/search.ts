@@ -49,7 +49,7 @@ export interface SearchTerm {
 
 /**
  * Takes a query apart: words, "quoted words", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `is:ha`,
- * `is:problem`, `is:down`, and `!` before any of them. A colon in other words is part of the word, so `vm:105` looks for that id.
+ * `is:problem`, `is:down`, `is:running`, `is:stopped`, and `!` before any of them. A colon in other words is part of the word, so `vm:105` looks for that id.
  */
 export function parseQuery(query: string): readonly SearchTerm[] {
   const terms: SearchTerm[] = [];
@@ -64,7 +64,8 @@ export function parseQuery(query: string): readonly SearchTerm[] {
 }
 
 /**
- * Everything that fits a query; without one, every problem. Exact ids first, then prefixes, then problems.
+ * Everything that fits a query; without one, every problem. Exact ids first, then prefixes, then problems, the worst first. A guest
+ * and its HA resource are listed once, as the one that is worse off.
  *
  * @param addresses those that were found for the query, by id of the guest.
  * @param whyOff what stands against choosing an object. Those that cannot be chosen stand last; where a button helps they can.
@@ -79,11 +80,16 @@ export function searchFleet(
   const terms = parseQuery(query);
   const asksDown = terms.some(({ key, value }) => key === 'is' && value === 'down');
   const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
-  const found: { readonly id: string; readonly entry: ClusterEntry; readonly rank: number }[] = [];
+  const found: Found[] = [];
   for (const entry of model.clusters()) {
     const clusterCandidate = candidateOfCluster(model, entry, nowMs);
     if (clusterCandidate !== undefined && matches(clusterCandidate, terms))
-      found.push({ id: entry.id, entry, rank: rankOf(clusterCandidate, words) });
+      found.push({
+        id: entry.id,
+        entry,
+        rank: rankOf(clusterCandidate, words),
+        severity: clusterCandidate.severity,
+      });
     const index = model.index(entry.id);
     const down = asksDown ? downIn(model, entry.id) : new Set<string>();
     for (const kind of memberKinds) {
@@ -98,13 +104,14 @@ export function searchFleet(
             id,
             entry,
             rank: rankOf(candidate, words) + (whyOff(id)?.remedy === null ? offRank : 0),
+            severity: candidate.severity,
           });
       }
     }
   }
   const inEmpty = terms.length === 0;
-  const kept = inEmpty ? found.filter(({ rank }) => rank <= problemRank) : found;
-  kept.sort((a, b) => a.rank - b.rank || (a.id < b.id ? -1 : 1));
+  const kept = withoutTwins(model, inEmpty ? found.filter(({ rank }) => rank <= problemRank) : found);
+  kept.sort((a, b) => a.rank - b.rank || b.severity - a.severity || (a.id < b.id ? -1 : 1));
   return {
     hits: kept
       .slice(0, hitLimit)
@@ -113,6 +120,29 @@ export function searchFleet(
     total: kept.length,
     hint: hintFor(kept.length, inEmpty),
   };
+}
+
+interface Found {
+  readonly id: string;
+  readonly entry: ClusterEntry;
+  readonly rank: number;
+  readonly severity: number;
+}
+
+/** Leaves out an HA resource where its guest was found too, or the guest where the resource is worse off. */
+function withoutTwins(model: FleetModel, found: readonly Found[]): Found[] {
+  const byId = new Map(found.map((one) => [one.id, one]));
+  for (const resource of found) {
+    const vmid = resource.id.startsWith('ha:') ? model.resource(resource.id)?.vmid : null;
+    const guest = vmid == null ? undefined : byId.get(model.guestId(resource.entry.id, vmid));
+    if (guest !== undefined) byId.delete(resource.severity > guest.severity ? guest.id : resource.id);
+  }
+  return [...byId.values()];
+}
+
+/** How bad a problem is; 0 for what is none. */
+function severityOf({ tone }: StateView): number {
+  return Math.max(0, toneRank[tone] - toneRank.warn + 1);
 }
 
 /** Guests of a cluster that should run and do not. */
@@ -135,7 +165,7 @@ function hintFor(total: number, isEmptyQuery: boolean): string | null {
   if (total > 0) return null;
   return isEmptyQuery
     ? 'No problems. Type to search.'
-    : 'Nothing matches. Filters: state: cluster: node: is:ha is:problem';
+    : 'Nothing matches. Filters: state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped';
 }
 
 interface Candidate {
@@ -150,7 +180,7 @@ interface Candidate {
   readonly tags: readonly string[];
   readonly pool: string | null;
   readonly flags: ReadonlySet<string>;
-  readonly problem: boolean;
+  readonly severity: number;
 }
 
 function candidateOfCluster(model: FleetModel, entry: ClusterEntry, nowMs: number): Candidate | undefined {
@@ -158,7 +188,7 @@ function candidateOfCluster(model: FleetModel, entry: ClusterEntry, nowMs: numbe
   if (context === undefined) return undefined;
   const state = clusterState(model, context, entry.id);
   const name = entry.record.name.toLowerCase();
-  const problem = toneRank[state.tone] >= toneRank.warn;
+  const severity = severityOf(state);
   return {
     kind: 'cluster',
     names: [name],
@@ -168,8 +198,8 @@ function candidateOfCluster(model: FleetModel, entry: ClusterEntry, nowMs: numbe
     node: null,
     tags: [],
     pool: null,
-    flags: new Set(['cluster', ...(problem ? ['problem'] : [])]),
-    problem,
+    flags: new Set(['cluster', ...(severity > 0 ? ['problem'] : [])]),
+    severity,
   };
 }
 
@@ -187,15 +217,18 @@ function candidateOf(
   const guest = kind === 'guest' ? model.guest(id) : undefined;
   const storage = kind === 'storage' ? model.storage(id) : undefined;
   const named = node ?? resource ?? guest ?? storage ?? model.rule(id) ?? model.group(id);
-  const problem = toneRank[base.tone] >= toneRank.warn;
+  const severity = severityOf(base);
   const flags = new Set<string>([kind]);
-  if (problem) flags.add('problem');
+  if (severity > 0) flags.add('problem');
   if (isDown) flags.add('down');
   if (kind === 'ha' || guest?.haManaged === 'managed') flags.add('ha');
   if (guest?.template === true) flags.add('template');
   if (kind === 'node' || guest?.template === false) flags.add('console');
   if (resource?.kind === 'vm' || guest?.kind === 'qemu') flags.add('vm');
   if (resource?.kind === 'ct' || guest?.kind === 'lxc') flags.add('ct');
+  // Proxmox calls a template stopped, and nobody looks for one by that.
+  const status = guest?.template === true ? null : guest?.status;
+  if (status === 'running' || status === 'stopped') flags.add(status);
   const numbers = resource?.vmid ?? guest?.vmid ?? null;
   const sid = resource?.sid ?? (guest === undefined ? null : sidOf(guest));
   return {
@@ -204,7 +237,7 @@ function candidateOf(
       .filter((name) => name !== null)
       .map((name) => name.toLowerCase()),
     haystack: address === undefined ? haystackOf(model, id) : `${haystackOf(model, id)}\n${address}`,
-    states: [base.label, resource?.state, resource?.crmState, guest?.status, node?.haState, node?.status]
+    states: [base.label, resource?.state, resource?.crmState, status, node?.haState, node?.status]
       .filter((word) => word !== null && word !== undefined)
       .map((word) => word.toLowerCase()),
     cluster: clusterWords(entry),
@@ -212,7 +245,7 @@ function candidateOf(
     tags: (guest?.tags ?? []).map((tag) => tag.toLowerCase()),
     pool: guest?.pool?.toLowerCase() ?? null,
     flags,
-    problem,
+    severity,
   };
 }
 
@@ -257,10 +290,10 @@ function asOff(found: SearchHit, why: OperateRefusal | null): SearchHit {
 }
 
 /** 0 exact identity, 1 prefix, 2 problem, 3 the rest. */
-function rankOf({ names, problem }: Candidate, words: readonly string[]): number {
+function rankOf({ names, severity }: Candidate, words: readonly string[]): number {
   if (words.some((word) => names.includes(word))) return 0;
   if (words.some((word) => names.some((name) => name.startsWith(word)))) return 1;
-  return problem ? problemRank : 3;
+  return severity > 0 ? problemRank : 3;
 }
 
 function toHit(
@@ -312,7 +345,6 @@ function hit(
   state: StateView,
   target: RowTarget,
 ): SearchHit {
-  const isProblem = toneRank[state.tone] >= toneRank.warn;
   return {
     id,
     label: iconFreeText(label),
@@ -322,9 +354,10 @@ function hit(
         .map((fact) => nameText(fact))
         .join(' · '),
     ),
-    detail: isProblem
-      ? iconFreeText([state.explanation, state.nextStep].filter((part) => part !== null).join(' '))
-      : null,
+    detail:
+      severityOf(state) > 0
+        ? iconFreeText([state.explanation, state.nextStep].filter((part) => part !== null).join(' '))
+        : null,
     isOff: false,
     icon: state.icon === 'blank' ? null : state.icon,
     state,

@@ -23,7 +23,7 @@ describe('a search that is renewed', () => {
     assert.equal(sameHits(after, hits(bench)), false);
   });
 
-  it('keeps the active hit wherever it moves', () => {
+  it('keeps the active hit wherever it moves, also when its HA resource takes its place', () => {
     const bench = open();
     const before = hits(bench, 'is:ha guest');
     const active = before.at(-1)?.id ?? '';
@@ -31,7 +31,8 @@ describe('a search that is renewed', () => {
       resources: [buildResource(Number(active.split(/[/:]/).at(-1)), { state: 'error' })],
     });
     const after = hits(bench, 'is:ha guest');
-    assert.equal(activeAfter(before, active, after), active);
+    assert.deepEqual([active, after[0]?.id], ['guest:demo.prod/102', 'ha:demo.prod/vm:102']);
+    assert.equal(activeAfter(before, active, after), 'ha:demo.prod/vm:102');
     assert.deepEqual(
       before.map(({ id }) => activeAfter(before, id, before)),
       before.map(({ id }) => id),
@@ -39,8 +40,8 @@ describe('a search that is renewed', () => {
   });
 
   it('moves on to the next when the active hit is gone, else back, else nowhere', () => {
-    const [a, b, c, d] = hits(open());
-    assert.ok(a && b && c && d);
+    const [a, b, c] = hits(open(), 'is:node');
+    assert.ok(a && b && c);
     assert.equal(activeAfter([a, b, c], b.id, [a, c]), c.id);
     assert.equal(activeAfter([a, b, c], c.id, [a, b]), b.id);
     assert.equal(activeAfter([a, b], b.id, [c]), c.id);

@@ -47,24 +47,44 @@ describe('search', () => {
   });
 
   it('puts exact ids first, then prefixes', () => {
-    const found = ids('101');
-    assert.deepEqual(
-      new Set(found.slice(0, 4)),
-      new Set(['ha:demo.lab/vm:101', 'guest:demo.lab/101', 'guest:demo.prod/101', 'ha:demo.prod/vm:101']),
-    );
-    assert.deepEqual(new Set(found.slice(4, 6)), new Set(['guest:demo.prod/1010', 'ha:demo.prod/vm:1010']));
-    assert.deepEqual(new Set(ids('vm:1010')), new Set(['ha:demo.prod/vm:1010', 'guest:demo.prod/1010']));
+    assert.deepEqual(ids('101'), ['ha:demo.prod/vm:101', 'guest:demo.lab/101', 'guest:demo.prod/1010']);
     assert.deepEqual(ids('is:guest vm:300'), ['guest:demo.prod/300']);
+  });
+
+  it('lists a guest with HA once: as its resource where that is worse off', () => {
+    assert.deepEqual(ids('vm:1010'), ['guest:demo.prod/1010']);
+    assert.deepEqual(ids('cluster:prod web !old'), ['ha:demo.prod/vm:101']);
+  });
+
+  it('puts the worst problem first', () => {
+    const guests = [
+      buildGuest(300, { haManaged: 'notManaged', status: 'paused' }),
+      buildGuest(301, { haManaged: 'notManaged', status: 'io-error' }),
+    ];
+    const bench = openModel({ demo: { ...buildFleet('prod'), guests } });
+    assert.deepEqual(
+      searchFleet(bench.model, 'is:problem is:guest', builtAtMs).hits.map(({ id }) => id),
+      ['guest:demo.prod/301', 'guest:demo.prod/300'],
+    );
+  });
+
+  it('takes no template for a stopped guest', () => {
+    const guests = [
+      buildGuest(300, { status: 'stopped' }),
+      buildGuest(900, { status: 'stopped', template: true }),
+    ];
+    const bench = openModel({ demo: { ...buildFleet('prod'), guests } });
+    for (const query of ['state:stopped', 'is:stopped'])
+      assert.deepEqual(
+        searchFleet(bench.model, query, builtAtMs).hits.map(({ id }) => id),
+        ['guest:demo.prod/300'],
+      );
   });
 
   it('finds by state, cluster, node, tag, pool and kind', () => {
     assert.deepEqual(ids('state:error is:ha'), ['ha:demo.prod/vm:101']);
     assert.ok(ids('cluster:lab').every((id) => id.includes('demo.lab')));
-    assert.deepEqual(ids('cluster:prod node:pve2'), [
-      'ha:demo.prod/vm:101',
-      'guest:demo.prod/101',
-      'node:demo.prod/pve2',
-    ]);
+    assert.deepEqual(ids('cluster:prod node:pve2'), ['ha:demo.prod/vm:101', 'node:demo.prod/pve2']);
     assert.deepEqual(ids('tag:core'), ['guest:demo.prod/1010']);
     assert.deepEqual(ids('pool:gold'), ['guest:demo.prod/1010']);
     assert.deepEqual(ids('is:problem is:ha'), ['ha:demo.prod/vm:101']);
@@ -133,7 +153,7 @@ describe('search', () => {
     const { model: calm } = openModel({ demo: buildFleet('prod') });
     assert.equal(
       searchFleet(calm, 'no such thing', builtAtMs).hint,
-      'Nothing matches. Filters: state: cluster: node: is:ha is:problem',
+      'Nothing matches. Filters: state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped',
     );
     assert.equal(searchFleet(calm, '', builtAtMs).hint, 'No problems. Type to search.');
     assert.equal(searchFleet(calm, 'prod', builtAtMs).hint, null);
