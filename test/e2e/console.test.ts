@@ -193,7 +193,7 @@ describe('the console in a workbench', function () {
   it('opens a guest found by searching', async () => {
     await workbench.runCommand('Proxbox: Search Everything…');
     await workbench.choose(/db-01/, 'is:ha cluster:lab db-01');
-    const frame = await workbench.webviewFrame('103 db-01');
+    const frame = await workbench.webviewFrame('103 db-01 on lab');
     const text = await textWith(frame, /scsi0|virtio0/);
     assert.match(text, /Max restart/);
     await workbench.screenshot('guest');

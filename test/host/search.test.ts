@@ -153,7 +153,7 @@ describe('pages and searching in a real extension host', () => {
       'no hits',
       () =>
         pick.shown.items.map(({ label }) => label).join() ===
-        'Nothing matches. Filters: state: cluster: node: is:ha is:problem'
+        'Nothing matches. Filters: state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped'
           ? true
           : undefined,
       () => pick.shown.items.map(({ label }) => label),
@@ -227,6 +227,16 @@ describe('pages and searching in a real extension host', () => {
       labels,
     );
     assert.equal(labels().filter((label) => label.startsWith(`${guest.vmid} `)).length, 1);
+  });
+
+  it('shows guests that are clicked one after the other in one tab, and keeps one that is clicked twice', async () => {
+    await closePages();
+    const [a, b, c] = [...parts.services.model.index('cluster:pages.lab').ids.guest];
+    assert.ok(a && b && c);
+    for (const id of [a, b, b, a, c])
+      await vscode.commands.executeCommand('proxbox.guest.open', id, 'preview');
+    const expected = [b, c].map((id) => `${numberOf(id)} ${parts.services.model.guest(id)?.name} on lab`);
+    await eventually('two tabs', () => labels().join() === expected.join() || undefined, labels);
   });
 
   it('a closed page can be opened again', async () => {

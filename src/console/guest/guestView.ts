@@ -57,7 +57,7 @@ export class GuestView {
     return address === null ? null : toConsoleId(address.connectionId, `cluster:${address.cluster}`);
   }
 
-  /** Title of the tab: "105 db-01". */
+  /** "105 db-01". */
   get title(): string {
     const guest = this.#model.guest(this.id);
     return guest === undefined ? `Guest ${this.address?.vmid ?? ''}`.trim() : guestLabel(guest);
@@ -93,7 +93,8 @@ export class GuestView {
     const facts: GuestPageFacts = { model: this.#model, entry, context, guest, detail, reading, nowMs };
     return {
       id: this.id,
-      tab: this.title,
+      // VMIDs and names repeat between clusters.
+      tab: entry === undefined ? this.title : `${this.title} on ${clusterDisplayName(this.#model, entry)}`,
       header: {
         title: guest === null ? this.title : guestLabel(guest),
         freshness: context?.freshness ?? notReportedState('The cluster of this guest is not known.'),

@@ -99,9 +99,9 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   on('proxbox.cluster.exportTimeline', async (argument) =>
     (await import('./timeline/exportTimeline.ts')).exportTimeline(services, argument),
   );
-  on('proxbox.guest.open', async (argument) => {
+  on('proxbox.guest.open', async (argument, how) => {
     const id = guestIdFor(services, argument) ?? (await pickGuest(services, 'is:guest', 'Open which guest?'));
-    if (id !== undefined) await pages.open('proxbox.guest', id);
+    if (id !== undefined) await pages.open('proxbox.guest', id, { isPreview: how === 'preview' });
   });
   on('proxbox.guest.explainPlacement', async (argument) => {
     const id =

@@ -98,7 +98,7 @@ function openCommand(target: RowTarget): vscode.Command {
         arguments: [target.clusterId],
       };
     case 'guest':
-      return { command: 'proxbox.guest.open', title: 'Open Guest', arguments: [target.guestId] };
+      return { command: 'proxbox.guest.open', title: 'Open Guest', arguments: [target.guestId, 'preview'] };
     case 'command':
       return { command: target.command, title: 'Open', arguments: [target.argument] };
   }

@@ -27,11 +27,18 @@ export class ConsolePages implements Disposable {
   /**
    * @param about what the page is to show, in the form of its `ConsolePage.about`.
    * @param options.isBeside whether it belongs beside the active editor, which keeps the focus.
+   * @param options.isPreview whether it takes the place of the last such page in its group, as files do that are clicked once. A page
+   * stays once it was opened a second time or used.
    */
-  async open(type: PageType, about: string, { isBeside = false } = {}): Promise<ConsolePage> {
+  async open(
+    type: PageType,
+    about: string,
+    { isBeside = false, isPreview = false } = {},
+  ): Promise<ConsolePage> {
     const { openPage, show } = await this.#load(type, about);
     const known = this.#find(type, about);
     if (known !== undefined) {
+      known.isPreview = false;
       known.panel.reveal(undefined, isBeside);
       known.page.turnTo?.(about);
       return known.page;
@@ -40,7 +47,11 @@ export class ConsolePages implements Disposable {
     if (page === null) throw new Error(`No page can be opened about "${about}".`);
     const viewColumn = isBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
     const title = titleOf(page);
-    show(page, vscode.window.createWebviewPanel(type, title, { viewColumn, preserveFocus: isBeside }));
+    const replaced = isPreview ? this.#previewInActiveGroup() : undefined;
+    const panel = vscode.window.createWebviewPanel(type, title, { viewColumn, preserveFocus: isBeside });
+    show(page, panel).isPreview =
+      isPreview && vscode.workspace.getConfiguration('workbench.editor').get('enablePreview') !== false;
+    replaced?.panel.dispose();
     return page;
   }
 
@@ -86,12 +97,21 @@ export class ConsolePages implements Disposable {
     };
     return {
       openPage: (about: string) => openPage(about, surroundings),
-      show: (page: ConsolePage, panel: vscode.WebviewPanel): void => {
+      show: (page: ConsolePage, panel: vscode.WebviewPanel): ShownPage => {
         const shown = new Shown(this.#services, panel, page);
         this.#shown.add(shown);
         panel.onDidDispose(() => this.#shown.delete(shown));
+        return shown;
       },
     };
+  }
+
+  #previewInActiveGroup(): ShownPage | undefined {
+    const active = vscode.window.tabGroups.activeTabGroup.viewColumn;
+    // A panel that was just made does not know its column yet.
+    return [...this.#shown].find(
+      ({ isPreview, panel }) => isPreview && (panel.viewColumn ?? active) === active,
+    );
   }
 
   #find(type: PageType, about: string): ShownPage | undefined {

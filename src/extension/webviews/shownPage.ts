@@ -27,6 +27,8 @@ export function restoredAbout(state: unknown): string {
 export class ShownPage implements Disposable {
   readonly panel: vscode.WebviewPanel;
   readonly page: ConsolePage;
+  /** Whether it was only looked at so far, and gives way to the next one that is. */
+  isPreview = false;
   readonly #services: Services;
   readonly #owned = new DisposableStore();
   readonly #changes = new PageChanges();
@@ -94,6 +96,7 @@ export class ShownPage implements Disposable {
         logger.warn(`${viewType} page could not show what it was sent: ${parsed.why}`);
         return;
       case 'action':
+        this.isPreview = false;
         void this.#act(parsed.action).catch((error: unknown) => {
           logger.error(`${viewType} page could not do what was asked`, { error });
           void showError(error instanceof Error ? error.message : 'An unexpected failure.');
