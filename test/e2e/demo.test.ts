@@ -10,14 +10,14 @@ const waitMs = 90_000;
 const guests = [160, 161, 162, 163, 164, 165];
 
 /** Run in the browser. The editor writes down its tabs every few seconds, and a reload brings back only those. */
-const remembersPlanPage = `(async () => {
+const remembersTab = (part: string): string => `(async () => {
   const answer = (request) => new Promise((resolve) => { request.onsuccess = () => resolve(request.result); });
   for (const { name } of await indexedDB.databases()) {
     if (!name.startsWith('vscode-web-state-db')) continue;
     const database = await answer(indexedDB.open(name));
     const tabs = await answer(database.transaction('ItemTable').objectStore('ItemTable').get('memento/workbench.parts.editor'));
     database.close();
-    if (tabs?.includes('Plan: shop')) return true;
+    if (tabs?.includes('${part}')) return true;
   }
   return false;
 })()`;
@@ -78,7 +78,7 @@ describe('the demo in a workbench', function () {
     await planned.getByText('Apply 6 Changes').first().waitFor({ timeout: waitMs });
     await waitUntil(
       'the editor to remember its tabs',
-      () => page.evaluate<boolean>(remembersPlanPage),
+      () => page.evaluate<boolean>(remembersTab('Plan: shop')),
       waitMs,
     );
     await workbench.runCommand('Proxbox: Apply…');
@@ -98,6 +98,21 @@ describe('the demo in a workbench', function () {
     await workbench.tree('Clusters').waitForRow('prod', hasLostNode);
     await workbench.runCommand('Proxbox: Switch Identity…');
     await workbench.choose(/tom\s*now/);
+  });
+
+  it('brings a document that is not saved back once', async () => {
+    const { page } = workbench;
+    await workbench.runCommand('Proxbox: New Intent Document');
+    await workbench.choose(/lab/);
+    await waitUntil(
+      'the editor to remember its tabs',
+      () => page.evaluate<boolean>(remembersTab('new.proxbox')),
+      waitMs,
+    );
+    await page.reload({ timeout: waitMs });
+    await page.locator('.view-line', { hasText: 'new-guest' }).first().waitFor({ timeout: waitMs });
+    await workbench.tree('Clusters').waitForRow('prod', hasLostNode);
+    assert.equal(await page.locator('.tab', { hasText: 'new.proxbox-intent' }).count(), 1);
   });
 
   it('is the same one in a second tab', async () => {

@@ -1,17 +1,14 @@
 import * as vscode from 'vscode';
 import { changeGuestText, newIntentPlace, newIntentText } from '../../../console/intent/newIntent.ts';
-import { chooseName } from '../../pick.ts';
 import type { Services } from '../../services.ts';
+import { pickClusterId } from '../pickRow.ts';
 
 /** Opens a new document with one guest of each kind of change. Nothing is written before somebody saves it. */
 export async function newDocument({ model }: Services): Promise<void> {
-  const entries = model.clusters();
-  const keys = [...new Set(entries.map(({ record }) => record.key))];
-  const key =
-    keys.length > 1 ? await chooseName(keys, { placeHolder: 'For which cluster?' }) : (keys[0] ?? 'lab');
-  if (key === undefined) return;
-  const entry = entries.find(({ record }) => record.key === key);
-  await openNew(newIntentText(newIntentPlace(key, entry)));
+  const clusterId = await pickClusterId(model, undefined, 'For which cluster?');
+  if (clusterId === undefined && model.clusters().length > 0) return;
+  const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
+  await openNew(newIntentText(newIntentPlace(entry?.record.key ?? 'lab', entry)));
 }
 
 /** Opens a new document that changes one guest, with what it has now. */
@@ -39,7 +36,9 @@ async function freeUri(): Promise<vscode.Uri> {
       folder === undefined
         ? vscode.Uri.from({ scheme: 'untitled', path: name })
         : vscode.Uri.joinPath(folder, name);
-    const uri = target.with({ scheme: 'untitled' });
+    // After a reload the editor looks for it under the name of its server, and opens it twice if it had none.
+    const authority = folder === undefined ? '' : (vscode.env.remoteName ?? target.authority);
+    const uri = target.with({ scheme: 'untitled', authority });
     const isOpen = vscode.workspace.textDocuments.some((document) => document.uri.path === uri.path);
     if (!isOpen && (folder === undefined || !(await exists(target)))) return uri;
   }
