@@ -11,7 +11,7 @@ export interface NewIntentPlace {
   /** A number that no known guest has. */
   readonly vmid: number;
   readonly storage: string;
-  /** Guests of this cluster for the examples, as `kind`, number and name. */
+  /** Guests of this cluster for the examples: one to change, then one to delete. */
   readonly examples: readonly ExampleGuest[];
 }
 
@@ -35,10 +35,13 @@ export function newIntentPlace(cluster: string, entry: ClusterEntry | undefined)
       (ties?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name),
     ),
   );
-  const examples = guests
+  const [changed, ...others] = guests
     .filter(({ template, kind }) => !template && (kind === 'qemu' || kind === 'lxc'))
-    .sort((a, b) => a.vmid - b.vmid)
-    .slice(0, 2)
+    .sort((a, b) => a.vmid - b.vmid);
+  // One that runs cannot be destroyed.
+  const removed = others.find(({ status }) => status === 'stopped') ?? others[0];
+  const examples = [changed, removed]
+    .filter((guest) => guest !== undefined)
     .map(({ kind, vmid: number, name }) => ({ kind, vmid: number, name }));
   return { cluster, node: node?.name ?? 'pve1', vmid, storage: storageOf(node, withDisks), examples };
 }

@@ -50,6 +50,11 @@ describe('a new intent document', () => {
     );
   });
 
+  it('shows a deletion with a guest that is off, so that the example can be taken to its end', () => {
+    const guests = [buildGuest(100), buildGuest(101), buildGuest(105, { status: 'stopped' })];
+    assert.match(newIntentText(placeFor({ guests })), /op: delete\n.*\n.*vmid: 105/);
+  });
+
   it('takes no storage that holds no disks by default, and names of Proxmox where nothing is known', () => {
     const nodes = [buildNode('pve1', { storages: [storage('local'), storage('local-zfs')] })];
     assert.equal(placeFor({ nodes }).storage, 'local-zfs');
