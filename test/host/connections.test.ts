@@ -259,7 +259,10 @@ describe('connections in a real extension host', () => {
     await eventually('the demo to be read', () =>
       cluster('cluster:demo.prod')?.quorum.state === 'quorate' ? true : undefined,
     );
-    const answers = [(rows: readonly { label: string }[]) => rows[0], () => ({ label: 'lab' })];
+    const answers = [
+      (rows: readonly { label: string }[]) => rows[0],
+      (rows: readonly { label: string }[]) => rows.find(({ label }) => label === 'lab'),
+    ];
     const reported: string[] = [];
     const cancel = new vscode.CancellationTokenSource();
     await answering(

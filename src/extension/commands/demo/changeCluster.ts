@@ -1,6 +1,7 @@
-import { chooseName, chooseOne } from '../../pick.ts';
+import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { commandSimulator, demoConnectionId } from './simulatorAdmin.ts';
 
 interface Change {
@@ -60,12 +61,15 @@ export async function changeCluster(services: Services): Promise<void> {
     byCluster.set(cluster, [...(byCluster.get(cluster) ?? []), name]);
   if (byCluster.size === 0)
     throw new OperatorError('Demo: its clusters were not read yet. Wait a moment and try again.');
-  const cluster = await chooseName([...byCluster.keys()].sort(), {
-    placeHolder: 'Change which simulated cluster?',
-  });
+  const cluster = await pickDemoCluster(
+    services,
+    connectionId,
+    [...byCluster.keys()].sort(),
+    'Change which simulated cluster?',
+  );
   if (cluster === undefined) return;
   const change = await chooseOne([...changes], {
-    title: `Simulated cluster ${cluster}`,
+    title: `Simulated cluster ${demoClusterName(services, connectionId, cluster)}`,
     placeHolder: 'What should happen?',
   });
   for (const [path, body] of change?.steps((byCluster.get(cluster) ?? []).sort()) ?? [])

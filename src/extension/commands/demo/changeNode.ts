@@ -60,7 +60,7 @@ export async function changeNode(services: Services, argument: unknown): Promise
   const node = await pickDemoNode(services, argument, 'Change which simulated node?', () => true);
   if (node === undefined) return;
   const change = await chooseOne([...changes], {
-    title: `Simulated node ${node.cluster}/${node.name}`,
+    title: `Simulated node ${node.name} of ${node.clusterName}`,
     placeHolder: 'What should happen?',
   });
   if (change !== undefined)

@@ -4,11 +4,14 @@ import type { ClusterNode } from '../../../contract/model/node.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { rowIdOf } from '../commandRegistry.ts';
+import { demoClusterName } from './demoClusters.ts';
 
 /** A simulated node. */
 export interface DemoNode {
   readonly connectionId: string;
+  /** Key of its cluster, as the simulator knows it. */
   readonly cluster: string;
+  readonly clusterName: string;
   readonly name: string;
 }
 
@@ -22,16 +25,19 @@ export async function pickDemoNode(
   const nodes = [...services.registry.active.values()]
     .filter(({ setting }) => setting.kind === 'demo')
     .flatMap(({ setting, connection }) =>
-      [...connection.store.list('nodes').values()]
-        .filter(fits)
-        .map((node) => ({ connectionId: setting.id, cluster: node.cluster, name: node.name })),
+      [...connection.store.list('nodes').values()].filter(fits).map((node) => ({
+        connectionId: setting.id,
+        cluster: node.cluster,
+        clusterName: demoClusterName(services, setting.id, node.cluster),
+        name: node.name,
+      })),
     )
     .sort((a, b) => compareNatural(`${a.cluster}/${a.name}`, `${b.cluster}/${b.name}`));
   const named = nodeOfRow(rowIdOf(argument), nodes);
   if (named !== undefined) return named;
   const chosen = await chooseOne(
-    nodes.map((node) => ({ label: `${node.cluster}/${node.name}`, node })),
-    { placeHolder },
+    nodes.map((node) => ({ label: node.name, description: node.clusterName, node })),
+    { placeHolder, matchOnDescription: true },
   );
   return chosen?.node;
 }

@@ -1,3 +1,4 @@
+import { showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { nodePath, pickDemoNode } from './pickDemoNode.ts';
 import { commandSimulator } from './simulatorAdmin.ts';
@@ -6,6 +7,8 @@ import { commandSimulator } from './simulatorAdmin.ts';
 export async function powerNode(services: Services, argument: unknown, on: boolean): Promise<void> {
   const question = on ? 'Restore power to which simulated node?' : 'Pull the plug of which simulated node?';
   const node = await pickDemoNode(services, argument, question, ({ online }) => (online === false) === on);
-  if (node !== undefined)
-    await commandSimulator(services, node.connectionId, nodePath(node, 'power'), { on });
+  if (node === undefined) return;
+  await commandSimulator(services, node.connectionId, nodePath(node, 'power'), { on });
+  // Nothing shows of a node while it boots.
+  if (on) void showInfo(`${node.name} is booting. It is back in under a minute.`);
 }

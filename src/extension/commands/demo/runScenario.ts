@@ -2,9 +2,10 @@ import type * as vscode from 'vscode';
 import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
 import { withNotice } from '../../messages.ts';
-import { chooseName, chooseOne } from '../../pick.ts';
+import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
 import { askSimulator, commandSimulator, demoConnectionId } from './simulatorAdmin.ts';
 
 const sceneSchema = z.object({
@@ -48,7 +49,7 @@ export async function runScenario(services: Services): Promise<void> {
   const cluster =
     clusters.length === 1
       ? clusters[0]
-      : await chooseName(clusters, { placeHolder: 'On which simulated cluster?' });
+      : await pickDemoCluster(services, connectionId, clusters, 'On which simulated cluster?');
   if (cluster === undefined) return;
   await commandSimulator(services, connectionId, '/scenario', { id, cluster });
   const begun = (await read()).playing;
@@ -63,7 +64,7 @@ async function watch(
   read: () => Promise<Scene>,
 ): Promise<void> {
   await withNotice(
-    `Scenario on ${plainText(first.cluster, 60)}`,
+    `Scenario on ${plainText(demoClusterName(services, connectionId, first.cluster), 60)}`,
     async (report, cancelled) => {
       for (let scene: Scene['playing'] = first; scene !== null && !scene.isOver; ) {
         const said = scene.said.at(-1)?.text;
