@@ -17,7 +17,7 @@ registerControls();
 
 const app = document.getElementById('app') ?? document.body;
 render(
-  html`${skipLink('blocks', 'Skip the head')}
+  html`${skipLink('blocks', 'Skip to content')}
     <main>
       <div id="head"></div>
       <div id="alert" class="sr" role="alert"></div>

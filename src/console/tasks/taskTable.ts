@@ -103,7 +103,7 @@ function gapsOf(model: FleetModel, place: string, { connection, answer }: Server
   };
   const why = (error: FleetError): string =>
     explainFleetError(error, { connectionName: connection.name, clusterName: '' }).what;
-  if (!('tasks' in answer)) return [`${nameText(connection.name)} is missing: ${why(answer)}`];
+  if (!('tasks' in answer)) return [`Tasks of ${nameText(connection.name)} are missing: ${why(answer)}`];
   const hidden = model
     .clustersOf(connection.id)
     .filter(({ id }) => place === everyCluster || id === model.clusterIdOf(place))
@@ -111,10 +111,10 @@ function gapsOf(model: FleetModel, place: string, { connection, answer }: Server
   return [
     ...answer.unread.map(
       ({ cluster, node, error }) =>
-        `${node === null ? '' : `${nameText(node)} of `}${nameOf(cluster)} is missing: ${plainText(error.message, 200).replace(/\.$/, '')}.`,
+        `Tasks of ${node === null ? '' : `${nameText(node)} in `}${nameOf(cluster)} are missing: ${plainText(error.message, 200).replace(/\.$/, '')}.`,
     ),
     ...answer.cut.map(
-      ({ cluster, node }) => `Of ${nameText(node)} of ${nameOf(cluster)} only the newest are listed.`,
+      ({ cluster, node }) => `Only the newest tasks of ${nameText(node)} in ${nameOf(cluster)} are listed.`,
     ),
     ...new Set(hidden),
   ];

@@ -104,14 +104,14 @@ describe('failed tasks', () => {
     assert.match(table(page).empty, /not every node answered/);
     assert.equal(
       table(page).notice,
-      'pve3 of prod is missing: pve3 is offline. Of pve1 of prod only the newest are listed.',
+      'Tasks of pve3 in prod are missing: pve3 is offline. Only the newest tasks of pve1 in prod are listed.',
     );
     only(bench).answers = () => {
       throw new Error('no such route');
     };
     void page.handle({ kind: 'input', name: 'range', value: 'day' });
     await settle();
-    assert.match(table(page).notice ?? '', /^demo is missing: /);
+    assert.match(table(page).notice ?? '', /^Tasks of demo are missing: /);
     page.dispose();
   });
 
