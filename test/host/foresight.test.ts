@@ -29,8 +29,8 @@ describe('foresight in a real extension host', () => {
     const resource = services.model.resource('ha:foresight.lab/vm:104');
     assert.ok(resource);
     await vscode.commands.executeCommand('proxbox.guest.explainPlacement', 'ha:foresight.lab/vm:104');
-    await waitForTab(`104 ${resource.name}`);
+    await waitForTab(`104 ${resource.name} on lab`);
     await vscode.commands.executeCommand('proxbox.guest.explainPlacement', 'guest:foresight.lab/104');
-    assert.equal(tabs().filter((label) => label === `104 ${resource.name}`).length, 1);
+    assert.equal(tabs().filter((label) => label === `104 ${resource.name} on lab`).length, 1);
   });
 });
