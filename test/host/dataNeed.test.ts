@@ -57,4 +57,15 @@ describe('reading', () => {
     await waitFor('live');
     assert.ok(quorumItem.shown);
   });
+
+  it('leaves the command of the status bar item alone, so that no click is lost', async () => {
+    const { quorumItem } = parts;
+    const { command, tooltip } = quorumItem.shown ?? {};
+    assert.ok(command);
+    await vscode.commands.executeCommand('proxbox.view.refresh');
+    await eventually('the item to be drawn anew', () =>
+      quorumItem.shown?.tooltip === tooltip ? undefined : true,
+    );
+    assert.equal(quorumItem.shown?.command, command);
+  });
 });

@@ -80,10 +80,13 @@ export class QuorumItem implements Disposable {
     this.#item.tooltip = tooltip;
     this.#item.backgroundColor = backgrounds[summary.background];
     this.#item.accessibilityInformation = { label: summary.accessibleLabel };
-    this.#item.command = {
-      title: 'Open',
-      command: summary.target.command,
-      arguments: summary.target.argument === undefined ? [] : [summary.target.argument],
-    };
+    this.#leadTo(summary.target);
+  }
+
+  /** The editor gives each new command a handle and drops the old one, and with it a click that is on its way. */
+  #leadTo({ command, argument }: QuorumSummary['target']): void {
+    const known = this.#item.command;
+    if (typeof known === 'object' && known.command === command && known.arguments?.[0] === argument) return;
+    this.#item.command = { title: 'Open', command, arguments: argument === undefined ? [] : [argument] };
   }
 }
