@@ -14,7 +14,8 @@ async function textWith(frame: Frame, expected: RegExp): Promise<string> {
     `the page to show ${expected}`,
     async () => {
       text = (await frame.locator('body').textContent()) ?? '';
-      return expected.test(text);
+      if (!expected.test(text)) throw new Error(`It shows: ${text.replaceAll(/\s+/g, ' ').slice(0, 3_000)}`);
+      return true;
     },
     roundMs,
   );
@@ -148,7 +149,7 @@ describe('the console in a workbench', function () {
     await tree.waitForRow('px-01', (row) => row.description.startsWith('lost'));
     await waitForStatus(/px-01 lost \d+ (s|min)[^·]* · \d+ guests? down · prod/);
     const frame = await workbench.webviewFrame('HA status: prod');
-    await textWith(frame, /px-01 lost · \d+ guests? down/);
+    await textWith(frame, /px-01 lost \d+ (s|min)[^·]* · \d+ guests? down/);
     await workbench.screenshot('plug-pulled');
     await workbench.runCommand('Proxbox: Restore Power…');
     await workbench.choose(/px-01/, 'px-01');
