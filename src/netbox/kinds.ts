@@ -234,7 +234,7 @@ export const kindFacts = {
     needs: ['guest_interface', 'ip_address'],
   }),
   snapshot: record('/snapshots/', 'snapshot', ['virtual_machine', 'name'], {
-    reads: ['vmid', 'node', 'description', 'snaptime', 'parent', 'subtype', 'status'],
+    reads: ['proxmox_storage', 'vmid', 'node', 'description', 'snaptime', 'parent', 'subtype', 'status'],
   }),
   backup: record('/backups/', 'backup', ['virtual_machine', 'volume_id'], {
     reads: [

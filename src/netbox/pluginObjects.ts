@@ -136,9 +136,12 @@ export class PluginRecords {
     if (this.#storages.size > 0) records.addStorages(this.#storages);
     if (this.#readNodes.has(node)) records.addBridges(this.#overwrite);
     records.addInside();
+    // The plugin finds the snapshots of a cluster by their storage.
+    const storage = this.#storages.get(parts.disks?.[0]?.storage ?? '');
     for (const snapshot of parts.snapshots ?? [])
       this.#add('snapshot', `${vmid}/${snapshot.name}`, `${name ?? vmid} ${snapshot.name}`, vm, {
         virtual_machine: vm,
+        proxmox_storage: storage,
         name: snapshot.name,
         vmid,
         node: node ?? '',

@@ -293,6 +293,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
     },
     '/snapshots/': {
       virtual_machine: vm,
+      proxmox_storage: storage,
       name: text(255, true),
       vmid: { ...number, isRequired: true },
       node: text(255, true),

@@ -93,6 +93,14 @@ for (const [place, start] of placesWithPlugin())
 
     const register = (more: object = {}): Promise<number> => registerEndpoint(netbox, more);
 
+    it('have a snapshot on the storage of the first disk, by which the dashboard counts it', async () => {
+      await register();
+      const disks = [{ key: 'scsi0', sizeBytes: 2 ** 30, storage: 'nas' }];
+      await update(netbox, withRecords({}, { snapshots, disks }));
+      const [snapshot] = await netbox.all(`${own}/snapshots/`);
+      assert.equal(idOf(snapshot?.proxmox_storage), (await netbox.named(`${own}/storage/`, 'nas')).id);
+    });
+
     it('decide about site, tenant and the names of devices, also for a guest that is written alone', async () => {
       const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
       const tenant = await netbox.put('/tenancy/tenants/', { name: 'Shop', slug: 'shop' });
