@@ -38,6 +38,14 @@ describe("the stages of an update that NetBox's plugin runs", () => {
       ends.push(await plugin.stage(path, { proxmox_endpoint_ids: '4', ...query }));
     return ends;
   };
+  /** Runs the aggregator's command line over the same store. */
+  const runCommand = async (args: readonly string[]): Promise<void> => {
+    const file = path.join(setting.folder, 'config.json');
+    const lab = setting.simulator.clusters.filter(({ name }) => name === 'lab');
+    const store = { sqlite: path.join(setting.folder, 'store.db') };
+    writeFileSync(file, JSON.stringify(configFor(lab, { store, netboxPlugin, callDeadlineMs: 20_000 })));
+    await promisify(execFile)(process.execPath, [cli, ...args, '--config', file]);
+  };
   const writes = (): number =>
     netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length ?? assert.fail();
 
@@ -94,15 +102,30 @@ describe("the stages of an update that NetBox's plugin runs", () => {
 
   it('leave to the command sync a cluster and a NetBox that only the plugin has named', async () => {
     await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 5));
-    const file = path.join(setting.folder, 'config.json');
-    const lab = setting.simulator.clusters.filter(({ name }) => name === 'lab');
-    const store = { sqlite: path.join(setting.folder, 'store.db') };
-    writeFileSync(file, JSON.stringify(configFor(lab, { store, netboxPlugin, callDeadlineMs: 20_000 })));
-    await promisify(execFile)(process.execPath, [cli, 'sync', '--config', file]);
+    await runCommand(['sync']);
     assert.deepEqual((await netbox.all('/virtualization/clusters/')).map(({ name }) => name).sort(), [
       'edge-01',
       'lab',
     ]);
+  });
+
+  it('name a guest that is gone, leave its machine alone, and tell the command that marks it', async () => {
+    await runJob();
+    setting.simulator.world.clusters.get('lab')?.world.guests.delete(150);
+    const [warning, ...others] = (await runJob()).flatMap(({ warnings }) => warnings);
+    assert.deepEqual(others, []);
+    const [, command = ''] =
+      /NetBox: scratch \(150\)\. .* run: proxbox-aggregator (.*)$/.exec(warning ?? '') ??
+      assert.fail(warning);
+    const isMarked = async (): Promise<boolean> =>
+      JSON.stringify((await netbox.named(vms, 'scratch')).status).includes('decommissioning');
+    assert.equal(await isMarked(), false);
+    await runCommand(command.split(' '));
+    assert.equal(await isMarked(), true);
+    assert.deepEqual(
+      (await runJob()).flatMap(({ warnings }) => warnings),
+      [],
+    );
   });
 
   it('write one machine alone, with all that belongs to it', async () => {

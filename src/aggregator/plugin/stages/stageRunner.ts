@@ -4,10 +4,12 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { stagePaths } from '../../../contract/plugin/stageRoutes.ts';
 import { kindFacts } from '../../../netbox/kinds.ts';
-import type { AdoptionQuestion, Change, NetBoxPlan } from '../../../netbox/plan.ts';
+import type { AdoptionQuestion, Change, GoneGuest, NetBoxPlan } from '../../../netbox/plan.ts';
 import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
-import { compareWithNetBox, type FleetAccess, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
+import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
+import { confirmGone, sweepCodeOf } from '../../netbox/goneGuests.ts';
 import { nameOfKey } from '../../netbox/nameOfKey.ts';
+import type { RunFleet } from '../../netbox/netboxRun.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { subjectOfGuest } from '../../netbox/subjects.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
@@ -50,7 +52,7 @@ export class ClusterFailure extends Error {}
 export interface StageRunnerOptions {
   readonly openClient: (netbox: ResolvedNetBox) => SharingClient;
   /** One cluster alone. */
-  readonly openFleet: (cluster: string, onProgress: (progress: SyncProgress) => void) => FleetAccess;
+  readonly openFleet: (cluster: string, onProgress: (progress: SyncProgress) => void) => RunFleet;
   readonly clock: Clock;
 }
 
@@ -70,6 +72,9 @@ interface JobMemory {
   readonly compared: Set<string>;
   readonly ended: Set<string>;
 }
+
+/** The job's log cuts a line at 600 characters. */
+const longestNames = 250;
 
 const order = Object.keys(stagePaths) as StageName[];
 
@@ -178,7 +183,10 @@ export class StageRunner implements Disposable {
         ...missing,
       ],
       hasFailed: hasFailed(outcome),
-      warnings: isNext ? [] : warningsOf(plan),
+      warnings: [
+        ...(isNext ? [] : warningsOf(plan)),
+        ...(stage === 'virtual-machines' ? goneTexts(plan.gone) : []),
+      ],
     };
   }
 
@@ -218,7 +226,7 @@ export class StageRunner implements Disposable {
     if (missing !== undefined) throw new ClusterFailure(`${missing.cluster} ${missing.why}`);
     return {
       run: randomBytes(4).toString('hex'),
-      plan,
+      plan: { ...plan, gone: choice === null ? await confirmGone(plan.gone, fleet.paths) : [] },
       staged: new StagedPlan(withoutSwitchedOff(plan, () => off, templates)),
       done: new Set(),
     };
@@ -244,6 +252,20 @@ function whyMissing(key: string, { questions }: NetBoxPlan): string {
 
 function questionText({ key, label, origin }: AdoptionQuestion): string {
   return `${label} (${nameOfKey(key)}) is in NetBox already, ${origin}. Nothing was written of it. If it is the same, adopt it in the Proxbox console or with: proxbox-aggregator sync --adopt ${nameOfKey(key)}`;
+}
+
+/** Names all guests that a sweep with the code would mark. One sentence: the job's log leaves out lines that come too fast. */
+function goneTexts(gone: readonly GoneGuest[]): string[] {
+  const unmarked = gone.filter(({ isMarked }) => !isMarked);
+  const [first] = unmarked;
+  if (first === undefined) return [];
+  const sync = `proxbox-aggregator sync --cluster ${first.cluster}`;
+  const names = unmarked.map(({ label, vmid }) => `${label} (${vmid})`).join(', ');
+  return [
+    names.length > longestNames
+      ? `${unmarked.length} guests are gone from Proxmox and stay in NetBox. See them in the Proxbox console or with: ${sync} --dry-run`
+      : `Gone from Proxmox and still in NetBox: ${names}. To mark that, clean up in the Proxbox console or run: ${sync} --sweep ${sweepCodeOf(gone)}`,
+  ];
 }
 
 function warningsOf(plan: NetBoxPlan): string[] {

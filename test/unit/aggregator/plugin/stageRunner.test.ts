@@ -41,7 +41,7 @@ describe("the stages of one of the plugin's jobs", () => {
         ),
       openFleet: (cluster) => {
         const source = fleets[cluster] ?? assert.fail();
-        return { refresh: async () => source.records, readParts: async () => source };
+        return { paths: [], refresh: async () => source.records, readParts: async () => source };
       },
     });
   });
