@@ -130,6 +130,17 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal(typeof (await state()).pluginWroteAtMs, 'number');
   });
 
+  it("is checked for the plugin's page of repairs", async () => {
+    const check = async (method = 'GET', path = '/extras/bootstrap-status'): Promise<string> =>
+      JSON.stringify((await backend.plugin.call(method, path)).body);
+    assert.match(await check(), /"ok":false.*has not told its own address/);
+    await register({ ...netbox, token: 'nbt_another.token' });
+    assert.match(await check(), /"ok":false.*Invalid v2 token/);
+    await register();
+    assert.match(await check(), /"ok":true/);
+    assert.match(await check('POST', '/extras/custom-fields/reconcile'), /"ok":true/);
+  });
+
   it('is updated only with the permission for that', async () => {
     await register();
     const before = netbox.standIn?.requests.length;

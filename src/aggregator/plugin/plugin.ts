@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { HttpFailure } from '../../http/httpFailure.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { IntentService } from '../intent/intentService.ts';
 import { fleetAccess } from '../netbox/fleetAccess.ts';
-import { clientOptionsOf, openNetBox } from '../netbox/openNetBox.ts';
+import { explained, NetBoxRunFailure } from '../netbox/netboxRun.ts';
+import { clientOptionsOf, openNetBox, readRelease } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import type { Store } from '../store/store.ts';
 import { AddedClusters } from './addedClusters.ts';
@@ -15,6 +17,7 @@ import { formerNumber } from './formerNumber.ts';
 import { NetBoxDeletions } from './netboxDeletions.ts';
 import { PluginEndpoints } from './pluginEndpoints.ts';
 import { PluginNetBoxPlace } from './pluginNetBox.ts';
+import { RegistrationRefusal } from './registrationRefusal.ts';
 import { readAnew } from './stages/readAnew.ts';
 import { SharingClient } from './stages/sharingClient.ts';
 import { StageRunner } from './stages/stageRunner.ts';
@@ -97,6 +100,23 @@ export class Plugin implements Disposable {
     return readers.filter(
       ({ key }) => this.#collector.records(key)?.nodes.some(({ name }) => name === node) === true,
     );
+  }
+
+  /** Why the registered NetBox cannot be kept, for people; `null` when it can. */
+  async whyNetBoxFails(): Promise<string | null> {
+    try {
+      const client = openNetBox(await this.netbox.resolve(), readFileSync);
+      await explained(client, '', () => readRelease(client)).finally(() => client.dispose());
+      return null;
+    } catch (error) {
+      if (
+        error instanceof RegistrationRefusal ||
+        error instanceof NetBoxRunFailure ||
+        error instanceof HttpFailure
+      )
+        return error.message;
+      throw error;
+    }
   }
 
   /** Without an answer NetBox's own number of the endpoint is taken. */

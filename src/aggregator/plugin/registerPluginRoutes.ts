@@ -75,6 +75,16 @@ export function registerPluginRoutes(
     encrypted_credentials_verified: (await endpoints.areReadable()) && (await netbox.isReadable()),
   }));
 
+  for (const route of [pluginRoutes.setUpStatus, pluginRoutes.repairSetUp])
+    registrar.route(route, async () => {
+      const fault = await plugin.whyNetBoxFails();
+      return {
+        ok: fault === null,
+        detail:
+          fault ?? 'NetBox takes the token. Each update makes the tags and custom fields that are missing.',
+      };
+    });
+
   /** Asks each selected cluster; one that does not answer is left out unless nobody does. */
   const askEach = async <T>(
     request: FastifyRequest,

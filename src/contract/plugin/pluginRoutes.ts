@@ -16,6 +16,8 @@ const row = z.strictObject({ id: z.coerce.number().int().min(0) });
 /** Everything here is for the key that NetBox's plugin uses. */
 const forPlugin = { keyless: false, permission: 'netbox_plugin' } as const;
 
+const setUpSchema = z.object({ ok: z.boolean(), detail: z.string() });
+
 /** What NetBox's plugin asks of its backend beside the HA reference. */
 export const pluginRoutes = {
   pluginEndpoints: route({
@@ -99,6 +101,24 @@ export const pluginRoutes = {
       active_key_source: z.literal('env'),
       encrypted_credentials_verified: z.boolean(),
     }),
+  }),
+  setUpStatus: route({
+    method: 'GET',
+    path: '/extras/bootstrap-status',
+    ...forPlugin,
+    summary: 'Whether the registered NetBox can be kept: it answers, takes the token and is new enough',
+    params: noParams,
+    query: anyQuery,
+    reply: setUpSchema,
+  }),
+  repairSetUp: route({
+    method: 'POST',
+    path: '/extras/custom-fields/reconcile',
+    ...forPlugin,
+    summary: 'The same before a repair; the update that follows makes the custom fields that are missing',
+    params: noParams,
+    query: anyQuery,
+    reply: setUpSchema,
   }),
   proxmoxVersion: route({
     method: 'GET',
