@@ -69,6 +69,7 @@ export interface StageEnd {
   readonly status: number;
   readonly ok: boolean;
   readonly message: string;
+  /** What is sure to stand in the job's log: it takes the events `error`, and others only when they come slowly. */
   readonly warnings: readonly string[];
 }
 
@@ -124,7 +125,9 @@ export class PluginCalls {
       status: 200,
       ok: last.ok !== false,
       message: last.message,
-      warnings: last.result?.warnings ?? [],
+      warnings: frames.flatMap(({ event, data }) =>
+        event === 'error' && data.message ? [data.message] : [],
+      ),
     };
   }
 

@@ -254,7 +254,7 @@ function questionText({ key, label, origin }: AdoptionQuestion): string {
   return `${label} (${nameOfKey(key)}) is in NetBox already, ${origin}. Nothing was written of it. If it is the same, adopt it in the Proxbox console or with: proxbox-aggregator sync --adopt ${nameOfKey(key)}`;
 }
 
-/** Names all guests that a sweep with the code would mark. One sentence: the job's log leaves out lines that come too fast. */
+/** Names all guests that a sweep with the code would mark. */
 function goneTexts(gone: readonly GoneGuest[]): string[] {
   const unmarked = gone.filter(({ isMarked }) => !isMarked);
   const [first] = unmarked;
@@ -270,8 +270,8 @@ function goneTexts(gone: readonly GoneGuest[]): string[] {
 
 function warningsOf(plan: NetBoxPlan): string[] {
   return [
-    ...plan.problems.map(({ label, text }) => `${label} ${text}`),
+    ...plan.problems.map(({ label, text }) => `${label}: ${text}`),
     ...plan.questions.map(questionText),
-    ...plan.remarks.map(({ label, text }) => `${label} ${text}`),
+    ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
   ];
 }

@@ -63,13 +63,9 @@ export class StageStream implements Disposable {
     const { created, updated, deleted, failed, warnings } = result;
     const done = created + updated + deleted;
     const all = [...leftOut, ...failed, ...warnings];
+    // The job's log takes every event of this name, and of others one in 1.5 s. How the stage ended is told by `complete` alone.
     for (const message of all.slice(0, maxDetails))
-      this.#send('error_detail', {
-        event: 'error_detail',
-        phase: this.#stage,
-        category: 'validation',
-        message,
-      });
+      this.#send('error', { step: this.#stage, status: 'warning', message });
     const counts = {
       created,
       updated,
