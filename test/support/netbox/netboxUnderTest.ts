@@ -92,7 +92,7 @@ function accessTo({ url, token }: { readonly url: string; readonly token: string
       for (const path of Object.keys(netboxFields).filter(isThere).reverse()) {
         const rows = await all(path);
         if (path === settingsPath)
-          for (const { id } of rows) await call('PATCH', `${path}${id}/`, usualSettings);
+          for (const { id } of rows) await call('PATCH', path, [{ id, ...usualSettings }]);
         else if (rows.length > 0)
           await call(
             'DELETE',
