@@ -37,10 +37,10 @@ export class PluginSetting {
     this.simulator = simulator;
   }
 
-  static async start(): Promise<PluginSetting> {
+  static async start(clusters: readonly string[] = ['lab', 'edge']): Promise<PluginSetting> {
     // A real node takes 3 s to refuse a credential.
     const options = { calm: true, speed: 200, unauthorizedDelayMs: 0 };
-    return new PluginSetting(await startSimulator({ clusters: ['lab', 'edge'], ...options }));
+    return new PluginSetting(await startSimulator({ clusters, ...options }));
   }
 
   /** @param known clusters that the configuration has */

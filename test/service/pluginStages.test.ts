@@ -5,6 +5,8 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
+import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
+import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
 import { configFor } from './harness.ts';
@@ -240,5 +242,39 @@ describe("the stages of an update that NetBox's plugin runs", () => {
   it('are refused for endpoints that nobody registered', async () => {
     const end = await plugin.stage(stagePaths.devices, { proxmox_endpoint_ids: '1,2' });
     assert.deepEqual([end.status, writes()], [422, 0]);
+  });
+});
+
+describe('the stages of an update, for a NetBox that keeps the records of its plugin', () => {
+  it('leave nothing to write, also of VLANs, colours and of a card that is taken out', async function () {
+    this.timeout(60_000);
+    const setting = await PluginSetting.start(['prod']);
+    const netbox = await startStandIn({ hasPlugin: true });
+    try {
+      const prod = setting.simulator.clusters.filter(({ name }) => name === 'prod');
+      await registerClusters(netbox, prod);
+      await netbox.put('/extras/tags/', { name: 'web', slug: 'web' });
+      const { plugin } = await setting.open(['prod'], { netboxPlugin });
+      await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
+      await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('prod', 4));
+      const leftByJob = async (): Promise<unknown[]> => {
+        for (const path of Object.values(stagePaths)) await plugin.stage(path, { proxmox_endpoint_ids: '4' });
+        const { changes } = await syncOnce(
+          prod,
+          { url: netbox.url, token: netbox.token },
+          { isDryRun: true },
+        );
+        return changes.map(({ kind, object }) => `${kind} ${object}`);
+      };
+      assert.deepEqual(await leftByJob(), []);
+      const links = async (): Promise<number> =>
+        (await netbox.all('/plugins/proxbox/guest-vm-interface-addresses/')).length;
+      const before = await links();
+      setting.simulator.world.clusters.get('prod')?.world.guests.get(1001)?.config.delete('net0');
+      assert.deepEqual([await leftByJob(), await links()], [[], before - 1]);
+    } finally {
+      await setting.stop();
+      await netbox.stop();
+    }
   });
 });
