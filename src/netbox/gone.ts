@@ -6,6 +6,9 @@ import { goneSlug, goneTag, goneTagFields } from './sharedObjects.ts';
 
 const goneStatus = 'decommissioning';
 
+/** Why a sweep changes a machine. */
+export const goneReason = 'is gone from Proxmox';
+
 /**
  * Virtual machines that we keep for guests that their cluster does not name any more. Before anything is done about one, ask the
  * cluster whether its number is free: a list leaves out what our token may not see.
@@ -40,7 +43,7 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
       cluster: guest.cluster,
       subject: `vm:${guest.cluster}/${guest.vmid}`,
       label: guest.label,
-      reason: 'is gone from Proxmox',
+      reason: goneReason,
     } as const;
     if (guest.isMarked) return deletes ? [{ ...common, action: 'remove', fields: [] }] : [];
     const tags = [...guest.tags, { ref: goneTag }];

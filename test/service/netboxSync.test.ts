@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
 import type { SyncArguments } from '../../src/aggregator/netbox/syncArguments.ts';
 import { exitCodes, SyncFailure } from '../../src/aggregator/netbox/syncCommand.ts';
 import { takeUpdateLock } from '../../src/aggregator/netbox/updateLock.ts';
@@ -108,7 +109,11 @@ describe('the command sync', () => {
     assert.deepEqual(await status(), { value: 'decommissioning', label: 'decommissioning' });
     await assert.rejects(inProcess({ sweepCode, deletes: true }), /are not those of this code any more/);
     const marked = await inProcess({ isDryRun: true });
-    await inProcess({ sweepCode: marked.sweepCode, deletes: true });
+    const lines = reportLines(await inProcess({ sweepCode: marked.sweepCode, deletes: true }));
+    assert.deepEqual(
+      lines.filter((line) => line.includes('scratch')),
+      ['- virtual machine scratch (is gone from Proxmox)'],
+    );
     assert.equal(
       (await netbox.all(vms)).some(({ name }) => name === 'scratch'),
       false,

@@ -1,4 +1,5 @@
 import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
+import { goneReason } from '../../netbox/gone.ts';
 
 const marks = { create: '+', update: '~', remove: '-', unknown: ' ' } as const;
 
@@ -7,6 +8,10 @@ export function reportLines(report: NetBoxReport): string[] {
   const count = (action: NetBoxChange['action']): number =>
     report.changes.filter((change) => change.action === action).length;
   const { dryRun } = report;
+  // What a sweep has marked or deleted has its line among the changes.
+  const swept = new Set(
+    report.changes.filter(({ reason }) => reason === goneReason).map(({ netboxId }) => netboxId),
+  );
   return [
     ...report.changes.map(changeLine),
     ...report.failed.map(({ object, why }) => `! ${object}: ${why}`),
@@ -14,10 +19,12 @@ export function reportLines(report: NetBoxReport): string[] {
       ({ name, object, netboxId, origin, waiting }) =>
         `? ${object} is in NetBox already (number ${netboxId}), ${origin}. If it is the same, run again with --adopt ${name}${waiting > 0 ? `; ${waiting} parts wait for that` : ''}`,
     ),
-    ...report.gone.map(
-      ({ object, cluster, vmid, isMarked }) =>
-        `x ${object} (${cluster} ${vmid}) is gone from Proxmox${isMarked ? ', and marked so' : ''}`,
-    ),
+    ...report.gone
+      .filter(({ netboxId }) => !swept.has(netboxId))
+      .map(
+        ({ object, cluster, vmid, isMarked }) =>
+          `x ${object} (${cluster} ${vmid}) is gone from Proxmox${isMarked ? ', and marked so' : ''}`,
+      ),
     ...(report.sweepCode === null || !dryRun
       ? []
       : [
