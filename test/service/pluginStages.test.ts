@@ -16,7 +16,9 @@ const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url
 const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
 const vms = '/virtualization/virtual-machines/';
 
-describe("the stages of an update that NetBox's plugin runs", () => {
+describe("the stages of an update that NetBox's plugin runs", function () {
+  // Two of them start the command line.
+  this.timeout(30_000);
   let setting: PluginSetting;
   let netbox: NetBoxUnderTest;
   let plugin: PluginCalls;
