@@ -12,6 +12,7 @@ import { netboxInputOf, onDidChangeNetBox } from './inventory/netboxConnection.t
 import { KnownSecrets } from './logging/knownSecrets.ts';
 import { createOutputLogger } from './logging/outputLogger.ts';
 import { proxySetting } from './settings/proxySetting.ts';
+import { userValue } from './settings/userValue.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
 import { SecretTurns } from './storage/secretTurns.ts';
 
@@ -92,12 +93,12 @@ export function createServices(context: vscode.ExtensionContext): Services {
 
 /** Interval for servers without a stream; nonsense in the setting reads as the default. */
 function pollIntervalMs(): number {
-  const seconds = vscode.workspace.getConfiguration('proxbox').get<unknown>('pollIntervalSeconds');
+  const seconds = userValue('pollIntervalSeconds');
   return typeof seconds === 'number' && seconds >= 5 && seconds <= 3600 ? seconds * 1000 : 15_000;
 }
 
 /** How long built-in aggregators keep the timeline; nonsense in the setting reads as the default. */
 function timelineDays(): number {
-  const days = vscode.workspace.getConfiguration('proxbox').get<unknown>('timeline.retentionDays');
+  const days = userValue('timeline.retentionDays');
   return typeof days === 'number' && Number.isInteger(days) && days >= 1 && days <= 3650 ? days : 30;
 }

@@ -70,7 +70,7 @@ describe('connections in a real extension host', () => {
     await simulated.simulator.close();
   });
 
-  it('are read from the user and not from an opened folder, and neither is protection', async () => {
+  it('are read from the user and not from an opened folder, and so are the other settings', async () => {
     const folder = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath;
     assert.ok(folder);
     const settings = path.join(folder, '.vscode');
@@ -89,12 +89,14 @@ describe('connections in a real extension host', () => {
       JSON.stringify({
         'proxbox.connections': [intruder],
         'proxbox.protection': { 'conn.lab': 'open' },
+        'proxbox.pollIntervalSeconds': 3600,
         'editor.rulers': [77],
       }),
     );
     await noticed;
     assert.deepEqual(parts.services.registry.settings, []);
     assert.equal(protectionOf('cluster:conn.lab'), 'guarded');
+    assert.equal(parts.services.openOptions.pollIntervalMs(), 15_000);
   });
 
   it('keep their secret in the secret storage and nowhere else', async () => {

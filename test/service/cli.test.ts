@@ -223,7 +223,9 @@ apiKeys:
         const child = start(['--embedded'], { NODE_OPTIONS: `--require=${noNames}`, no_proxy: '*' });
         const { apiKeys: _apiKeys, ...config } = configFor(simulator.clusters);
         const input = { config, apiKey: serviceKey, proxy: { HTTPS_PROXY: place, NO_PROXY: '' } };
-        child.process.stdin.write(`${JSON.stringify(input).replaceAll('https://127.0.0.1', 'https://pve.test')}\n`);
+        child.process.stdin.write(
+          `${JSON.stringify(input).replaceAll('https://127.0.0.1', 'https://pve.test')}\n`,
+        );
         const { url } = JSON.parse(await child.firstLine) as { url: string };
         const { text } = await request(`${url}/proxmox/cluster/status`);
         assert.match(text, /"quorate":(?:1|true)/);

@@ -1,13 +1,12 @@
-import * as vscode from 'vscode';
 import type { NoticeSettings } from '../../console/notices/noticeKinds.ts';
 import { disarmedLimitMs } from '../settings/disarmedSetting.ts';
+import { userValue } from '../settings/userValue.ts';
 
-const section = 'proxbox.notifications';
 const minuteMs = 60_000;
 
 /** The settings as they are at the moment they are asked for; nonsense reads as the default. */
 export const noticeSettings: NoticeSettings = {
-  isOn: (kind) => vscode.workspace.getConfiguration(section).get<unknown>(kind, true) !== false,
+  isOn: (kind) => userValue(`notifications.${kind}`) !== false,
   get stuckAfterMs() {
     return minutes('stuckAfterMinutes', 3) * minuteMs;
   },
@@ -17,6 +16,6 @@ export const noticeSettings: NoticeSettings = {
 };
 
 function minutes(key: string, otherwise: number): number {
-  const value = vscode.workspace.getConfiguration(section).get<unknown>(key);
+  const value = userValue(`notifications.${key}`);
   return typeof value === 'number' && value >= 1 && value <= 10_080 ? value : otherwise;
 }

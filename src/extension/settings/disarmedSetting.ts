@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import { userValue } from './userValue.ts';
 
 export const disarmedSetting = 'proxbox.disarmedMinutes';
 
@@ -6,7 +6,7 @@ const defaultMinutes = 30;
 
 /** How long HA may be disarmed before that is a problem and is reported again, milliseconds; nonsense reads as the default. */
 export function disarmedLimitMs(): number {
-  const minutes = vscode.workspace.getConfiguration().get<unknown>(disarmedSetting);
+  const minutes = userValue('disarmedMinutes');
   const isSane = typeof minutes === 'number' && minutes >= 1 && minutes <= 10_080;
   return (isSane ? minutes : defaultMinutes) * 60_000;
 }

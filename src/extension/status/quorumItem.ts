@@ -4,6 +4,7 @@ import { DataNeed } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../console/model/fleetModel.ts';
 import { type QuorumSummary, summarizeQuorum } from '../../console/quorum/quorumSummary.ts';
+import { userValue } from '../settings/userValue.ts';
 
 const backgrounds = {
   none: undefined,
@@ -50,8 +51,7 @@ export class QuorumItem implements Disposable {
     this.#tick?.dispose();
     this.#tick = null;
     const summary = summarizeQuorum(this.#model, systemClock.now());
-    const enabled =
-      vscode.workspace.getConfiguration('proxbox').get<unknown>('statusBar.enabled', true) !== false;
+    const enabled = userValue('statusBar.enabled') !== false;
     this.#need.set(enabled);
     this.#isShown = summary.visible && enabled;
     if (!this.#isShown) {

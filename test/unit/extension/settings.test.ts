@@ -157,18 +157,11 @@ describe('manifest', () => {
       assert.equal(ticked?.title, `✓ ${guestGroupingLabels[grouping]}`);
     }
   });
-  it('takes connections and protection from the user also in remote windows, where machine scope would hide them', () => {
+  it('shows every setting among the user’s, also in remote windows, where machine scope would hide them', () => {
     const { properties } = manifest.contributes.configuration;
-    for (const key of ['proxbox.connections', 'proxbox.protection'])
-      assert.equal(properties[key]?.scope, 'window', key);
+    for (const key of Object.keys(properties)) assert.equal(properties[key]?.scope, 'window', key);
   });
-  it('keeps the quorum indicator out of reach of a folder', () => {
-    assert.equal(
-      manifest.contributes.configuration.properties['proxbox.statusBar.enabled']?.scope,
-      'machine',
-    );
-  });
-  it('has a switch for each kind of notice, out of reach of a folder and on', () => {
+  it('has a switch for each kind of notice, which is on', () => {
     const { properties } = manifest.contributes.configuration;
     const switches = Object.entries(properties).filter(
       ([key, { type }]) => key.startsWith('proxbox.notifications.') && type === 'boolean',
@@ -177,10 +170,7 @@ describe('manifest', () => {
       switches.map(([key]) => key).sort(),
       noticeKinds.map((kind) => `proxbox.notifications.${kind}`).sort(),
     );
-    for (const [key, property] of switches) {
-      assert.equal(property.scope, 'machine', key);
-      assert.equal(property.default, true, key);
-    }
+    for (const [key, property] of switches) assert.equal(property.default, true, key);
   });
   it('has the version that the product tells', () => {
     assert.equal(manifest.version, productVersion);
