@@ -151,6 +151,8 @@ async function runWorkbench(): Promise<void> {
     dataDir: serverDir,
     port: Number(options.port ?? (await freePort(lastPort()))),
     tokenFile,
+    // Until then the window of a browser that was killed goes on reading clusters, and keeps the demo running.
+    reconnectWithinS: 10 * 60,
     env: firstStepsEnv,
   });
   writeFileSync(portFile, String(server.port));

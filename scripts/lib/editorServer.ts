@@ -64,6 +64,8 @@ export interface EditorServerOptions {
   readonly port?: number;
   /** File with the connection token, readable by its owner only. Without it the server asks for no token. */
   readonly tokenFile?: string;
+  /** How long a window whose browser went away without a word is kept, seconds; the editor's three hours when left out. */
+  readonly reconnectWithinS?: number;
   /** Lets a page load an extension from its folder and run a test suite in the extension host. */
   readonly smokeTestDriver?: boolean;
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -104,6 +106,7 @@ export async function startEditorServer(options: EditorServerOptions): Promise<E
       ...(options.tokenFile
         ? ['--connection-token-file', options.tokenFile]
         : ['--without-connection-token']),
+      ...(options.reconnectWithinS ? ['--reconnection-grace-time', String(options.reconnectWithinS)] : []),
       ...(options.smokeTestDriver ? ['--enable-smoke-test-driver'] : []),
     ],
     { env: { ...neutralEditorEnv(), ...options.env } },
