@@ -1,4 +1,4 @@
-import { formatAge, formatDuration } from '../../base/format.ts';
+import { formatAge, formatDuration, plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
@@ -115,9 +115,9 @@ function journalRow(
   return {
     id: 'journal',
     label: 'Audit journal',
-    description: `newest ${entries.length}`,
+    description: `last ${plural(entries.length, 'action')}`,
     state: stateView('journal', 'calm', 'book', 'Who did what, as recorded by the server.'),
-    accessibleLabel: `Audit journal, newest ${entries.length} entries`,
+    accessibleLabel: `Audit journal, last ${plural(entries.length, 'action')}`,
     tooltip: 'Who did what, as recorded by the server.',
     contextValue: 'journal',
     isOpen: false,
