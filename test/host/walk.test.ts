@@ -161,7 +161,10 @@ describe('a day of an operator', function () {
       command(`proxbox.deletion.${verb}`, { connectionId, requestId }, { typed });
     assert.match((await decide('approve', 'mira', '103'))[0] ?? '', /somebody else decides/);
     assert.match((await decide('approve', 'tom', '103'))[0] ?? '', /rollback approved/);
-    assert.match((await decide('execute', 'mira', 'db-01'))[0] ?? '', /rolled back\. The guest is as/);
+    assert.match(
+      (await decide('execute', 'mira', 'db-01'))[0] ?? '',
+      /rolled back\. The guest is back at the snapshot/,
+    );
   };
 
   /** What was done, oldest first, as the journal has it. */
