@@ -1,6 +1,7 @@
 import type { Matching } from './matching.ts';
 import type { Change } from './plan.ts';
 import { fieldOf, isRecord, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { isRenumbering } from './renumbering.ts';
 import type { WantedObjects } from './wanted.ts';
 
 type Owner = Pick<Change, 'cluster' | 'subject'>;
@@ -66,14 +67,14 @@ function cardOf(link: PresentObject, present: PresentObjects): PresentObject | u
   return present.get('guestInterface', Number(fieldOf(link, 'guest_interface')));
 }
 
-/** Changes by the number of the address that they move, or remove by itself or with its interface. */
+/** Changes by the number of the address that they move, renumber, or remove by itself or with its interface. */
 function leavingAddresses(present: PresentObjects, changes: readonly Change[]): ReadonlyMap<unknown, Owner> {
   const leaving = new Map<unknown, Owner>();
   const cards = new Map<unknown, Owner>();
   for (const change of changes) {
     const { kind, action, id, fields } = change;
     if (kind === 'vmInterface' && action === 'remove') cards.set(id, change);
-    const isMoved = fields.some(({ field }) => field === 'assigned_object_id');
+    const isMoved = fields.some((one) => one.field === 'assigned_object_id' || isRenumbering(one));
     if (kind === 'ipAddress' && (action === 'remove' || isMoved)) leaving.set(id, change);
   }
   for (const address of present.all('ipAddress')) {

@@ -149,7 +149,10 @@ export const kindFacts = {
       'comments',
       'role',
       'tenant',
+      'nat_inside',
+      'nat_outside',
       'tags',
+      'custom_fields',
     ],
   },
   pluginCluster: record('/proxmox-clusters/', 'cluster record', ['endpoint', 'name'], {

@@ -61,7 +61,9 @@ function isPeoplesToo(kind: keyof typeof parts, object: PresentObject, present: 
   if (kind === 'ipAddress')
     return (
       ['description', 'comments'].some((field) => textOf(object, field) !== '') ||
-      ['role', 'tenant', 'vrf'].some((field) => ![null, ''].includes(fieldOf(object, field) as string | null))
+      ['role', 'tenant', 'vrf', 'nat_inside', 'nat_outside'].some((field) =>
+        [fieldOf(object, field)].flat().some((value) => value !== null && value !== ''),
+      )
     );
   // NetBox deletes the addresses of an interface with it.
   const ours = present

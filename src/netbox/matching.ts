@@ -89,6 +89,12 @@ export class Matching {
     return match;
   }
 
+  /** Has an object of NetBox stand for a wanted one that was not found. */
+  take(key: string, object: PresentObject): void {
+    this.#matches.set(key, this.#found(object));
+    this.#taken.set(`${object.kind}:${object.id}`, key);
+  }
+
   /** What was found for a key before. */
   of(key: string): Match {
     return this.#matches.get(key) ?? missing;

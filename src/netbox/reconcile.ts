@@ -17,6 +17,7 @@ import {
   tagsOf,
   textOf,
 } from './present.ts';
+import { matchRenumbered } from './renumbering.ts';
 import { keepNeeded } from './selection.ts';
 import { goneTag, memoryField, tagKey } from './sharedObjects.ts';
 import { findStaleRecords } from './staleRecords.ts';
@@ -80,8 +81,11 @@ class Reconciler {
   plan(): NetBoxPlan {
     const ranked = netBoxKinds.flatMap((kind) => this.#wanted.ofKind(kind));
     // All are looked for before any is compared: a field may name an object of a later kind.
-    for (const object of ranked)
-      this.#matching.find(object, object.kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
+    for (const kind of netBoxKinds) {
+      for (const object of this.#wanted.ofKind(kind))
+        this.#matching.find(object, kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
+      if (kind === 'ipAddress') matchRenumbered(this.#wanted, this.#present, this.#matching);
+    }
     const leftovers = findLeftovers(this.#wanted, this.#present, this.#matching);
     this.#leaving = new Set(leftovers.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
     for (const object of ranked) this.#compare(object);

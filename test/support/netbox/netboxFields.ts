@@ -163,6 +163,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     assigned_object_type: text(),
     assigned_object_id: number,
     dns_name: text(255),
+    nat_inside: relation('/ipam/ip-addresses/'),
     comments: text(),
     ...described,
   },

@@ -15,6 +15,8 @@ import {
 } from '../../../support/netbox/netboxUnderTest.ts';
 
 const own = '/plugins/proxbox';
+const ips = '/ipam/ip-addresses/';
+const isOfGuest = (address: Row): boolean => address.assigned_object_type === 'virtualization.vminterface';
 const nameOf = (value: unknown): unknown => (value as Row | null)?.name ?? null;
 
 const card = (index: number, ...addresses: string[]): GuestNic => ({
@@ -77,6 +79,9 @@ for (const [place, start] of placesWithPlugin())
       );
     };
 
+    const addresses = async (): Promise<unknown[]> =>
+      (await netbox.all(ips)).filter(isOfGuest).map(({ address }) => address);
+
     it('tell what cloud-init is given, in whole keys, unless that is not to be overwritten', async () => {
       const given = async () =>
         (await netbox.all(`${own}/vm-cloudinit/`)).map((row) => [
@@ -119,6 +124,8 @@ for (const [place, start] of placesWithPlugin())
         ]),
       });
       await settle(on('pve1'));
+      // The machine, its link and those of its cards.
+      assert.equal((await update(netbox, on('pve2'))).sent.writes, 3);
       await settle(on('pve2'));
       const disks = await netbox.all(`${own}/sync-state/virtual-disks/`);
       assert.deepEqual(
@@ -162,6 +169,67 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual((await update(netbox, silent)).plan.changes, []);
       await settle(web(reporting({ eth1: card(0, '10.1.0.5/24'), eth0: card(1, '10.3.0.6/24') })));
       assert.deepEqual(await inside(), { eth1: ['net0', '10.1.0.5/24'], eth0: ['net1', '10.3.0.6/24'] });
+    });
+
+    it('cost one write when the guest gets another address', async () => {
+      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24', '2001:db8::5/64') })));
+      const changed = web(reporting({ eth0: card(0, '2001:db8::6/64', '10.1.0.6/24') }));
+      assert.equal((await update(netbox, changed)).sent.writes, 1);
+      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.6/24', '2001:db8::6/64'] });
+      assert.deepEqual(await addresses(), ['10.1.0.6/24', '2001:db8::6/64']);
+      const machine = await netbox.named('/virtualization/virtual-machines/', 'web');
+      assert.deepEqual(
+        [machine.primary_ip4, machine.primary_ip6].map((address) => (address as Row).address),
+        ['10.1.0.6/24', '2001:db8::6/64'],
+      );
+      assert.deepEqual((await update(netbox, changed)).plan.changes, []);
+    });
+
+    it('cost three writes for another address that is followed first and compared later', async () => {
+      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
+      const changed = web(reporting({ eth0: card(0, '10.1.0.6/24') }));
+      const followed = await update(netbox, changed, { changed: ['vm:prod/101'] });
+      assert.equal(followed.sent.writes + (await update(netbox, changed)).sent.writes, 3);
+      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.6/24'] });
+    });
+
+    it('stay while the agent is silent and only the length of a prefix changes', async () => {
+      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
+      await settle(web({ nics: [card(0, '10.1.0.5/16')] }));
+      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.5/16'] });
+    });
+
+    it('name a new address beside a former one that people wrote on or translate', async () => {
+      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24', '10.1.0.6/24') })));
+      const [described, translated] = (await netbox.all(ips)).filter(isOfGuest).map(({ id }) => Number(id));
+      await netbox.change(ips, described ?? 0, { description: 'in the firewall' });
+      const outside = await netbox.put(ips, { address: '198.51.100.1/24' });
+      await netbox.change(ips, translated ?? 0, { nat_inside: outside });
+      await settle(web(reporting({ eth0: card(0, '10.1.0.7/24') })));
+      assert.deepEqual(await addresses(), ['10.1.0.5/24', '10.1.0.6/24', '10.1.0.7/24']);
+      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.7/24'] });
+    });
+
+    it('name a new address that has nothing of what stood on the former one', async () => {
+      await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
+      await netbox.change(ips, Number((await netbox.all(ips)).find(isOfGuest)?.id), { dns_name: 'five' });
+      await settle(web(reporting({ eth0: card(0, '10.1.0.6/24') })), {
+        overwrite: { ip_address_dns_name: false },
+      });
+      const made = (await netbox.all(ips)).find(({ address }) => address === '10.1.0.6/24');
+      assert.equal(made?.dns_name, 'host-101');
+    });
+
+    it('follow an address to another guest, whose former owner gets a new one', async () => {
+      const both = (first: string, second: string): FleetSource =>
+        registeredFleet({
+          101: { parts: reporting({ eth0: card(0, first) }) },
+          102: { parts: reporting({ eth1: card(1, second) }) },
+        });
+      await settle(both('10.1.0.5/24', '10.1.0.6/24'));
+      await settle(both('10.1.0.7/24', '10.1.0.5/24'));
+      assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.7/24'], eth1: ['net1', '10.1.0.5/24'] });
+      assert.deepEqual(await addresses(), ['10.1.0.5/24', '10.1.0.7/24']);
     });
 
     it('keep no address, card or machine from being removed', async () => {
