@@ -1,5 +1,5 @@
 import type { NetBoxKind } from './kinds.ts';
-import { isRecord, memoryOf, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, isRecord, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import { goneTag } from './sharedObjects.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
@@ -68,5 +68,19 @@ export function isInUse({ label, fields }: WantedObject, present: PresentObjects
 }
 
 function mayHaveGoneGuests(wanted: WantedObjects, present: PresentObjects): boolean {
-  return present.all('vm').some((vm) => !wanted.has(`vm:${memoryOf(vm)?.id}`));
+  const noted = present.all('cluster').map((cluster) => [cluster.id, memoryOf(cluster)?.id] as const);
+  const keys = new Map<unknown, string | undefined>(noted);
+  // A cluster that is not noted so far may turn out to be any.
+  const areAllNoted = wanted
+    .ofKind('cluster')
+    .every(({ memory }) => noted.some(([, key]) => key === memory?.id));
+  const isOfAnother = (vm: PresentObject): boolean => {
+    const key = keys.get(fieldOf(vm, 'cluster'));
+    return (
+      key !== undefined && !wanted.has(`cluster:${key}`) && memoryOf(vm)?.id.startsWith(`${key}/`) === true
+    );
+  };
+  return present
+    .all('vm')
+    .some((vm) => !wanted.has(`vm:${memoryOf(vm)?.id}`) && !(areAllNoted && isOfAnother(vm)));
 }

@@ -22,7 +22,7 @@ export class PresentObjects {
     this.#take(kind, rows, true);
   }
 
-  /** Adds what rows of other kinds say of objects; that is less than a list says, and not all there are. */
+  /** Adds objects that are not all there are, such as those that rows of other kinds tell of. What a list has said stays. */
   addNested(kind: NetBoxKind, rows: readonly unknown[]): void {
     this.#take(kind, rows, false);
   }

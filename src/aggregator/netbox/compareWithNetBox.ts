@@ -16,6 +16,7 @@ import {
   readFilters,
   readGuests,
   readMembers,
+  readNewestTasks,
 } from './readNetBox.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { settled } from './settled.ts';
@@ -54,6 +55,8 @@ export interface ComparisonOptions {
    * NetBox's plugin are left to a comparison of everything.
    */
   readonly changed: ReadonlySet<string> | null;
+  /** Whether other clusters are compared before or after, by a client that keeps its answers for them. */
+  readonly sharesLists?: boolean;
   readonly adopts: Adopts;
   readonly onProgress: (progress: SyncProgress) => void;
 }
@@ -111,6 +114,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
           readGuests(client, objects, present, (settings.endpoints?.size ?? 0) > 0),
         ),
   ]);
+  if (options.sharesLists === true) await readNewestTasks(client, wanted, present);
   await lookUpOthers(client, wanted, present);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
     const why = whyNotRead(cluster);

@@ -177,6 +177,7 @@ function page(rows: readonly Row[], query: URLSearchParams, fields: Readonly<Rec
   const found = rows.filter((row) =>
     [...new Set(query.keys())].every((name) => passes(row, name, query.getAll(name), fields)),
   );
+  if (query.get('ordering') === '-id') found.reverse();
   const limit = Math.min(maxPage, Number(query.get('limit') ?? 50) || maxPage);
   const wanted = query.get('fields')?.split(',');
   const results = found

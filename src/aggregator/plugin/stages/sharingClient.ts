@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { kindFacts, netBoxKinds, pluginKinds, rankOf } from '../../../netbox/kinds.ts';
-import { NetBoxClient, type NetBoxClientOptions } from '../../netbox/netboxClient.ts';
+import { type ListPart, NetBoxClient, type NetBoxClientOptions } from '../../netbox/netboxClient.ts';
 
 /** How long a list stands for what NetBox has, milliseconds. */
 const goodForMs = 60_000;
@@ -14,7 +14,7 @@ const clusterPaths = new Set<string>(
   netBoxKinds.map((kind) => kindFacts[kind].path).filter((path) => !sharedPaths.has(path)),
 );
 
-interface KeptList {
+interface KeptList extends ListPart {
   readonly path: string;
   readonly readAtMs: number;
   rows: readonly unknown[];
@@ -34,13 +34,12 @@ export class SharingClient extends NetBoxClient {
   }
 
   override async list(...[path, query]: Parameters<NetBoxClient['list']>): Promise<unknown[]> {
-    const key = JSON.stringify([path, query]);
-    const readAtMs = this.#clock.monotonicMs();
-    const kept = this.#lists.get(key);
-    if (kept !== undefined && readAtMs - kept.readAtMs <= goodForMs) return [...kept.rows];
-    const rows = await super.list(path, query);
-    this.#lists.set(key, { path, readAtMs, rows });
-    return [...rows];
+    const read = async (): Promise<ListPart> => ({ rows: await super.list(path, query), isAll: true });
+    return [...(await this.#once(path, ['all', query], read)).rows];
+  }
+
+  override newest(...[path, query]: Parameters<NetBoxClient['newest']>): Promise<ListPart> {
+    return this.#once(path, ['newest', query], () => super.newest(path, query));
   }
 
   override async send(...[method, path, objects]: Parameters<NetBoxClient['send']>): Promise<unknown> {
@@ -57,6 +56,16 @@ export class SharingClient extends NetBoxClient {
   /** Has everything read anew. */
   forget(): void {
     this.#lists.clear();
+  }
+
+  async #once(path: string, question: unknown, read: () => Promise<ListPart>): Promise<ListPart> {
+    const key = JSON.stringify([path, question]);
+    const readAtMs = this.#clock.monotonicMs();
+    const kept = this.#lists.get(key);
+    if (kept !== undefined && readAtMs - kept.readAtMs <= goodForMs) return kept;
+    const part = await read();
+    this.#lists.set(key, { path, readAtMs, ...part });
+    return part;
   }
 
   #noteWrite(written: string, made: unknown): void {

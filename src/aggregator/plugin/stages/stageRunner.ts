@@ -191,7 +191,7 @@ export class StageRunner implements Disposable {
   }
 
   async #compare(
-    { cluster, netbox, off, choice }: StageRequest,
+    { cluster, registered, netbox, off, choice }: StageRequest,
     { client, memory }: HeldNetBox<JobMemory>,
     onProgress: (progress: SyncProgress) => void,
   ): Promise<Comparison> {
@@ -219,6 +219,7 @@ export class StageRunner implements Disposable {
         },
       },
       changed: null,
+      sharesLists: registered.length > 1 && choice === null,
       adopts: () => false,
       onProgress,
     });
