@@ -102,7 +102,7 @@ describe('everyday jobs from the row where the trouble shows', function () {
 
   it('restarts a guest', async () => {
     await menu('251 netbox', 'Reboot…');
-    await answer(/Its services are away until it is back/, 'Reboot');
+    await answer(/Its services are down until it is back/, 'Reboot');
     await says(/ct 251 netbox: Restarted/);
   });
 

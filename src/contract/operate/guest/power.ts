@@ -45,7 +45,7 @@ export const shutdown = guestVerb({
   from: ['running'],
   needsQuorum: 'ofHa',
   isLastFirst: true,
-  stops: 'Its services end until somebody starts it again.',
+  stops: 'Its services are down until somebody starts it again.',
   done: () => 'Shut down.',
   call: { path: '{guest}/status/shutdown', tasks: ['qmshutdown', 'vzshutdown', 'hastop'] },
 });
@@ -60,7 +60,7 @@ export const reboot = guestVerb({
   takes: {},
   from: ['running'],
   needsQuorum: 'ofHa',
-  stops: 'Its services are away until it is back.',
+  stops: 'Its services are down until it is back.',
   done: () => 'Restarted.',
   call: { path: '{guest}/status/reboot', tasks: ['qmreboot', 'vzreboot'] },
 });
