@@ -78,7 +78,7 @@ describe('the demo in a workbench', function () {
     await planned.getByText('Apply 6 Changes').first().waitFor({ timeout: waitMs });
     await waitUntil(
       'the editor to remember its tabs',
-      () => page.evaluate<boolean>(remembersTab('Plan: shop')),
+      () => page.evaluate<boolean>(remembersTab('shop.proxbox')),
       waitMs,
     );
     await workbench.runCommand('Proxbox: Apply…');

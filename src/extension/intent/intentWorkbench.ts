@@ -23,7 +23,7 @@ export class IntentWorkbench implements Disposable {
   }
 
   private constructor(services: Services, pages: ConsolePages, schema: SchemaNode) {
-    this.documents = this.#owned.add(new OpenIntents(services));
+    this.documents = this.#owned.add(new OpenIntents(services, (open) => this.pages.openPlan(open)));
     this.pages = new PlanPages(pages, this.documents);
     this.#owned.add(new IntentDiagnostics(this.documents));
     this.#owned.add(registerIntentLanguage(this.documents, schema, services.model));

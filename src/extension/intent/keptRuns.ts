@@ -8,9 +8,14 @@ import type { OpenIntent } from './openIntent.ts';
 /** Runs of so many documents are remembered; the oldest go first. */
 const mostRuns = 50;
 
-const keptSchema = z.record(z.string(), z.object({ connectionId: z.string(), runUuid: z.string() }));
+const keptSchema = z.record(
+  z.string(),
+  z.object({ connectionId: z.string(), runUuid: z.string(), isGoing: z.boolean().default(false) }),
+);
 
-type Runs = Readonly<Record<string, RunPlace>>;
+/** `isGoing`: no window has seen its end. */
+type KeptRun = RunPlace & { readonly isGoing: boolean };
+type Runs = Readonly<Record<string, KeptRun>>;
 
 /**
  * Remembers which run belongs to a document, so that a reload finds it again. In a file of its own, written at once: the
@@ -19,32 +24,44 @@ type Runs = Readonly<Record<string, RunPlace>>;
 export class KeptRuns {
   readonly #services: Pick<Services, 'runsFile' | 'registry' | 'logger'>;
   /** Run of each document as noted last, so that a change of a session costs no file. */
-  readonly #noted = new Map<string, string | undefined>();
+  readonly #noted = new Map<string, KeptRun | null>();
 
   constructor(services: Pick<Services, 'runsFile' | 'registry' | 'logger'>) {
     this.#services = services;
   }
 
-  /** Has a document that was just opened take up its run again. */
-  bringBack({ uri, session }: OpenIntent): void {
-    const place = this.#read()[uri.toString()];
-    if (place === undefined) return;
-    this.#noted.set(uri.toString(), place.runUuid);
+  /** Has a document that was just opened take up its run again. Resolves with whether it did and nobody has seen that one end. */
+  async bringBack({ uri, session }: OpenIntent): Promise<boolean> {
+    const kept = this.#read()[uri.toString()];
+    if (kept === undefined) return false;
+    this.#noted.set(uri.toString(), kept);
     const { registry, logger } = this.#services;
-    registry.ready
-      .then(() => session.resume(place))
-      .catch((error: unknown) => logger.warn('a run of before could not be taken up', { error }));
+    const { isGoing, ...place } = kept;
+    try {
+      await registry.ready;
+      await session.resume(place);
+    } catch (error) {
+      logger.warn('a run of before could not be taken up', { error });
+    }
+    return isGoing && session.runPlace?.runUuid === place.runUuid;
   }
 
   /** Notes the run of a document, or that another plan took its place. */
   note({ uri, session }: OpenIntent): void {
     const about = uri.toString();
-    const { runPlace, plan } = session;
-    if (this.#noted.get(about) === runPlace?.runUuid || (runPlace === null && plan === null)) return;
-    this.#noted.set(about, runPlace?.runUuid);
+    const { runPlace, plan, follower } = session;
+    const noted = this.#noted.get(about);
+    const run =
+      runPlace === null
+        ? null
+        : { ...runPlace, isGoing: follower?.uuid !== runPlace.runUuid || !follower.isOver };
+    // One that was seen to end does not go again while it is being read anew.
+    const isSame = noted?.runUuid === run?.runUuid && (noted?.isGoing !== true || run?.isGoing === true);
+    if (isSame || (run === null && plan === null)) return;
+    this.#noted.set(about, run);
     // Other windows note theirs in the same file.
     const others = Object.entries(this.#read()).filter(([key]) => key !== about);
-    const own = runPlace === null ? [] : [[about, runPlace] as const];
+    const own = run === null ? [] : [[about, run] as const];
     this.#write(Object.fromEntries([...others, ...own].slice(-mostRuns)));
   }
 

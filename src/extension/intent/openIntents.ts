@@ -20,6 +20,7 @@ const readDelayMs = 250;
 export class OpenIntents implements Disposable {
   readonly #services: Services;
   readonly #runs: KeptRuns;
+  readonly #showRun: (open: OpenIntent) => Promise<void>;
   readonly #owned = new DisposableStore();
   readonly #sessions = new Map<string, OpenIntent>();
   readonly #timers = new Map<string, Disposable>();
@@ -30,8 +31,10 @@ export class OpenIntents implements Disposable {
   /** A document's faults, plan or run read differently now. */
   readonly onDidChange: Event<OpenIntent> = this.#changed.event;
 
-  constructor(services: Services) {
+  /** @param showRun Opens the page of a run that went on during a reload: the editor may have forgotten its tab. */
+  constructor(services: Services, showRun: (open: OpenIntent) => Promise<void>) {
     this.#services = services;
+    this.#showRun = showRun;
     this.#runs = new KeptRuns(services);
   }
 
@@ -130,7 +133,12 @@ export class OpenIntents implements Disposable {
       this.#changed.fire(open);
     });
     session.setText(document.getText());
-    this.#runs.bringBack(open);
+    this.#runs
+      .bringBack(open)
+      .then((wasGoing) => (wasGoing && !this.isShown(open) ? this.#showRun(open) : undefined))
+      .catch((error: unknown) =>
+        this.#services.logger.warn('the page of a run could not be opened', { error }),
+      );
     return open;
   }
 

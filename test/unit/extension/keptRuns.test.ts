@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { RunPlace } from '../../../src/console/intent/intentSession.ts';
 import { KeptRuns } from '../../../src/extension/intent/keptRuns.ts';
-import { settle } from '../../support/fakeClock.ts';
 
 type Open = Parameters<KeptRuns['note']>[0];
 type Services = ConstructorParameters<typeof KeptRuns>[0];
@@ -38,8 +37,7 @@ describe('the run of a document', () => {
   };
   const found = async (name: string): Promise<string[]> => {
     const { open, resumed } = document(name);
-    openWindow().bringBack(open);
-    await settle();
+    await openWindow().bringBack(open);
     return resumed;
   };
 
@@ -57,6 +55,16 @@ describe('the run of a document', () => {
     assert.deepEqual([await found('a.yaml'), await found('b.yaml')], [['run-a'], ['run-b']]);
     first.note(document('a.yaml', null, {}).open);
     assert.deepEqual([await found('a.yaml'), await found('b.yaml')], [[], ['run-b']]);
+  });
+
+  it('asks for its page until a window has seen it end', async () => {
+    const window = openWindow();
+    const { open } = document('a.yaml', 'run-a');
+    window.note(open);
+    assert.equal(await openWindow().bringBack(open), true);
+    Object.assign(open.session, { follower: { uuid: 'run-a', isOver: true } });
+    window.note(open);
+    assert.equal(await openWindow().bringBack(open), false);
   });
 
   it('is looked for in Activity where the file is spoilt', async () => {
