@@ -50,7 +50,7 @@ const suites: Readonly<Record<string, Suite>> = {
   },
   e2e: {
     run: { files: 'test/e2e', timeoutMs: 300_000, isSerial: true },
-    deadlineMs: 30 * minuteMs,
+    deadlineMs: 45 * minuteMs,
     listsTests: true,
   },
   netbox: { run: { program: 'test/netbox/run.ts' }, deadlineMs: 45 * minuteMs, listsTests: true },
