@@ -3,6 +3,7 @@ import type { ClusterNode } from '../contract/model/node.ts';
 import { addAddress } from './addressObjects.ts';
 import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
 import { markTag, type SharedObjects } from './sharedObjects.ts';
+import { slugOf } from './slug.ts';
 import type { FleetSource, NodeInterface } from './source.ts';
 import { addVlan, type VlanPlace } from './vlanObjects.ts';
 import {
@@ -37,6 +38,10 @@ export function addCluster(
   const siteSlug = settings.sites.get(cluster.key) ?? endpoint?.siteSlug ?? undefined;
   const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.expectedSite(siteSlug);
   const isStandalone = cluster.mode === 'standalone';
+  // Of tags that are one in NetBox the first counts.
+  const colors = [...(source.tagColors.get(cluster.key) ?? [])]
+    .map(([tag, color]) => [slugOf(tag), color] as const)
+    .reverse();
   const ref = objects.add({
     kind: 'cluster',
     key: `cluster:${cluster.key}`,
@@ -44,7 +49,11 @@ export function addCluster(
     label: cluster.name,
     tags: [markTag],
     tagUpkeep: overwrite.cluster_tags ? 'always' : 'once',
-    memory: { id: cluster.key, name: cluster.name },
+    memory: {
+      id: cluster.key,
+      name: cluster.name,
+      ...(colors.length === 0 ? {} : { colors: Object.fromEntries(colors) }),
+    },
     fields: {
       name: fact(cluster.name),
       type: atFirst(shared.clusterType(isStandalone)),

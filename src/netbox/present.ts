@@ -93,9 +93,16 @@ export function memoryOf({ row }: PresentObject): Memory | null {
     ...(Array.isArray(memory.tags)
       ? { tags: memory.tags.filter((tag): tag is string => typeof tag === 'string') }
       : {}),
+    ...(isRecord(memory.colors) ? { colors: textsOf(memory.colors) } : {}),
     ...(memory.comments === true ? { comments: true } : {}),
     ...(memory.adopted === true ? { adopted: true } : {}),
   };
+}
+
+function textsOf(record: Readonly<Record<string, unknown>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(record).filter((entry): entry is [string, string] => typeof entry[1] === 'string'),
+  );
 }
 
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

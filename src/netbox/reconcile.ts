@@ -21,6 +21,7 @@ import { matchRenumbered } from './renumbering.ts';
 import { keepNeeded } from './selection.ts';
 import { goneTag, memoryField, tagKey } from './sharedObjects.ts';
 import { findStaleRecords } from './staleRecords.ts';
+import { withFollowedColor, withNotedColors } from './tagColors.ts';
 import { valueText } from './valueText.ts';
 import { VlanMatching } from './vlanMatching.ts';
 import {
@@ -138,10 +139,18 @@ class Reconciler {
       });
   }
 
-  /** The object in the site or VLAN that people chose, as far as they did. */
+  /** The object with the site, VLAN or colour that people chose, as far as they did. */
   #placed(wanted: WantedObject, present: PresentObject | null): WantedObject {
     switch (wanted.kind) {
+      case 'tag':
+        return withFollowedColor(wanted, present, this.#wanted, this.#matching);
       case 'cluster':
+        return inChosenSite(
+          withNotedColors(wanted, present, this.#wanted),
+          present,
+          this.#wanted,
+          this.#matching,
+        );
       case 'device':
         return inChosenSite(wanted, present, this.#wanted, this.#matching);
       case 'vlan':

@@ -19,8 +19,13 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
  */
 export function keepNeeded(changes: readonly Change[], isWanted: (change: Change) => boolean): Change[] {
   const needed = new Set<string>();
+  // A cluster notes the colours of tags, after which a former colour would be taken for one that people chose.
+  let hasCluster = false;
   const kept = [...changes].reverse().filter((change) => {
-    if (!isWanted(change) && !(change.action === 'create' && needed.has(change.key))) return false;
+    const isNeeded =
+      change.action === 'create' ? needed.has(change.key) : change.kind === 'tag' && hasCluster;
+    if (!isWanted(change) && !isNeeded) return false;
+    hasCluster ||= change.kind === 'cluster';
     for (const { field, after } of change.fields) {
       if (field === 'custom_fields' && isRecord(after))
         for (const name of Object.keys(after)) needed.add(`customField:${name}`);

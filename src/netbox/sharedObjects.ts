@@ -102,7 +102,7 @@ export class SharedObjects {
     });
   }
 
-  /** A tag that guests carry in Proxmox. All of NetBox shares it, so a colour that it has there stays. */
+  /** A tag that guests carry in Proxmox. All of NetBox shares it, so a colour that people gave it there stays. */
   tag(name: string): Ref {
     const color = this.#colors.get(tagKey(name));
     return this.#objects.add({

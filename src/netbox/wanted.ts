@@ -39,6 +39,8 @@ export interface Memory {
   readonly role?: number;
   /** Tags in Proxmox when they were last written. */
   readonly tags?: readonly string[];
+  /** Of a cluster: colours of its tags in Proxmox when they were last compared, by slug. */
+  readonly colors?: Readonly<Record<string, string>>;
   /** True when the comments are ours: the notes did not fit into the description. */
   readonly comments?: boolean;
   /** True when people had entered the object before. */

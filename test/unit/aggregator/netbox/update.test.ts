@@ -133,6 +133,24 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
+    it('follows a new colour of a tag, unless people have chosen one since', async () => {
+      const colored = (color: string | null) => ({
+        ...fleetOf({ guests: { 101: { tags: ['db', 'web'] }, 102: {} } }),
+        tagColors: new Map([
+          ['prod', new Map(color === null ? [] : ['db', 'web'].map((tag) => [tag, color]))],
+        ]),
+      });
+      const tag = (name: string) => netbox.named('/extras/tags/', name);
+      await update(netbox, colored('1e88e5'));
+      await netbox.change('/extras/tags/', Number((await tag('db')).id), { color: '00ff00' });
+      // Neither colours that were not read nor an update of another guest make it forget.
+      assert.deepEqual((await update(netbox, colored(null))).plan.changes, []);
+      await update(netbox, colored('aa0000'), { changed: ['vm:prod/102'] });
+      await update(netbox, colored('aa0000'));
+      assert.deepEqual([(await tag('db')).color, (await tag('web')).color], ['00ff00', 'aa0000']);
+      assert.deepEqual((await update(netbox, colored('aa0000'))).plan.changes, []);
+    });
+
     it('puts long notes into the comments, and empties them only when they were ours', async () => {
       const noted = (notes: string) => fleetOf({ guests: { 101: { parts: { notes } } } });
       await update(netbox, noted('Shop\n\nAsk Ada first'));

@@ -107,6 +107,18 @@ describe("the stages of one of the plugin's jobs", () => {
     assert.ok((await sentBy(() => run('west'))).includes(`GET ${vms}`));
   });
 
+  it('write the new colour of a tag no later than the note of it, in case the job ends there', async () => {
+    const colored = (color: string): FleetSource => ({
+      ...fleetAt('east', 101),
+      tagColors: new Map([['east', new Map([['web', color]])]]),
+    });
+    fleets.east = colored('1e88e5');
+    await runBoth();
+    fleets.east = colored('aa0000');
+    await run('east', ['devices']);
+    assert.equal((await netbox.named('/extras/tags/', 'web')).color, 'aa0000');
+  });
+
   const ends: [string, () => unknown][] = [
     ['a new job has begun', () => runner.noteNewJob()],
     ['no stage came for a while', () => clock.advance(nextStageMs)],
