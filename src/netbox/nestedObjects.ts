@@ -1,6 +1,6 @@
 import type { NetBoxKind } from './kinds.ts';
 import { fieldOf, isRecord, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
-import { goneTag } from './sharedObjects.ts';
+import { discoveryTags, goneTag } from './sharedObjects.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /** Fields in which NetBox tells all that is compared of another object, by the kind of that. */
@@ -50,7 +50,9 @@ export function isListNeeded(
     .ofKind(kind)
     .some(
       ({ key, fields }) =>
-        !slugs.has(fields.slug?.value) && (key !== goneTag || mayHaveGoneGuests(wanted, present)),
+        !slugs.has(fields.slug?.value) &&
+        !discoveryTags.includes(key) &&
+        (key !== goneTag || mayHaveGoneGuests(wanted, present)),
     );
 }
 

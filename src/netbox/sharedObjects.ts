@@ -9,10 +9,15 @@ export const markSlug = 'proxbox';
 export const goneTag = 'tag:proxbox-soft-deleted';
 export const goneSlug = 'proxbox-soft-deleted';
 
+const discoverySlug = 'proxbox-discovered-';
+
+/** Keys of the tags that the plugin's usual backend provides. They are made along with {@link markTag}, and put on nothing. */
+export const discoveryTags = ['qemu', 'lxc', 'cluster', 'node'].map((kind) => `tag:${discoverySlug}${kind}`);
+
 /** Whether a tag, by its name or slug, is one that a sync gives what it keeps in NetBox, and that no guest has for that. */
 export function isOwnTag(tag: string): boolean {
   const slug = tag.toLowerCase();
-  return slug === markSlug || slug === goneSlug || slug.startsWith('proxbox-discovered-');
+  return slug === markSlug || slug === goneSlug || slug.startsWith(discoverySlug);
 }
 
 export const goneTagFields = {
@@ -46,6 +51,12 @@ export class SharedObjects {
   constructor(objects: WantedObjects, colors: readonly (readonly [tag: string, color: string])[]) {
     this.#objects = objects;
     this.#colors = new Map(colors.map(([tag, color]) => [tagKey(tag), color] as const).reverse());
+    // Before the tag that they come with, as what is needed stands before what needs it.
+    for (const key of discoveryTags) {
+      const slug = key.slice('tag:'.length);
+      const fields = { name: atFirst(slug), slug: atFirst(slug) };
+      objects.add({ kind: 'tag', key, label: slug, isSupport: true, fields });
+    }
     objects.add({
       kind: 'tag',
       key: markTag,

@@ -127,10 +127,26 @@ for (const [place, start] of places())
       };
       await update(netbox, fleet);
       assert.deepEqual(
-        Object.fromEntries((await netbox.all('/extras/tags/')).map(({ slug, color }) => [slug, color])),
+        Object.fromEntries(
+          (await netbox.all('/extras/tags/'))
+            .filter(({ slug }) => !String(slug).includes('discovered'))
+            .map(({ slug, color }) => [slug, color]),
+        ),
         { db: '00ff00', old: '1e88e5', web: '1e88e5', plain: '9e9e9e', proxbox: 'ff5722' },
       );
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
+    });
+
+    it("makes the tags of the plugin's usual backend with its own, and does not miss one later", async () => {
+      const fleet = fleetOf({ guests: { 101: {} } });
+      await update(netbox, fleet);
+      const tags = await netbox.all('/extras/tags/');
+      assert.deepEqual(tags.map(({ slug }) => slug).sort(), [
+        'proxbox',
+        ...['cluster', 'lxc', 'node', 'qemu'].map((kind) => `proxbox-discovered-${kind}`),
+      ]);
+      await netbox.remove('/extras/tags/', Number(tags.find(({ slug }) => slug !== 'proxbox')?.id));
+      assert.equal((await update(netbox, fleet)).sent.writes, 0);
     });
 
     it('follows a new colour of a tag, unless people have chosen one since', async () => {
