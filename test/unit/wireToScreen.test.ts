@@ -271,7 +271,7 @@ describe('a node of which Proxmox has no figures', () => {
         all['/access/permissions'] = everywhere;
       }),
     );
-    assert.match(rows.findLast((row) => row.startsWith('n2 |')) ?? '', /reports no figures/);
+    assert.match(rows.findLast((row) => row.startsWith('n2 |')) ?? '', /reports no statistics/);
     assert.equal(tones('node:demo.x/n2'), 'unknown');
     assert.equal(tones('node:demo.x/n3'), 'calm');
   });

@@ -50,7 +50,7 @@ function idsOf(guests: readonly AlarmGuest[]): string[] {
 /** @param unread running guests of which it is not known yet where their disks lie */
 function storageCost(storage: ClusterStorage, isImminent: boolean, count: number, unread: number): string {
   if (count + unread === 0) return storage.content.includes('backup') ? 'backups at risk' : 'writes at risk';
-  const fate = !isRunningFull(storage) ? 'may stand still' : isImminent ? 'about to stop' : 'at risk';
+  const fate = !isRunningFull(storage) ? 'may freeze' : isImminent ? 'about to stop' : 'at risk';
   return `${unread === 0 ? '' : 'up to '}${plural(count + unread, 'guest')} ${fate}`;
 }
 

@@ -20,7 +20,12 @@ interface GuestTrouble {
 
 const inError = { kind: 'resourceError', tone: 'fail', what: 'in error', cost: 'HA gave up' } as const;
 const stuck = { kind: 'resourceStuck', tone: 'fail', what: 'without a node', cost: 'down' } as const;
-const off = { kind: 'guestOff', tone: 'fail', what: 'not running', cost: 'HA calls it started' } as const;
+const off = {
+  kind: 'guestOff',
+  tone: 'fail',
+  what: 'not running',
+  cost: 'HA reports it as started',
+} as const;
 const wentOff = { kind: 'guestOff', tone: 'fail', what: offStates.wentOff.label, cost: 'down' } as const;
 const notStarted = {
   kind: 'guestOff',

@@ -144,7 +144,7 @@ function survivalCard({ lastKnown }: ClusterContext, clusterId: string, survival
   const unforeseen =
     lastKnown === null
       ? stateView('checking', 'busy', 'sync', 'Being calculated.')
-      : stateView(unknownSurvivalBadge, 'unknown', 'question', 'Nothing can be foreseen from old data.');
+      : stateView(unknownSurvivalBadge, 'unknown', 'question', 'Nothing can be predicted from old data.');
   return {
     id: 'survival',
     title: 'If a node fails',

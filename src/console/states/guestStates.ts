@@ -68,7 +68,7 @@ function runState(guest: Run, facts: GuestFacts): StateView {
         'warn',
         'debug-pause',
         'Halted with its memory kept.',
-        'Resume if nobody meant it.',
+        'Resume it if this was not intended.',
       );
     case 'suspended':
       return stateView('suspended', 'held', 'debug-pause', 'Asleep.');

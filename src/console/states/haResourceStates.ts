@@ -62,7 +62,7 @@ function isStartedButOff({ state }: HaResource, { nodeLost, standstill }: Resour
   return state === 'started' && !nodeLost && standstill === 'stopped';
 }
 
-/** HA calls it started and its guest is off: at first because the list of guests is late. */
+/** HA reports it as started and its guest is off: at first because the list of guests is late. */
 export function startedButOff(sinceMs: number | null, nowMs: number): StateView {
   return sinceMs !== null && nowMs - sinceMs <= startReportedMs
     ? stateView(
@@ -75,7 +75,7 @@ export function startedButOff(sinceMs: number | null, nowMs: number): StateView 
         'not running',
         'warn',
         'vm-outline',
-        'HA calls it started, but its guest is off; the node is to start it again.',
+        'HA reports it as started, but its guest is off; the node is to start it again.',
         'If over 3 min: check pve-ha-lrm on its node.',
       );
 }
@@ -187,7 +187,7 @@ function resourceWord(word: string, facts: WordFacts): StateView {
         'fail',
         'error',
         'HA tried and gave up; it accepts nothing but "disabled".',
-        'Recover: disable, fix, start.',
+        'Fix the cause, then run Recover from HA Error.',
       );
     case 'clearing error flag':
       return stateView('clearing error', 'busy', 'sync', 'The error is being reset.');

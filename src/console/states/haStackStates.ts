@@ -108,7 +108,7 @@ export function fencingState(fencing: HaFencing, facts: StackFacts): StateView {
     }
     case 'notOffered':
       return stateView(
-        'not reported whether armed',
+        'arm state not reported',
         'off',
         'circle-slash',
         'This Proxmox version does not report it; HA manager 5.1.3 and newer do. That is not "disarmed".',

@@ -125,7 +125,7 @@ export function withoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateVie
 export function withoutFigures(node: Pick<ClusterNode, 'online' | 'status'>): StateView | null {
   if (node.online !== true || node.status !== 'unknown') return null;
   return stateView(
-    'reports no figures',
+    'reports no statistics',
     'unknown',
     'question',
     'Member of the quorate part, but its statistics daemon reports nothing: it does not run, or a storage hangs and holds it up. Run states and load of its guests are old.',

@@ -37,7 +37,7 @@ export function storageState(storage: ClusterStorage, { lostNodes, newNodes }: S
       storage.node === null ? `not available on ${names}` : 'not available',
       'warn',
       'debug-disconnect',
-      'Proxmox reports nothing of a storage that a node cannot reach. Guests with disks there may stand still, and backups to it fail.',
+      'Proxmox reports nothing of a storage that a node cannot reach. Guests with disks there may freeze, and backups to it fail.',
       'Look on that node with "pvesm status", and at the server behind it.',
     );
   if (silent.length > 0) return notReportedState(`${names} has just started and has not reported it yet.`);

@@ -397,7 +397,7 @@ describe('notices of HA resources', () => {
     const [first] = bench.reported();
     assert.equal(
       first?.text,
-      'prod: vm:101 guest-101 in error. HA tried and gave up; it accepts nothing but "disabled". Recover: disable, fix, start.',
+      'prod: vm:101 guest-101 in error. HA tried and gave up; it accepts nothing but "disabled". Fix the cause, then run Recover from HA Error.',
     );
     assert.deepEqual(first.buttons[0], {
       label: 'Open Guest',
@@ -409,7 +409,7 @@ describe('notices of HA resources', () => {
     assert.deepEqual(bench.texts(), []);
     await bench.pass(6 * minute);
     assert.deepEqual(bench.texts(), [
-      'prod: 4 guests in error: vm:102 guest-102, vm:103 guest-103, vm:104 guest-104 and 1 more. HA tried and gave up; it accepts nothing but "disabled". Recover: disable, fix, start.',
+      'prod: 4 guests in error: vm:102 guest-102, vm:103 guest-103, vm:104 guest-104 and 1 more. HA tried and gave up; it accepts nothing but "disabled". Fix the cause, then run Recover from HA Error.',
     ]);
   });
 

@@ -381,7 +381,7 @@ describe('HA stack in words', () => {
 
   it('keeps "not reported" apart from disarmed', () => {
     const shown = fencingState(buildFencing({ state: 'notOffered' }), stack);
-    assert.deepEqual([shown.label, shown.tone], ['not reported whether armed', 'off']);
+    assert.deepEqual([shown.label, shown.tone], ['arm state not reported', 'off']);
   });
 
   it('names how the master places', () => {

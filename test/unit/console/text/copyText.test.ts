@@ -49,7 +49,7 @@ describe('copies', () => {
   it('say state, meaning, next step and age of one object', () => {
     const text = copyMarkdown(model, 'ha:demo.prod/vm:105', builtAtMs) ?? '';
     assert.match(text, /^\*\*vm:105 db\\_\\\[x\\\]\*\* \(prod\/pve2\): error\n/);
-    assert.match(text, /HA tried and gave up[\s\S]*Next: Recover/);
+    assert.match(text, /HA tried and gave up[\s\S]*Next: Fix the cause/);
     assert.match(text, /Read at 2026-01-01T00:00:00\.000Z/);
   });
 

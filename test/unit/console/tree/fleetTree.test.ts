@@ -527,7 +527,7 @@ describe('clusters tree', () => {
     });
     const { markdown } = tree.tooltip('ha:demo.prod/vm:105');
     assert.match(markdown, /HA tried and gave up/);
-    assert.match(markdown, /\*\*Next:\*\* Recover/);
+    assert.match(markdown, /\*\*Next:\*\* Fix the cause/);
     assert.match(markdown, /- Max restart: 0\n- Max relocate: not reported/);
     assert.match(markdown, /\*Read at [\d\\:]+ from pve1, connection demo/);
   });
