@@ -33,6 +33,9 @@ import { pollReference, referenceGuestDetail } from './referencePolling.ts';
 import { longestRetryAfterS } from './retryAfter.ts';
 import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
+/** The break after a piece of the stream that took longer than this to take in, milliseconds. */
+const breakMs = 6;
+
 export interface FleetConnectionOptions {
   /** Called with the first need and again after a failure; may start a server. */
   readonly client: () => Promise<HttpClient>;
@@ -231,13 +234,15 @@ class StreamedConnection implements FleetConnection {
       onText: (text) => {
         if (generation !== this.#generation) return;
         this.#awaitSignOfLife(generation);
+        const { clock } = this.#options;
+        const startedMs = clock.monotonicMs();
         try {
           parser.push(text);
         } catch (error) {
           this.#fail(generation, error);
         }
         // Whoever else waits in this process has a turn between the parts of a large fleet, and between large changes.
-        return delay(this.#options.clock, 0);
+        return delay(clock, clock.monotonicMs() - startedMs > breakMs ? breakMs : 0);
       },
       onEnd: (error) => this.#streamEnded(generation, error),
     });

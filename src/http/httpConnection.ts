@@ -171,6 +171,8 @@ export class HttpConnection implements Disposable {
       for await (const chunk of reply.body) {
         if (ended) return;
         await handlers.onText(decoder.decode(chunk as Uint8Array, { stream: true }));
+        // What is buffered comes at once, and sockets would get no turn in between.
+        await nextTurn();
       }
     };
     run().then(

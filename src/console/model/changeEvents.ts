@@ -7,6 +7,8 @@ const batchMs = 250;
 
 /** With that many records the batch is reported at once, so that those who draw never have much to do in one go. */
 const manyRecords = 1_000;
+/** But not without a break: a timer that is due already runs in the same go as what has set it. */
+const breakMs = 3;
 
 /** Tells changes twice: as they happen, and gathered for everything that draws. */
 export class ChangeEvents implements Disposable {
@@ -37,7 +39,7 @@ export class ChangeEvents implements Disposable {
     const isMany = this.#pending.changed.size + this.#pending.removed.size >= manyRecords;
     if (isMany) this.#batchTimer?.dispose();
     if (isMany || this.#batchTimer === null)
-      this.#batchTimer = this.#clock.setTimeout(() => this.#flush(), isMany ? 0 : batchMs);
+      this.#batchTimer = this.#clock.setTimeout(() => this.#flush(), isMany ? breakMs : batchMs);
   }
 
   dispose(): void {
