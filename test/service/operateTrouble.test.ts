@@ -97,9 +97,9 @@ describe('operating guests when something is in the way', () => {
     assert.match(left?.message ?? '', /Nothing was done\.|It is running on pve1/);
     for (const vmid of [4_001, 4_002]) assert.equal(cluster().store.guestNodes.get(vmid), 'pve1');
     // Without quorum pve1 resets itself. It starts its guests again, but none that is locked.
-    const { status, lock } = cluster().guests.get(4_001) ?? {};
-    assert.deepEqual([status, lock], ['stopped', 'migrate']);
-    assert.equal(cluster().guests.get(4_002)?.status, 'running');
+    const { guests } = cluster();
+    await until(() => guests.get(4_001)?.status === 'stopped' && guests.get(4_002)?.status === 'running');
+    assert.equal(guests.get(4_001)?.lock, 'migrate');
   });
 
   it('goes on showing a task that never ends, begins nothing behind it once called off, and has a way out', async () => {
