@@ -4,6 +4,7 @@ import { type Clock, delay } from '../base/clock.ts';
 import { Emitter } from '../base/event.ts';
 import { type Disposable, toDisposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
+import { parseJson } from '../base/parseJson.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
 import {
   emptyRecords,
@@ -440,12 +441,4 @@ function unreadableIds(data: unknown, under: 'upserted' | 'records' | null, read
 
 function fieldOf(value: unknown, key: string): unknown {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[key] : undefined;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

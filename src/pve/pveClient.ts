@@ -1,5 +1,6 @@
 import type { Clock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
+import { parseJson } from '../base/parseJson.ts';
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
 import { htmlTitle, looksLikeHtml } from '../http/html.ts';
@@ -317,14 +318,6 @@ function isMoveToTls(reply: RawReply, origin: string): boolean {
     return false;
   const [from, to] = [new URL(origin), new URL(location)];
   return from.protocol === 'http:' && to.protocol === 'https:' && to.port === from.port;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function quoted(text: string | null): string {

@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import * as z from 'zod';
+import { parseJson } from '../../base/parseJson.ts';
 
 const loopbackUrl = z.url({ protocol: /^https?$/, hostname: /^127\.0\.0\.1$/ });
 const identity = z.object({ actor: z.string(), apiKey: z.string() });
@@ -44,12 +45,4 @@ export function hear<T>(socket: Socket, schema: z.ZodType<T>, listener: (message
       if (parsed.success) listener(parsed.data);
       else socket.destroy();
     });
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
