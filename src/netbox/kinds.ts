@@ -12,6 +12,16 @@ export interface KindFacts {
   readonly by?: readonly string[];
 }
 
+/** What the record of a guest says beside which one it is and where, without which the plugin's buttons would not find it. */
+export const guestTraits: readonly string[] = [
+  'proxmox_vm_name',
+  'proxmox_start_at_boot',
+  'proxmox_qemu_agent',
+  'proxmox_unprivileged_container',
+  'proxmox_status',
+  'proxmox_search_domain',
+];
+
 /**
  * The kinds that are kept, in the order in which they are written: what others name comes first. Field names are those of
  * NetBox's REST API.
@@ -210,12 +220,7 @@ export const kindFacts = {
       'proxmox_cluster_name',
       'proxmox_vm_id',
       'proxmox_vm_type',
-      'proxmox_vm_name',
-      'proxmox_start_at_boot',
-      'proxmox_qemu_agent',
-      'proxmox_unprivileged_container',
-      'proxmox_status',
-      'proxmox_search_domain',
+      ...guestTraits,
     ],
   }),
   cloudInit: record('/vm-cloudinit/', 'cloud-init record', ['virtual_machine'], {

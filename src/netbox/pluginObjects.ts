@@ -3,7 +3,7 @@ import type { Guest } from '../contract/model/guest.ts';
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { ClusterInPlan } from './clusterObjects.ts';
 import { GuestRecords } from './guestRecords.ts';
-import type { NetBoxKind } from './kinds.ts';
+import { guestTraits, type NetBoxKind } from './kinds.ts';
 import { markTag } from './sharedObjects.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
 import { atFirst, type FieldValue, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
@@ -271,20 +271,10 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
   ['tar.bz2', 'tbz'],
 ]);
 
-/** What the record of a guest says beside which one it is and where, without which the plugin's buttons would not find it. */
-const guestTraits: ReadonlySet<string> = new Set([
-  'proxmox_vm_name',
-  'proxmox_start_at_boot',
-  'proxmox_qemu_agent',
-  'proxmox_unprivileged_container',
-  'proxmox_status',
-  'proxmox_search_domain',
-]);
-
 function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): WantedField {
   // Each configuration may reach the cluster at another address.
   if (name === 'proxmox_link') return atFirst(value);
-  if (guestTraits.has(name) && !overwrite.vm_custom_fields) return atFirst(value);
+  if (guestTraits.includes(name) && !overwrite.vm_custom_fields) return atFirst(value);
   // NetBox keeps no space around a text, and Proxmox ends descriptions with a line break.
   return fact(typeof value === 'string' ? value.trim() : value);
 }
