@@ -19,14 +19,17 @@ export interface ClusterLoopOptions {
 /** Pauses differ by this part of them, so that loops which began together drift apart. */
 const jitter = 0.1;
 
-/** Longest pause between tries while a cluster fails, milliseconds. */
-const maxPauseMs = 60_000;
+/** Longest pause between tries while a cluster fails, milliseconds: so long its alarm may outlast the outage. */
+const failedPauseMs = 10_000;
+
+/** The same while it refuses our credential. */
+const refusedPauseMs = 60_000;
 
 /** As many failures as make the pause the longest one. */
 const refusedFailures = 10;
 
 /**
- * Runs rounds while it is switched on, never two at once. A failing cluster is tried less and less often; one that
+ * Runs rounds while it is switched on, never two at once. A failing cluster is tried a little less often; one that
  * refused our credential rarely, because wrong tries can lock the account for everybody. A cluster of which a part could
  * be read is there, and keeps its pace.
  */
@@ -110,13 +113,11 @@ export class ClusterLoop implements Disposable {
     this.#refused = outcome === 'refused';
     this.#failures = outcome === 'good' || outcome === 'partial' ? 0 : this.#failures + 1;
     if (this.#refused) this.#failures = Math.max(refusedFailures, this.#failures);
+    const maxMs = this.#refused ? refusedPauseMs : failedPauseMs;
     const pauseMs =
       this.#failures === 0
         ? intervalMs * (1 - jitter + 2 * jitter * random())
-        : Math.max(
-            intervalMs,
-            backoffDelayMs(this.#failures, { baseMs: intervalMs, maxMs: maxPauseMs, random }),
-          );
+        : Math.max(intervalMs, backoffDelayMs(this.#failures, { baseMs: intervalMs, maxMs, random }));
     this.#notBeforeMs = clock.monotonicMs() + pauseMs;
   }
 
