@@ -23,7 +23,7 @@ import {
   type TimelineRange,
   timelineRanges,
 } from './timelineChoice.ts';
-import { axisMarks } from './timeText.ts';
+import { axisMarks, momentText } from './timeText.ts';
 
 const rangeWords: Readonly<Record<TimelineRange, string>> = {
   tenMinutes: 'last 10 minutes',
@@ -38,7 +38,7 @@ const rangeWords: Readonly<Record<TimelineRange, string>> = {
 export function timelineContent(facts: TimelineFacts, events: TableSource): PageContent {
   const { model, choice, picture, nowMs } = facts;
   const entries = chosenClusters(model, choice);
-  const window: Span = { fromMs: nowMs - rangeMs[choice.range], toMs: nowMs };
+  const { window, recordedFromMs } = drawnSpan(facts, entries);
   const nameOf = (entry: ClusterEntry): string => clusterDisplayName(model, entry);
   const { strips, notice } = stripRows({ model, entries, vmid: choice.guest, picture, window, nameOf });
   const [only] = entries;
@@ -73,6 +73,9 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
         'states',
         'States over time',
         { kind: 'strips', ...window, marks: axisMarks(window.fromMs, window.toMs), strips },
+        recordedFromMs === null
+          ? null
+          : text([{ quiet: `Recording started at ${momentText(recordedFromMs, nowMs)}.` }]),
         notice === null ? null : text([{ quiet: notice }]),
       ),
       liveTable('events', JSON.stringify(choice), events),
@@ -86,6 +89,25 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
         : []),
     ],
   };
+}
+
+/** Strips show so much at the least, milliseconds. */
+const shortestSpanMs = 5 * 60_000;
+
+/** The chosen range, without the part before anything was recorded: it would squeeze a young record against the edge. */
+function drawnSpan(
+  { choice, picture, nowMs }: TimelineFacts,
+  entries: readonly ClusterEntry[],
+): { readonly window: Span; readonly recordedFromMs: number | null } {
+  const fromMs = nowMs - rangeMs[choice.range];
+  const firstMs = Math.min(
+    ...entries.flatMap(
+      ({ connection, record }) => picture.recordedFromMs.get(`${connection.id}.${record.key}`) ?? [],
+    ),
+  );
+  return Number.isFinite(firstMs) && firstMs > fromMs
+    ? { window: { fromMs: Math.min(firstMs, nowMs - shortestSpanMs), toMs: nowMs }, recordedFromMs: firstMs }
+    : { window: { fromMs, toMs: nowMs }, recordedFromMs: null };
 }
 
 function freshnessOf({ model, choice, nowMs }: TimelineFacts, entries: readonly ClusterEntry[]): StateView {

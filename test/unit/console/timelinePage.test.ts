@@ -49,6 +49,24 @@ describe('the timeline page, open', () => {
     assert.equal(asked, 2);
   });
 
+  for (const [recordedMinutes, drawnMinutes] of [
+    [1, 5],
+    [20, 20],
+    [90, 60],
+  ] as const)
+    it(`draws ${drawnMinutes} minutes of the last hour where ${recordedMinutes} are recorded`, async () => {
+      const recorded = [{ cluster: 'prod', sinceMs: builtAtMs - recordedMinutes * 60_000 }];
+      only(bench).timeline = async () => buildEvents([], { recorded });
+      page.setVisible?.(true);
+      await settle();
+      const parts = page
+        .build(builtAtMs)
+        .blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
+      const strips = parts.find((block) => block.kind === 'strips');
+      assert.equal(strips?.fromMs, builtAtMs - drawnMinutes * 60_000);
+      assert.equal(JSON.stringify(parts).includes('Recording started at'), recordedMinutes < 60);
+    });
+
   it('is about what was chosen last', () => {
     void choose('range', 'week');
     void choose('guest', '101');
