@@ -4,7 +4,6 @@ import { alarmAnnouncement } from '../alarms/alarmBanners.ts';
 import { pageBanners, silentBanners } from '../banners/pageBanners.ts';
 import { clusterDisplayName, everyCluster } from '../model/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
-import { nameText } from '../tree/rowWords.ts';
 import { type CardGroup, cardGroup, cardRow, worstFreshness } from './haCards.ts';
 
 export interface HaStatusHeader {
@@ -27,7 +26,8 @@ export function shownClusters(model: FleetModel, selected: string): readonly Clu
 export function haStatusHeader(model: FleetModel, selected: string, nowMs: number): HaStatusHeader {
   const clusters = shownClusters(model, selected);
   const [first] = clusters;
-  const name = selected === everyCluster ? undefined : first?.record.name;
+  const name =
+    selected === everyCluster || first === undefined ? undefined : clusterDisplayName(model, first);
   const contexts = clusters.flatMap((entry) => {
     const context = model.context(entry.id, nowMs);
     return context === undefined ? [] : [{ entry, context }];
@@ -35,10 +35,10 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
   const title =
     selected === everyCluster
       ? 'HA status of all clusters'
-      : `HA status of ${first === undefined ? 'a cluster not known (yet)' : clusterDisplayName(model, first)}`;
+      : `HA status of ${name ?? 'a cluster not known (yet)'}`;
   const groups = contexts.map(({ entry, context }) => cardGroup(model, entry, context, nowMs));
   return {
-    tab: name === undefined ? 'HA status' : `HA status: ${nameText(name)}`,
+    tab: name === undefined ? 'HA status' : `HA status: ${name}`,
     title,
     freshness: worstFreshness(contexts.map(({ context }) => context.freshness)),
     banners: bannersOf(model, selected, clusters, nowMs),

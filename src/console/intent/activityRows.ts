@@ -2,6 +2,7 @@ import { formatAge, formatDuration, plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
+import type { ClusterNamer } from '../model/clusterNames.ts';
 import { itemLabel, operateTitle, opWord } from '../operate/operateWords.ts';
 import { stateView } from '../states/states.ts';
 import { nameOf } from './actorName.ts';
@@ -20,6 +21,7 @@ import type { DeskPicture } from './writeDesk.ts';
 export function activityRows(
   pictures: readonly DeskPicture[],
   serverNowMs: (connectionId: string) => number,
+  nameCluster: ClusterNamer = (_connectionId, key) => key,
 ): ListRow[] {
   const offered = pictures.filter(({ isOffered }) => isOffered !== false);
   const runs = offered
@@ -44,15 +46,15 @@ export function activityRows(
     return failures.length > 0 ? failures : [wordRow('activity/none', 'Runs and long tasks appear here.')];
   return [
     ...failures,
-    ...runs.map(({ picture, run }) => runRow(picture, run, serverNowMs(picture.connectionId))),
-    ...(entries.length === 0 ? [] : [journalRow(entries, serverNowMs)]),
+    ...runs.map(({ picture, run }) => runRow(picture, run, serverNowMs(picture.connectionId), nameCluster)),
+    ...(entries.length === 0 ? [] : [journalRow(entries, serverNowMs, nameCluster)]),
   ];
 }
 
-function runRow(picture: DeskPicture, run: IntentRun, nowMs: number): ListRow {
+function runRow(picture: DeskPicture, run: IntentRun, nowMs: number, nameCluster: ClusterNamer): ListRow {
   const { connectionId } = picture;
   const state = runState(run);
-  const cluster = plainText(run.cluster ?? '', 60);
+  const cluster = plainText(nameCluster(connectionId, run.cluster ?? ''), 60);
   const count = run.results.length;
   const verb = operateTitle(run);
   const label =
@@ -111,6 +113,7 @@ function runRow(picture: DeskPicture, run: IntentRun, nowMs: number): ListRow {
 function journalRow(
   entries: readonly { readonly picture: DeskPicture; readonly entry: AuditEntry }[],
   serverNowMs: (connectionId: string) => number,
+  nameCluster: ClusterNamer,
 ): ListRow {
   return {
     id: 'journal',
@@ -126,7 +129,10 @@ function journalRow(
       const state = journalState(entry);
       const task = taskOfEntry(connectionId, entry);
       const age = entry.at === null ? '' : `${formatAge(serverNowMs(connectionId) - entry.at * 1000)} ago`;
-      const label = journalDeed(entry);
+      const label = journalDeed({
+        ...entry,
+        cluster: entry.cluster && nameCluster(connectionId, entry.cluster),
+      });
       const description = [state.label, `by ${nameOf(entry.actor)}`, age]
         .filter((part) => part !== '')
         .join(' · ');

@@ -24,23 +24,28 @@ export const writesPhrase = 'allow-edit-and-add-actions';
 
 const listed = 12;
 
-/** Question before a plan is applied, by the cluster's protection. */
+/**
+ * Question before a plan is applied, by the cluster's protection.
+ *
+ * @param shownName the cluster with what tells it from namesakes; only its own name is typed
+ */
 export function applyConfirmation(
   plan: PlanReply,
   cluster: string,
   level: ProtectionLevel,
   expiresInMs: number | null,
+  shownName = cluster,
 ): Confirmation {
   const counts = countsOf(plan.verdicts);
   const changes = plural(changesOf(counts), 'change');
-  const name = plainText(cluster, 60);
+  const name = plainText(shownName, 60);
   const plans = shortId(plan.plan_hash);
   const valid = expiresInMs === null ? '' : `, valid ${formatDuration(expiresInMs)}`;
   if (level === 'protected')
     return {
       kind: 'typed',
       title: `Apply Plan to ${name}`,
-      prompt: `${capital(countsSentence(counts))}. Plan ${plans ?? 'without name'}${valid}. ${name} is protected. Type ${name} to apply.`,
+      prompt: `${capital(countsSentence(counts))}. Plan ${plans ?? 'without name'}${valid}. ${name} is protected. Type ${plainText(cluster, 60)} to apply.`,
       expected: cluster,
       mistake: 'That is not the name of this cluster.',
     };

@@ -17,7 +17,7 @@ import { type ComparisonReading, comparisonSection } from './deletionComparison.
 import { alongLines, haLines, lostLines } from './deletionLoss.ts';
 import type { DeletionAddress } from './deletionRows.ts';
 import { allowanceOf, deletionState } from './deletionStates.ts';
-import { guestLabel } from './guestLabel.ts';
+import { asShown, guestLabel } from './guestLabel.ts';
 import { intentSentence } from './intentErrors.ts';
 import { wordsOf } from './requestWords.ts';
 import { taskOfRequest } from './taskLogText.ts';
@@ -73,13 +73,14 @@ class DeletionPage extends BasePage implements ConsolePage {
   build(nowMs: number): PageContent {
     const { connectionId, requestId } = this.#address;
     const picture = this.#desk.picture(connectionId);
+    const { model } = this.#surroundings;
     return deletionContent({
       requestId,
-      request: this.#request,
+      request: this.#request === null ? null : asShown(model, connectionId, this.#request),
       comparison: this.#comparison,
       me: picture?.me ?? null,
       failure: picture?.failure ?? this.#failure,
-      clockOffsetMs: this.#surroundings.model.clockOffsetMs(connectionId),
+      clockOffsetMs: model.clockOffsetMs(connectionId),
       nowMs,
       runningGuest: this.#runningGuest(),
     });

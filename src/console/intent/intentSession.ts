@@ -3,6 +3,7 @@ import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { diffsOfDocument, type IntentDocument } from '../../contract/intent/intentDocument.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import { clusterDisplayName, clusterNameByKey } from '../model/clusterNames.ts';
 import type { ClusterEntry } from '../model/fleetModel.ts';
 import type { IntentLanguage } from './intentFile.ts';
 import type { IntentPort } from './intentPort.ts';
@@ -120,7 +121,9 @@ export class IntentSession implements Disposable {
 
   /** Name of that cluster, also while it is not connected. */
   subjectName(): string | null {
-    return this.subject()?.record.name ?? this.#planned?.document.cluster ?? this.#read.cluster;
+    const entry = this.subject();
+    if (entry !== null) return clusterDisplayName(this.#options.model, entry);
+    return this.#planned?.document.cluster ?? this.#read.cluster;
   }
 
   chooseConnection(connectionId: string): void {
@@ -246,7 +249,7 @@ export class IntentSession implements Disposable {
       throw sent.error;
     }
     this.#planned = { ...planned, use: 'applied' };
-    return this.#startFollowing(place, entry.record.name, port, sent.first);
+    return this.#startFollowing(place, clusterDisplayName(this.#options.model, entry), port, sent.first);
   }
 
   /**
@@ -257,7 +260,15 @@ export class IntentSession implements Disposable {
     const port = this.#options.portOf(place.connectionId);
     const first = await port?.run(place.runUuid).catch(() => undefined);
     if (port === null || first === null || this.#planned !== null || this.#planningSinceMs !== null) return;
-    this.#startFollowing(place, first?.cluster ?? this.subjectName() ?? '', port, first ?? null);
+    const key = first?.cluster ?? this.#read.cluster ?? '';
+    // Among namesakes the run says which one the document is for.
+    if (this.target() === null) this.#target.choose(place.connectionId);
+    this.#startFollowing(
+      place,
+      clusterNameByKey(this.#options.model, place.connectionId, key),
+      port,
+      first ?? null,
+    );
   }
 
   /** The plan, or its run, in words. @param requests those of its server, as far as they are read */

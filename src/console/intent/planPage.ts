@@ -3,6 +3,7 @@ import { Emitter, type Event } from '../../base/event.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { PageInput } from '../../contract/page.ts';
+import { clusterNameByKey } from '../model/clusterNames.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import type { IntentPort } from './intentPort.ts';
@@ -211,13 +212,17 @@ function runAlone(
       : new RunFollower({ uuid: runUuid, cluster: '', port, clock, clockOffsetMs, first: null });
   follower?.onDidChange(() => changed.fire());
   const run = (): IntentRun | null => follower?.run ?? null;
+  const clusterName = (): string | null => {
+    const key = run()?.cluster;
+    return key == null ? null : clusterNameByKey(model, connectionId, key);
+  };
   const trouble = 'The connection of this run is off.';
   return {
     onDidChange: changed.event,
     view: (requests) =>
       toPlanView({
         fileName: null,
-        cluster: run()?.cluster ?? null,
+        cluster: clusterName(),
         clusterId: null,
         plan: null,
         standing: { kind: 'applied' },

@@ -1,4 +1,5 @@
 import { nameText } from '../tree/rowWords.ts';
+import { toConsoleId } from './fleetIds.ts';
 import type { ClusterEntry, FleetModel } from './fleetModel.ts';
 
 /**
@@ -10,6 +11,15 @@ export function clusterDisplayName(model: FleetModel, entry: ClusterEntry): stri
   const marks = [...placeOf(model, entry), ...(isDemoAmongReal(model, entry) ? ['demo'] : [])];
   return marks.length === 0 ? name : `${name} (${marks.join(', ')})`;
 }
+
+/** The same for a cluster that a server names by its key; the key itself while that cluster is not known. */
+export function clusterNameByKey(model: FleetModel, connectionId: string, key: string): string {
+  const entry = model.clusterEntry(toConsoleId(connectionId, `cluster:${key}`));
+  return entry === undefined ? key : clusterDisplayName(model, entry);
+}
+
+/** {@link clusterNameByKey} for those who have no model. */
+export type ClusterNamer = (connectionId: string, key: string) => string;
 
 function placeOf(model: FleetModel, entry: ClusterEntry): string[] {
   const isNamesake = ({ record, connection }: ClusterEntry): boolean =>

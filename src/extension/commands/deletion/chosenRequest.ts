@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import type { DeletionAddress } from '../../../console/intent/deletionRows.ts';
 import { allowanceOf, deletionState } from '../../../console/intent/deletionStates.ts';
-import { guestLabel } from '../../../console/intent/guestLabel.ts';
+import { asShown, guestLabel } from '../../../console/intent/guestLabel.ts';
 import { intentSentence } from '../../../console/intent/intentErrors.ts';
 import { wordsOf } from '../../../console/intent/requestWords.ts';
 import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
@@ -17,7 +17,7 @@ const addressSchema = z.object({
 
 export type Verb = 'approve' | 'reject' | 'execute';
 
-/** A request that somebody wants to do something about, as it is now. */
+/** A request that somebody wants to do something about, as it is now and with its cluster named as on screen. */
 export interface Chosen {
   readonly address: DeletionAddress;
   readonly request: DeletionRequest;
@@ -25,7 +25,8 @@ export interface Chosen {
 
 /** The request as it is now; told why when the person at the keyboard may not do this to it. */
 export async function readChosen(views: WriteViews, address: DeletionAddress, verb: Verb): Promise<Chosen> {
-  const request = await ask(views, address, (intent) => intent.deletionRequest(address.requestId));
+  const read = await ask(views, address, (intent) => intent.deletionRequest(address.requestId));
+  const request = asShown(views.services.model, address.connectionId, read);
   const allowance = allowanceOf(request, verb);
   if (allowance?.allowed !== true)
     throw new OperatorError(

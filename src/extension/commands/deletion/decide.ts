@@ -10,7 +10,7 @@ import {
 import { aboutDeletion } from '../../../console/intent/deletionPage.ts';
 import type { DeletionAddress } from '../../../console/intent/deletionRows.ts';
 import { endSentence } from '../../../console/intent/deletionStates.ts';
-import { guestLabel } from '../../../console/intent/guestLabel.ts';
+import { asShown, guestLabel } from '../../../console/intent/guestLabel.ts';
 import { wordsOf } from '../../../console/intent/requestWords.ts';
 import { taskOfRequest } from '../../../console/intent/taskLogText.ts';
 import type { DeletionRequest, DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
@@ -88,7 +88,10 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
   const isGood = last.state === 'succeeded';
   const show = !isGood ? showError : last.outcome === 'done_with_warnings' ? showWarning : showInfo;
   // The notice may stand for long; what was asked for is over.
-  void show(endSentence(last), ...(task === null ? [] : ['Open Task Log'])).then((choice) =>
+  void show(
+    endSentence(asShown(views.services.model, address.connectionId, last)),
+    ...(task === null ? [] : ['Open Task Log']),
+  ).then((choice) =>
     choice === undefined ? undefined : vscode.commands.executeCommand('proxbox.intent.openTaskLog', task),
   );
 }

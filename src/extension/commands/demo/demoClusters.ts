@@ -1,10 +1,10 @@
-import { toConsoleId } from '../../../console/model/fleetIds.ts';
+import { clusterNameByKey } from '../../../console/model/clusterNames.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 
 /** What the tree calls a simulated cluster; the simulator knows it by its key. */
 export function demoClusterName({ model }: Services, connectionId: string, key: string): string {
-  return model.cluster(toConsoleId(connectionId, `cluster:${key}`))?.name ?? key;
+  return clusterNameByKey(model, connectionId, key);
 }
 
 /** The key of a simulated cluster that is picked by its name; `undefined` when the list was closed. */

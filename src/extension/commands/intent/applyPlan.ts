@@ -31,6 +31,7 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
     cluster.record.name,
     protectionOf(cluster.id),
     session.validForMs(),
+    session.subjectName() ?? undefined,
   );
   if (!(await confirmed(question))) return;
   // The dialog may have stood open for long: what was confirmed must still be what is applied.

@@ -64,6 +64,17 @@ describe('rows of the Activity view', () => {
     assert.equal(rows[0]?.state?.tone, 'unknown');
   });
 
+  it('name clusters as the tree does, in runs and in the journal', () => {
+    const picture = pictureWith({ runs: [run()], entries: [{ ...entry(1, 1), cluster: 'prod' }] });
+    const [row, journal] = activityRows(
+      [picture],
+      () => nowMs,
+      (_id, key) => `${key} (demo)`,
+    );
+    assert.match(row?.label ?? '', / \(demo\), /);
+    assert.match(journal?.children[0]?.label ?? '', /prod \(demo\)$/);
+  });
+
   it('reckon ages by the clock of the server that wrote the times', () => {
     const [row] = activityRows([pictureWith({ runs: [run()] })], () => nowMs + 60_000);
     assert.match(row?.description ?? '', /2 min ago/);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
+import { applyConfirmation } from '../../../../src/console/intent/applyConfirmation.ts';
 import { IntentRefused } from '../../../../src/console/intent/intentPort.ts';
 import { runSentence } from '../../../../src/console/intent/runSection.ts';
 import { settle } from '../../../support/fakeClock.ts';
-import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
+import { buildCluster, buildFleet, buildGuest, FakeConnection } from '../../../support/fleetBuilders.ts';
 import { buildPlan, buildRun, documentText, openSession, vmidLines, wireVerdict } from './support.ts';
 
 type Opened = ReturnType<typeof openSession>;
@@ -36,6 +37,23 @@ describe('an intent document from plan to run', () => {
     );
     assert.equal(page().counts, '1 create · 1 update · 1 delete by request');
     assert.deepEqual(page().apply, { label: 'Apply 3 Changes', off: null });
+  });
+
+  it('says of plan, question and run that they are about the demo, beside a real cluster of that name', async () => {
+    const { model, connection, session } = opened;
+    model.setConnections([
+      { id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection },
+      { id: 'demo', name: 'Demo', kind: 'demo', tls: null, connection: new FakeConnection(buildFleet()) },
+    ]);
+    session.chooseConnection('demo');
+    await session.makePlan();
+    assert.match(JSON.stringify(page()), /→ prod \(demo\)/);
+    const question = applyConfirmation(buildPlan(), 'prod', 'protected', null, session.subjectName() ?? '');
+    assert.deepEqual(
+      [question.title, question.kind === 'typed' && question.expected],
+      ['Apply Plan to prod (demo)', 'prod'],
+    );
+    assert.equal((await session.apply()).picture().cluster, 'prod (demo)');
   });
 
   it('knows the lines its rows come from, also after lines were added above', async () => {
