@@ -95,7 +95,13 @@ export function recordsToLookFor(wanted: WantedObjects, present: PresentObjects)
   const hasClusters = clusterIds(wanted, present).length > 0;
   const mayBeThere = (owner: NotedKind | undefined): boolean =>
     owner === undefined || hasClusters || (owner !== 'cluster' && present.all(owner).length > 0);
-  return pluginKinds.filter((kind) => !present.wasAsked(kind) && mayBeThere(recordOwners[kind]));
+  // The longest list of all, and of no use to a token that sees no backups in Proxmox.
+  const seesBackups =
+    wanted.ofKind('backup').length > 0 ||
+    wanted.ofKind('pluginCluster').some(({ whole }) => whole.includes('backup'));
+  return pluginKinds.filter(
+    (kind) => !present.wasAsked(kind) && mayBeThere(recordOwners[kind]) && (kind !== 'backup' || seesBackups),
+  );
 }
 
 /** What tells how many parts an object has, and by which field they name it. */

@@ -170,6 +170,14 @@ for (const [place, start] of placesWithPlugin())
       assert.equal((await netbox.all(`${own}/task-history/`)).length, 1);
     });
 
+    it('cost no request for backups where the token of Proxmox sees none', async () => {
+      await register();
+      await update(netbox, withRecords());
+      const reads = async (more: Partial<ClusterExtras>) =>
+        (await update(netbox, withRecords(more))).sent.reads;
+      assert.equal(await reads({ backups: [], hasAllBackups: false }), (await reads({})) - 1);
+    });
+
     it('lose what Proxmox has no more, and call nothing good that is not known', async () => {
       await register();
       await update(netbox, withRecords({ backupJobs: [{ ...backupJob, node: 'pve1' }] }));
