@@ -4,10 +4,8 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { newestRows } from '../../src/aggregator/netbox/netboxClient.ts';
 import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
-import type { Row } from '../support/netbox/netboxRow.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
@@ -280,48 +278,5 @@ describe('the stages of an update, for a NetBox that keeps the records of its pl
       await setting.stop();
       await netbox.stop();
     }
-  });
-});
-
-describe('a Full Update of three clusters with the records of the plugin', function () {
-  this.timeout(90_000);
-  const names = ['prod', 'lab', 'edge'];
-  const tasks = '/plugins/proxbox/task-history/';
-  let setting: PluginSetting;
-  let netbox: NetBoxUnderTest;
-
-  before(async () => {
-    setting = await PluginSetting.start(names);
-    netbox = await startStandIn({ hasPlugin: true });
-  });
-  after(async () => {
-    await setting.stop();
-    await netbox.stop();
-  });
-
-  it('takes 25 requests without a change, and finds tasks behind many newer ones', async () => {
-    const { plugin } = await setting.open(names, { netboxPlugin });
-    const { clusters } = setting.simulator;
-    const ids = await registerClusters(netbox, clusters);
-    await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
-    for (const [index, { name }] of clusters.entries())
-      await plugin.call('POST', '/proxmox/endpoints', setting.endpoint(name, ids[index] ?? 0));
-    const { requests } = netbox.standIn ?? assert.fail();
-    /** Methods of the requests that it takes. */
-    const runJob = async (): Promise<string[]> => {
-      const before = requests.length;
-      for (const id of ids)
-        for (const path of Object.values(stagePaths))
-          assert.equal((await plugin.stage(path, { proxmox_endpoint_ids: String(id) })).ok, true);
-      return requests.slice(before).map(({ method }) => method);
-    };
-    await runJob();
-    assert.deepEqual(await runJob(), Array(25).fill('GET'));
-
-    const { id: _id, virtual_machine: machine, ...task } = (await netbox.all(tasks))[0] ?? assert.fail();
-    const other = { ...task, virtual_machine: (machine as Row).id, vm_type: 'qemu' };
-    for (let count = 0; count < newestRows; count += 1)
-      await netbox.put(tasks, { ...other, upid: `other-${count}`, start_time: '2020-01-01T00:00:00Z' });
-    assert.deepEqual(await runJob(), Array(25 + names.length).fill('GET'));
   });
 });

@@ -16,7 +16,6 @@ import {
   readFilters,
   readGuests,
   readMembers,
-  readNewestTasks,
 } from './readNetBox.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { settled } from './settled.ts';
@@ -55,8 +54,6 @@ export interface ComparisonOptions {
    * NetBox's plugin are left to a comparison of everything.
    */
   readonly changed: ReadonlySet<string> | null;
-  /** Whether other clusters are compared before or after, by a client that keeps its answers for them. */
-  readonly sharesLists?: boolean;
   readonly adopts: Adopts;
   readonly onProgress: (progress: SyncProgress) => void;
 }
@@ -70,6 +67,10 @@ export interface UnreadCluster {
 export interface Comparison {
   readonly plan: NetBoxPlan;
   readonly unread: readonly UnreadCluster[];
+  /** Number of each cluster's Proxmox endpoint in the plugin, where one was found. */
+  readonly endpoints: ReadonlyMap<string, number>;
+  /** Keys of the machines (`vm:prod/900`) that are templates. */
+  readonly templates: ReadonlySet<string>;
   /** Release of NetBox. */
   readonly version: string;
 }
@@ -114,7 +115,6 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
           readGuests(client, objects, present, (settings.endpoints?.size ?? 0) > 0),
         ),
   ]);
-  if (options.sharesLists === true) await readNewestTasks(client, wanted, present);
   await lookUpOthers(client, wanted, present);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
     const why = whyNotRead(cluster);
@@ -126,6 +126,8 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   return {
     plan: withoutSwitchedOff(plan, (key) => settings.endpoints?.get(key)?.choices?.off ?? [], templates),
     unread,
+    endpoints: new Map([...(settings.endpoints ?? [])].map(([key, { id }]) => [key, id])),
+    templates,
     version: release.version,
   };
 }

@@ -36,15 +36,6 @@ export class NetBoxRefusal extends Error {
 const pageSize = 1_000;
 const maxBodyBytes = 64 * 1_048_576;
 
-/** How many rows count as the newest of a list. */
-export const newestRows = 500;
-
-/** Rows of a list, and whether it has no others. */
-export interface ListPart {
-  readonly rows: readonly unknown[];
-  readonly isAll: boolean;
-}
-
 /** NetBox's own server (gunicorn) closes idle connections after 2 s, and a write must not meet that moment. */
 const idleMs = 1_000;
 
@@ -114,15 +105,6 @@ export class NetBoxClient implements Disposable {
         throw new HttpFailure('unexpectedShape', this.endpoint, `the pages of ${path} do not go on`);
       last = lastId;
     }
-  }
-
-  /** The rows of a list that were made last, in one request. */
-  async newest(path: string, query: Query): Promise<ListPart> {
-    const page = await this.get(
-      `${path}?${queryText([...query, ['ordering', '-id'], ['limit', newestRows]])}`,
-    );
-    const { results, next } = this.#page(page);
-    return { rows: results, isAll: next === null };
   }
 
   /** Writes a list of objects, all or none. Resolves with the answer; `null` where there is none. */

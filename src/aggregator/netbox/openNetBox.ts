@@ -1,26 +1,18 @@
 import { normalizeFingerprint, type TlsTrust } from '../../http/tlsConnect.ts';
 import { isRecord } from '../../netbox/present.ts';
 import { authoritiesOf } from '../collect/createReaders.ts';
-import { NetBoxClient, type NetBoxClientOptions } from './netboxClient.ts';
+import { NetBoxClient } from './netboxClient.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 
 /** Opens no socket before the first request. @throws HttpFailure when the CA file cannot be read. */
 export function openNetBox(config: ResolvedNetBox, readCaFile: (path: string) => Uint8Array): NetBoxClient {
-  return new NetBoxClient(clientOptionsOf(config, readCaFile));
-}
-
-/** @throws HttpFailure when the CA file cannot be read. */
-export function clientOptionsOf(
-  config: ResolvedNetBox,
-  readCaFile: (path: string) => Uint8Array,
-): NetBoxClientOptions {
-  return {
+  return new NetBoxClient({
     url: config.url,
     token: config.token,
     trust: trustOf(config, readCaFile),
     deadlineMs: config.callDeadlineMs,
     maxAtOnce: config.maxRequestsAtOnce,
-  };
+  });
 }
 
 /** A pin wins over everything: it is the strictest choice. */

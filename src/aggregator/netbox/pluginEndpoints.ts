@@ -13,11 +13,14 @@ export interface RegisteredEndpoint extends PluginEndpoint {
   readonly addresses: readonly string[];
 }
 
+/** The token may not see what the plugin's settings allow. */
+export class UnreadChoices extends Error {}
+
 /**
  * The plugin's Proxmox endpoints, each with what its general settings and its nodes say; `null` where NetBox has no such plugin.
  *
  * @param withChoices whether what may be written of each is wanted too
- * @throws Error when that is wanted and the token may not see it: nothing may be overwritten by guess
+ * @throws UnreadChoices when that is wanted and the token may not see it: nothing may be overwritten by guess
  */
 export async function readPluginEndpoints(
   client: NetBoxClient,
@@ -34,7 +37,7 @@ export async function readPluginEndpoints(
   ]);
   const isRefused = settings instanceof NetBoxRefusal;
   if (isRefused && withChoices)
-    throw new Error(
+    throw new UnreadChoices(
       `the settings of the plugin, which say what may be overwritten, cannot be read: ${settings.message} Let the token view them`,
     );
   const general = isRefused ? {} : settings;

@@ -30,27 +30,12 @@ class Reading {
   }
 
   async all(kind: NetBoxKind, filter: Filter = []): Promise<void> {
-    await this.#unlessRefused(kind, async (path, fields) => {
-      this.#present.add(kind, await this.#client.list(path, [...fields, ...filter]));
-    });
-  }
-
-  /** The rows that were made last; the kind counts as asked for when there are no others. */
-  async newest(kind: NetBoxKind): Promise<void> {
-    await this.#unlessRefused(kind, async (path, fields) => {
-      const { rows, isAll } = await this.#client.newest(path, fields);
-      if (isAll) this.#present.add(kind, rows);
-      else this.#present.addNested(kind, rows);
-    });
-  }
-
-  async #unlessRefused(
-    kind: NetBoxKind,
-    read: (path: string, fields: Filter) => Promise<void>,
-  ): Promise<void> {
     const { path, reads } = kindFacts[kind];
     try {
-      await read(path, [['fields', ['id', ...reads].join(',')]]);
+      this.#present.add(
+        kind,
+        await this.#client.list(path, [['fields', ['id', ...reads].join(',')], ...filter]),
+      );
     } catch (error) {
       if (!(error instanceof NetBoxRefusal)) throw error;
       const why = `NetBox does not list them: ${error.message}`;
@@ -101,16 +86,6 @@ class Reading {
       await this.any('task', field, [...new Set(values)]);
     }
   }
-}
-
-/** Reads the tasks that NetBox got last: one question that is the same for every cluster, and mostly answers for all of them. */
-export async function readNewestTasks(
-  client: NetBoxClient,
-  wanted: WantedObjects,
-  present: PresentObjects,
-): Promise<void> {
-  if (wanted.ofKind('task').length > 0 && recordsToLookFor(wanted, present).includes('task'))
-    await new Reading(client, present).newest('task');
 }
 
 /** The clusters or nodes that the plugin knows; NetBox is asked for them once. */

@@ -6,9 +6,8 @@ import type { ClusterSet } from '../clusterSet.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { IntentService } from '../intent/intentService.ts';
-import { fleetAccess } from '../netbox/fleetAccess.ts';
 import { explained, NetBoxRunFailure } from '../netbox/netboxRun.ts';
-import { clientOptionsOf, openNetBox, readRelease } from '../netbox/openNetBox.ts';
+import { openNetBox, readRelease } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import type { Store } from '../store/store.ts';
 import { AddedClusters } from './addedClusters.ts';
@@ -18,8 +17,7 @@ import { NetBoxDeletions } from './netboxDeletions.ts';
 import { PluginEndpoints } from './pluginEndpoints.ts';
 import { PluginNetBoxPlace } from './pluginNetBox.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';
-import { readAnew } from './stages/readAnew.ts';
-import { SharingClient } from './stages/sharingClient.ts';
+import { stageFleet } from './stages/stageFleet.ts';
 import { StageRunner } from './stages/stageRunner.ts';
 
 export interface PluginOptions {
@@ -79,18 +77,9 @@ export class Plugin implements Disposable {
     });
     this.stages = new StageRunner({
       clock,
-      openClient: (place) => new SharingClient(clientOptionsOf(place, readFileSync), clock),
-      openFleet: (cluster, onProgress) => {
-        const own = clusters.readers.filter(({ key }) => key === cluster);
-        const only = {
-          refresh: async () => {
-            await readAnew(cluster, collector, clock);
-            return [cluster];
-          },
-          snapshot: () => ({ ...collector.snapshot(), ...collector.records(cluster) }),
-        };
-        return fleetAccess(only, own, onProgress);
-      },
+      openClient: (place) => openNetBox(place, readFileSync),
+      openFleet: (keys, onProgress) =>
+        stageFleet(keys, { collector, readers: clusters.readers, clock, onProgress }),
     });
   }
 

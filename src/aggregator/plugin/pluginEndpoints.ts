@@ -236,7 +236,8 @@ export class PluginEndpoints {
 }
 
 /** Number of the row in NetBox, which ends the name: `lab (nb:3)`. */
-function netboxIdOf(name: string): number | null {
+/** NetBox's number of an endpoint, which the plugin writes behind its name. */
+export function netboxIdOf(name: string): number | null {
   const digits = / \(nb:(\d{1,9})\)$/.exec(name)?.[1];
   return digits === undefined ? null : Number(digits);
 }

@@ -58,3 +58,20 @@ export function registeredFleet(
   }));
   return fleetOf({ cluster: { endpoints }, guests, ...more });
 }
+
+/** Has the stand-in list a job of the plugin: a running _Full Update_ of all endpoints, unless told otherwise. */
+export function listJob({ standIn }: NetBoxUnderTest, parameters: object = {}, status = 'running'): void {
+  if (standIn === null) throw new Error('a real NetBox lists its own jobs');
+  const params = {
+    sync_types: ['all'],
+    sync_type: 'all',
+    proxmox_endpoint_ids: [],
+    netbox_endpoint_ids: [],
+    netbox_vm_ids: [],
+    batch_object_type: null,
+    batch_object_ids: [],
+    ...parameters,
+  };
+  const { jobs } = standIn.tables;
+  jobs.push({ id: jobs.length + 1, status: { value: status }, data: { proxbox_sync: { params } } });
+}

@@ -191,6 +191,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       site: relation('/dcim/sites/'),
       tenant,
       node_device_name_template: text(128),
+      overwrite_vm_description: flag,
       ...roles,
       mode: choice('undefined', 'standalone', 'cluster'),
     },

@@ -123,6 +123,7 @@ function answerTo(
     };
     return { status: 200, body: { 'netbox-version': `${release}.3`, plugins } };
   }
+  if (request.path === '/core/jobs/') return { status: 200, body: page(tables.jobs, query, {}) };
   if (hasBranches && request.path === branchPath) return branches(request, tables);
   const fields = netboxFields[request.path];
   const isMissing =
@@ -177,7 +178,6 @@ function page(rows: readonly Row[], query: URLSearchParams, fields: Readonly<Rec
   const found = rows.filter((row) =>
     [...new Set(query.keys())].every((name) => passes(row, name, query.getAll(name), fields)),
   );
-  if (query.get('ordering') === '-id') found.reverse();
   const limit = Math.min(maxPage, Number(query.get('limit') ?? 50) || maxPage);
   const wanted = query.get('fields')?.split(',');
   const results = found

@@ -20,6 +20,8 @@ export class NetBoxTables implements TableView {
   readonly rows = new Map<string, Map<number, Row>>();
   /** Branches of netbox-branching. */
   readonly branches: Row[] = [];
+  /** Background jobs, as NetBox lists them. */
+  readonly jobs: Row[] = [];
   #lastId = 0;
 
   constructor(release: string) {

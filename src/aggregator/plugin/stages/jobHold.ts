@@ -1,25 +1,25 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { takeUpdateLock } from '../../netbox/updateLock.ts';
-import type { SharingClient } from './sharingClient.ts';
 
-/** How long the next stage of a job is waited for, milliseconds. */
-export const nextStageMs = 10_000;
+/** How long the next stage of a job is waited for, milliseconds. The plugin pauses up to 16 s before it repeats one. */
+export const nextStageMs = 20_000;
 
 /** How long another update of the same NetBox is waited for, and the pause between looks, milliseconds. */
 const lockWaitMs = 30 * 60_000;
 const lockPauseMs = 500;
 
 export interface JobHoldOptions<Memory> {
-  readonly openClient: (netbox: ResolvedNetBox) => SharingClient;
+  readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
   readonly newMemory: () => Memory;
   readonly clock: Clock;
 }
 
 /** A NetBox that nobody else of this machine updates, with what was learnt of it since. */
 export interface HeldNetBox<Memory> {
-  readonly client: SharingClient;
+  readonly client: NetBoxClient;
   readonly memory: Memory;
 }
 

@@ -1,21 +1,16 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
-import {
-  type StageName,
-  type StageQuery,
-  stagePaths,
-  stageRoutes,
-  vmStageRoutes,
-} from '../../../contract/plugin/stageRoutes.ts';
+import { type StageQuery, stageRoutes, vmStageRoutes } from '../../../contract/plugin/stageRoutes.ts';
 import type { Change } from '../../../netbox/plan.ts';
 import type { SyncProgress, SyncStep } from '../../netbox/compareWithNetBox.ts';
 import { identityOf } from '../../serve/identityRoutes.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { Plugin } from '../plugin.ts';
-import { ClusterFailure, type StageChoice, type StageRequest, type StageRunner } from './stageRunner.ts';
-import { stageOf } from './stageScope.ts';
+import { ClusterFailure, type StageChoice, type StageRequest } from './stageRequest.ts';
+import type { StageRunner } from './stageRunner.ts';
+import { stageOf, stageOrder } from './stageScope.ts';
 import { idsOf, stageTargets } from './stageTargets.ts';
 
 export interface StageRoutesOptions {
@@ -35,7 +30,7 @@ const steps: Readonly<Record<SyncStep, string>> = {
 
 /** The stages of the plugin's jobs. Each request starts its work, and ends it when the plugin goes away. */
 export function registerStageRoutes(registrar: RouteRegistrar, options: StageRoutesOptions): void {
-  for (const stage of Object.keys(stagePaths) as StageName[])
+  for (const stage of stageOrder)
     registrar.route(stageRoutes[stage], async ({ query }, request, reply) => {
       const ids = idsOf(query.netbox_vm_ids);
       const choice = ids === null ? null : machines(ids, (change) => stageOf(change) === stage);

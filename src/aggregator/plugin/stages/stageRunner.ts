@@ -2,57 +2,28 @@ import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
-import { stagePaths } from '../../../contract/plugin/stageRoutes.ts';
-import { kindFacts } from '../../../netbox/kinds.ts';
-import type { AdoptionQuestion, Change, GoneGuest, NetBoxPlan } from '../../../netbox/plan.ts';
+import type { NetBoxPlan } from '../../../netbox/plan.ts';
 import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
-import { confirmGone, sweepCodeOf } from '../../netbox/goneGuests.ts';
-import { nameOfKey } from '../../netbox/nameOfKey.ts';
+import { confirmGone } from '../../netbox/goneGuests.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
+import { UnreadChoices } from '../../netbox/pluginEndpoints.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
-import { subjectOfGuest } from '../../netbox/subjects.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import { type HeldNetBox, JobHold } from './jobHold.ts';
-import type { SharingClient } from './sharingClient.ts';
+import { type JobScope, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
-import { stageOf } from './stageScope.ts';
-
-/** A part of a cluster's objects. */
-export interface StageChoice {
-  /** Tells it from others. */
-  readonly name: string;
-  /** Key of the cluster, node or guest that NetBox must have in the end; `null` for none. */
-  readonly object: string | null;
-  /** @param ids numbers in NetBox by key */
-  isWanted(change: Change, ids: ReadonlyMap<string, number>): boolean;
-}
-
-export interface StageRequest {
-  readonly stage: StageName;
-  /** Key of the cluster. */
-  readonly cluster: string;
-  /** Keys of all clusters that the job may be about. */
-  readonly registered: readonly string[];
-  readonly netbox: ResolvedNetBox;
-  /** Schema of the branch of NetBox that is read and written instead; `null` for none. */
-  readonly branch: string | null;
-  /** Kinds of objects that are left alone, see `switchedOff`. */
-  readonly off: readonly string[];
-  /** What is written of the stage alone, or in its place; `null` for all of it. */
-  readonly choice: StageChoice | null;
-  /** Stands in NetBox's change log. */
-  readonly startedBy: string;
-}
-
-/** A cluster cannot be used; others can. The message names it and says why. */
-export class ClusterFailure extends Error {}
+import { ClusterFailure, type StageRequest } from './stageRequest.ts';
+import { goneTexts, resultOf, warningsOf, whyMissing } from './stageResult.ts';
+import { stageOf, stageOrder } from './stageScope.ts';
+import { WrittenJob } from './writtenJob.ts';
 
 export interface StageRunnerOptions {
-  readonly openClient: (netbox: ResolvedNetBox) => SharingClient;
-  /** One cluster alone. */
-  readonly openFleet: (cluster: string, onProgress: (progress: SyncProgress) => void) => RunFleet;
+  readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
+  /** These clusters alone. */
+  readonly openFleet: (clusters: readonly string[], onProgress: (progress: SyncProgress) => void) => RunFleet;
   readonly clock: Clock;
 }
 
@@ -66,22 +37,26 @@ interface Comparison {
 
 /** What the stages of a job leave for the next. */
 interface JobMemory {
-  /** By what was compared, and how. */
+  /** Left out until NetBox was asked; `null` when it does not tell. */
+  scope?: JobScope | null;
+  written: WrittenJob | null;
+  /** Of clusters that are written stage by stage, by what was compared, and how. */
   readonly comparisons: Map<string, Comparison>;
-  /** Keys of the clusters that were compared, and of those whose last stage has ended. */
-  readonly compared: Set<string>;
+  /** Keys of the clusters whose last stage has ended. */
   readonly ended: Set<string>;
 }
 
-/** The job's log cuts a line at 600 characters. */
-const longestNames = 250;
-
-const order = Object.keys(stagePaths) as StageName[];
+/** One request at its turn. */
+interface Turn extends HeldNetBox<JobMemory> {
+  readonly request: StageRequest;
+  readonly onProgress: (progress: SyncProgress) => void;
+}
 
 /**
- * Writes the difference between a cluster and NetBox in the stages of the plugin's jobs. Both sides are read once for a job: each
- * stage goes on with what the one before has left, and each cluster with the lists that the one before has read. A stage that comes
- * again, because it failed, begins with a new comparison.
+ * Writes the difference between clusters and NetBox for the plugin's jobs, which ask for one cluster and one stage after the other.
+ * Where NetBox tells what the job is about, all of it is written with its first stage, so that each kind of object takes one request
+ * for all clusters. Else a cluster is compared once and written stage by stage. A stage that comes again, because it failed, begins
+ * with a new comparison of its cluster.
  */
 export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
@@ -91,9 +66,9 @@ export class StageRunner implements Disposable {
 
   constructor(options: StageRunnerOptions) {
     this.#options = options;
-    this.#hold = new JobHold({
+    this.#hold = new JobHold<JobMemory>({
       ...options,
-      newMemory: () => ({ comparisons: new Map(), compared: new Set(), ended: new Set() }),
+      newMemory: () => ({ written: null, comparisons: new Map(), ended: new Set() }),
     });
   }
 
@@ -124,15 +99,20 @@ export class StageRunner implements Disposable {
     signal.addEventListener('abort', stop, { once: true });
     let mayGoOn = false;
     try {
-      const result = await this.#write(request, held, onProgress);
-      const { ended } = held.memory;
-      if (stage === order.at(-1)) ended.add(cluster);
-      const isOver = (choice?.object ?? null) !== null || registered.every((key) => ended.has(key));
-      mayGoOn = !isOver && !signal.aborted;
+      const turn = { ...held, request, onProgress };
+      const result =
+        (choice === null ? await this.#shareOfJob(turn) : null) ?? (await this.#writeStage(turn));
+      const { scope, ended } = held.memory;
+      if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
+      const isOver = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
+      mayGoOn = !isOver && (choice?.object ?? null) === null;
       return result;
+    } catch (error) {
+      mayGoOn = error instanceof ClusterFailure && held.memory.written !== null;
+      throw error;
     } finally {
       signal.removeEventListener('abort', stop);
-      this.#hold.leave(mayGoOn);
+      this.#hold.leave(mayGoOn && !signal.aborted);
     }
   }
 
@@ -140,139 +120,113 @@ export class StageRunner implements Disposable {
     this.#hold.dispose();
   }
 
-  async #write(
-    request: StageRequest,
-    held: HeldNetBox<JobMemory>,
-    onProgress: (progress: SyncProgress) => void,
-  ): Promise<StageResult> {
+  /** `null` when the stage is to be written by itself. */
+  async #shareOfJob(turn: Turn): Promise<StageResult | null> {
+    const { client, memory, request } = turn;
+    if (memory.scope === undefined) {
+      memory.scope = await readRunningJob(client, request);
+      try {
+        if (memory.scope !== null) memory.written = await this.#writeJob(turn, memory.scope);
+      } catch (error) {
+        if (!(error instanceof UnreadChoices)) throw error;
+      }
+    }
+    return memory.written?.take(request.cluster, request.stage) ?? null;
+  }
+
+  async #writeJob(turn: Turn, { clusters: asked, stages }: JobScope): Promise<WrittenJob> {
+    const { client, request, onProgress } = turn;
+    const fleet = this.#options.openFleet(asked, onProgress);
+    const { plan, unread, endpoints } = await compareWithNetBox({
+      client,
+      // A request brings what may be written of its own cluster only.
+      config: { ...request.netbox, readsPluginChoices: true },
+      fleet,
+      changed: null,
+      adopts: () => false,
+      onProgress,
+    });
+    const clusters = asked.filter(
+      (key) =>
+        endpoints.get(key) === request.registered.get(key) && !unread.some(({ cluster }) => cluster === key),
+    );
+    const gone = await confirmGone(plan.gone, fleet.paths);
+    const part = new StagedPlan(plan).take((change) => {
+      const stage = stageOf(change);
+      const isOfJob = change.cluster === null ? clusters.length > 0 : clusters.includes(change.cluster);
+      return isOfJob && stage !== null && stages.includes(stage);
+    });
+    return new WrittenJob({ clusters, stages }, { ...plan, gone }, await this.#write(turn, part, newRun()));
+  }
+
+  async #writeStage(turn: Turn): Promise<StageResult> {
+    const { request, memory } = turn;
     const { stage, choice } = request;
-    const { comparisons } = held.memory;
     const key = JSON.stringify([request.cluster, request.netbox, request.off, choice?.name]);
-    const known = comparisons.get(key);
+    const known = memory.comparisons.get(key);
     const isNext =
-      known !== undefined && [...known.done].every((done) => order.indexOf(done) < order.indexOf(stage));
-    const comparison = isNext ? known : await this.#compare(request, held, onProgress);
+      known !== undefined &&
+      [...known.done].every((done) => stageOrder.indexOf(done) < stageOrder.indexOf(stage));
+    const comparison = isNext ? known : await this.#compare(turn);
     const { run, plan, staged } = comparison;
     const { ids } = staged;
     const part = staged.take((change) =>
       choice === null ? stageOf(change) === stage : choice.isWanted(change, ids),
     );
-    const outcome = await writePlan(part, held.client, {
-      clock: this.#options.clock,
-      message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,
-      onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
-    });
-    if (outcome.written.length > 0) this.#wroteAtMs = this.#options.clock.now();
+    const outcome = await this.#write(turn, part, run);
     staged.note(outcome.ids);
     comparison.done.add(stage);
-    // Other plans may want to make what was made now, if only a tag.
-    if (part.changes.length > 0) comparisons.clear();
-    if (outcome.failed.length === 0) comparisons.set(key, comparison);
-    const count = (action: Change['action']): number =>
-      outcome.written.filter((change) => change.action === action).length;
-    const missing =
-      choice === null || choice.object === null || outcome.ids.has(choice.object)
-        ? []
-        : [whyMissing(choice.object, plan)];
-    return {
-      created: count('create'),
-      updated: count('update'),
-      deleted: count('remove'),
-      failed: [
-        ...outcome.failed.map(({ change, why }) => `${kindFacts[change.kind].noun} ${change.label}: ${why}`),
-        ...missing,
-      ],
-      hasFailed: hasFailed(outcome),
-      warnings: [
-        ...(isNext ? [] : warningsOf(plan)),
-        ...(stage === 'virtual-machines' ? goneTexts(plan.gone) : []),
-      ],
-    };
+    if (outcome.failed.length === 0) memory.comparisons.set(key, comparison);
+    const result = resultOf(outcome, [
+      ...(isNext ? [] : warningsOf(plan)),
+      ...(stage === 'virtual-machines' ? goneTexts(plan.gone) : []),
+    ]);
+    const object = choice?.object ?? null;
+    return object === null || outcome.ids.has(object)
+      ? result
+      : { ...result, failed: [...result.failed, whyMissing(object, plan)] };
   }
 
-  async #compare(
-    { cluster, registered, netbox, off, choice }: StageRequest,
-    { client, memory }: HeldNetBox<JobMemory>,
-    onProgress: (progress: SyncProgress) => void,
-  ): Promise<Comparison> {
-    const { openFleet } = this.#options;
-    // Whoever asks for a cluster once more, or for one object, means NetBox as it is now.
-    if (memory.compared.has(cluster) || choice !== null) {
-      client.forget();
-      memory.compared.clear();
-      memory.ended.clear();
-    }
-    memory.compared.add(cluster);
-    const fleet = openFleet(cluster, onProgress);
-    const templates = new Set<string>();
-    const { plan, unread } = await compareWithNetBox({
+  async #compare({ client, memory, request, onProgress }: Turn): Promise<Comparison> {
+    const { cluster, netbox, off, choice } = request;
+    memory.ended.delete(cluster);
+    const fleet = this.#options.openFleet([cluster], onProgress);
+    const { plan, unread, templates } = await compareWithNetBox({
       client,
       config: netbox,
-      fleet: {
-        ...fleet,
-        refresh: async () => {
-          const records = await fleet.refresh().catch((error: unknown) => {
-            throw new ClusterFailure(error instanceof Error ? error.message : `${cluster} cannot be read`);
-          });
-          for (const guest of records.guests) if (guest.template) templates.add(subjectOfGuest(guest));
-          return records;
-        },
-      },
+      fleet,
       changed: null,
-      sharesLists: registered.length > 1 && choice === null,
       adopts: () => false,
       onProgress,
     });
     const [missing] = unread;
     if (missing !== undefined) throw new ClusterFailure(`${missing.cluster} ${missing.why}`);
     return {
-      run: randomBytes(4).toString('hex'),
+      run: newRun(),
       plan: { ...plan, gone: choice === null ? await confirmGone(plan.gone, fleet.paths) : [] },
       staged: new StagedPlan(withoutSwitchedOff(plan, () => off, templates)),
       done: new Set(),
     };
   }
+
+  async #write(
+    { client, memory, request, onProgress }: Turn,
+    part: NetBoxPlan,
+    run: string,
+  ): Promise<WriteOutcome> {
+    const { clock } = this.#options;
+    // Other plans may want to make what is made now, if only a tag.
+    if (part.changes.length > 0) memory.comparisons.clear();
+    const outcome = await writePlan(part, client, {
+      clock,
+      message: `Proxbox run ${run}, started in NetBox by ${request.startedBy}`,
+      onWritten: (done, of) => onProgress({ step: 'writing', done, of }),
+    });
+    if (outcome.written.length > 0) this.#wroteAtMs = clock.now();
+    return outcome;
+  }
 }
 
-/** Whether nothing could be written at all, rather than some objects that NetBox refuses each time. */
-function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
-  const present = new Set([...ids.keys()].map((key) => key.slice(0, key.indexOf(':'))));
-  return (
-    written.length === 0 &&
-    failed.length > 0 &&
-    failed.every(({ change, isForbidden }) => isForbidden === true || !present.has(change.kind))
-  );
-}
-
-/** Why NetBox has no object of this key. */
-function whyMissing(key: string, { questions }: NetBoxPlan): string {
-  const name = nameOfKey(key);
-  const asked = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
-  return asked === undefined ? `${name} is not in Proxmox, or cannot be written` : questionText(asked);
-}
-
-function questionText({ key, label, origin }: AdoptionQuestion): string {
-  return `${label} (${nameOfKey(key)}) is in NetBox already, ${origin}. Nothing was written of it. If it is the same, adopt it in the Proxbox console or with: proxbox-aggregator sync --adopt ${nameOfKey(key)}`;
-}
-
-/** Names all guests that a sweep with the code would mark. */
-function goneTexts(gone: readonly GoneGuest[]): string[] {
-  const unmarked = gone.filter(({ isMarked }) => !isMarked);
-  const [first] = unmarked;
-  if (first === undefined) return [];
-  const sync = `proxbox-aggregator sync --cluster ${first.cluster}`;
-  const names = unmarked.map(({ label, vmid }) => `${label} (${vmid})`).join(', ');
-  return [
-    names.length > longestNames
-      ? `${unmarked.length} guests are gone from Proxmox and stay in NetBox. See them in the Proxbox console or with: ${sync} --dry-run`
-      : `Gone from Proxmox and still in NetBox: ${names}. To mark that, clean up in the Proxbox console or run: ${sync} --sweep ${sweepCodeOf(gone)}`,
-  ];
-}
-
-function warningsOf(plan: NetBoxPlan): string[] {
-  return [
-    ...plan.problems.map(({ label, text }) => `${label}: ${text}`),
-    ...plan.questions.map(questionText),
-    ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
-  ];
+function newRun(): string {
+  return randomBytes(4).toString('hex');
 }

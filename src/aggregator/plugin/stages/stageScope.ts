@@ -1,6 +1,9 @@
-import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
+import { type StageName, stagePaths } from '../../../contract/plugin/stageRoutes.ts';
 import type { NetBoxKind } from '../../../netbox/kinds.ts';
 import type { Change } from '../../../netbox/plan.ts';
+
+/** The stages as a job asks for them. */
+export const stageOrder = Object.keys(stagePaths) as readonly StageName[];
 
 /** Objects of guests, by the stage that writes them. */
 const stagesOfGuests: Partial<Record<NetBoxKind, StageName>> = {

@@ -3,8 +3,9 @@ import { overwriteParameters, type StageQuery } from '../../../contract/plugin/s
 import { switchedOff } from '../../../netbox/syncModes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { Plugin } from '../plugin.ts';
+import { netboxIdOf } from '../pluginEndpoints.ts';
 import { RegistrationRefusal } from '../registrationRefusal.ts';
-import type { StageRequest } from './stageRunner.ts';
+import type { StageRequest } from './stageRequest.ts';
 
 /**
  * The clusters that a request of the plugin is about, each with the NetBox that it is written to and how.
@@ -20,18 +21,23 @@ export async function stageTargets(
   });
   const endpoints = await plugin.endpoints.list();
   const clusters = await plugin.endpoints.clustersById();
-  const chosen = new Map(
-    [...(idsOf(query.proxmox_endpoint_ids) ?? clusters.keys())].flatMap((id): [string, unknown][] => {
-      const cluster = clusters.get(id);
-      const site = endpoints.find((each) => each.id === id)?.fields.site_slug;
-      return cluster === undefined ? [] : [[cluster, site]];
-    }),
+  const chosen = new Set(
+    [...(idsOf(query.proxmox_endpoint_ids) ?? clusters.keys())].flatMap((id) => clusters.get(id) ?? []),
   );
   if (chosen.size === 0)
     throw ReplyError.application(422, 'No Proxmox endpoint of these numbers is registered and enabled.');
-  return [...chosen].map(([cluster, site]) => ({
+  const registered = new Map<string, number | null>();
+  const sites = { ...netbox.sites };
+  for (const { id, fields } of endpoints) {
+    const cluster = clusters.get(id);
+    if (cluster === undefined) continue;
+    // Two endpoints of one cluster may differ in what they allow.
+    registered.set(cluster, registered.has(cluster) ? null : netboxIdOf(String(fields.name)));
+    if (typeof fields.site_slug === 'string' && fields.site_slug !== '') sites[cluster] = fields.site_slug;
+  }
+  return [...chosen].map((cluster) => ({
     cluster,
-    registered: [...clusters.values()],
+    registered,
     branch: query.netbox_branch_schema_id || null,
     off: switchedOff(query),
     netbox: {
@@ -39,7 +45,7 @@ export async function stageTargets(
       // They come with the request.
       readsPluginChoices: false,
       overwrite: overwritesOf(netbox.overwrite, query),
-      sites: typeof site === 'string' && site !== '' ? { ...netbox.sites, [cluster]: site } : netbox.sites,
+      sites,
     },
   }));
 }

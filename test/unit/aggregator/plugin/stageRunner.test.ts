@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { clientOptionsOf } from '../../../../src/aggregator/netbox/openNetBox.ts';
+import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
 import { nextStageMs } from '../../../../src/aggregator/plugin/stages/jobHold.ts';
-import { SharingClient } from '../../../../src/aggregator/plugin/stages/sharingClient.ts';
-import { type StageChoice, StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';
+import type { StageChoice } from '../../../../src/aggregator/plugin/stages/stageRequest.ts';
+import { StageRunner } from '../../../../src/aggregator/plugin/stages/stageRunner.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { type StageName, stagePaths } from '../../../../src/contract/plugin/stageRoutes.ts';
 import type { FleetSource } from '../../../../src/netbox/source.ts';
@@ -22,7 +22,7 @@ const fleetAt = (key: string, vmid: number, tags = ['web']): FleetSource =>
     guests: { [vmid]: { name: `${key}-web`, tags } },
   });
 
-describe("the stages of one of the plugin's jobs", () => {
+describe('the stages of a job of the plugin that NetBox does not list', () => {
   let netbox: NetBoxUnderTest;
   let clock: FakeClock;
   let runner: StageRunner;
@@ -34,12 +34,8 @@ describe("the stages of one of the plugin's jobs", () => {
     fleets = { east: fleetAt('east', 101), west: fleetAt('west', 102) };
     runner = new StageRunner({
       clock,
-      openClient: (place) =>
-        new SharingClient(
-          clientOptionsOf(place, () => new Uint8Array()),
-          clock,
-        ),
-      openFleet: (cluster) => {
+      openClient: (place) => openNetBox(place, () => new Uint8Array()),
+      openFleet: ([cluster = '']) => {
         const source = fleets[cluster] ?? assert.fail();
         return { paths: [], refresh: async () => source.records, readParts: async () => source };
       },
@@ -53,7 +49,8 @@ describe("the stages of one of the plugin's jobs", () => {
   const run = async (cluster: string, own = stages, choice: StageChoice | null = null): Promise<void> => {
     const { url, token } = netbox;
     const place = { ...netboxConfigSchema.parse({ url, token }), token };
-    const request = { cluster, registered: ['east', 'west'], netbox: place, branch: null, off: [], choice };
+    const registered = new Map(Object.keys(fleets).map((key) => [key, null]));
+    const request = { cluster, registered, netbox: place, branch: null, off: [], choice };
     for (const stage of own) {
       const signal = new AbortController().signal;
       const { failed } = await runner.run(
@@ -83,28 +80,16 @@ describe("the stages of one of the plugin's jobs", () => {
     netbox.change(vms, Number((await netbox.named(vms, 'west-web')).id), { vcpus: 99 });
   const isWestMended = async (): Promise<boolean> => (await netbox.named(vms, 'west-web')).vcpus !== 99;
 
-  it('ask NetBox nothing for the second cluster when nothing has changed', async () => {
+  it('make the tags and types once that both clusters name', async () => {
     await runBoth();
-    assert.ok((await sentBy(() => run('east'))).length > 0);
-    assert.deepEqual(await sentBy(() => run('west')), []);
-  });
-
-  it('know for the second cluster the tags and types that the first has made, without asking again', async () => {
-    await run('east');
-    const sent = await sentBy(() => run('west'));
-    assert.deepEqual(
-      sent.filter((request) => /tags|device-types|device-roles|platforms|manufacturers/.test(request)),
-      [],
-    );
     for (const fleet of Object.values(fleets))
       assert.deepEqual((await update(netbox, fleet, { isDryRun: true })).plan.changes, []);
   });
 
-  it('read machines anew for the second cluster once the first has written any', async () => {
+  it('ask NetBox nothing for the later stages of a cluster when nothing has changed', async () => {
     await runBoth();
-    fleets.east = fleetAt('east', 101, ['shop']);
-    await run('east');
-    assert.ok((await sentBy(() => run('west'))).includes(`GET ${vms}`));
+    await run('east', stages.slice(0, 1));
+    assert.deepEqual(await sentBy(() => run('east', stages.slice(1))), []);
   });
 
   it('write the new colour of a tag no later than the note of it, in case the job ends there', async () => {
@@ -122,29 +107,17 @@ describe("the stages of one of the plugin's jobs", () => {
   const ends: [string, () => unknown][] = [
     ['a new job has begun', () => runner.noteNewJob()],
     ['no stage came for a while', () => clock.advance(nextStageMs)],
-    ['a cluster is asked for once more', () => run('east')],
+    ['a stage is asked for once more', () => run('west', ['devices'])],
   ];
   for (const [when, end] of ends)
     it(`see what people changed in NetBox when ${when}`, async () => {
       await runBoth();
-      await run('east');
+      await run('west', ['devices']);
       await editWest();
       await end();
-      await run('west');
+      await run('west', stages.slice(1));
       assert.equal(await isWestMended(), true);
     });
-
-  it('use no list that is older than a minute, however long the job goes on', async () => {
-    await runBoth();
-    await run('east', ['devices']);
-    await editWest();
-    for (const stage of stages.slice(1)) {
-      await clock.advance(nextStageMs - 1);
-      await run('east', [stage]);
-    }
-    await run('west');
-    assert.equal(await isWestMended(), true);
-  });
 
   it('keep other updates away until the last one has ended, or none follows', async () => {
     await run('east', ['devices']);

@@ -1,0 +1,72 @@
+import * as z from 'zod';
+import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { type NetBoxClient, NetBoxRefusal } from '../../netbox/netboxClient.ts';
+import type { StageRequest } from './stageRequest.ts';
+import { stageOrder } from './stageScope.ts';
+
+/** What a job of the plugin is going to ask for, in the order of the stages. */
+export interface JobScope {
+  readonly clusters: readonly string[];
+  readonly stages: readonly StageName[];
+}
+
+/** A job of the plugin in `/core/jobs/`. An empty list of endpoints means all. */
+const jobSchema = z.object({
+  status: z.object({ value: z.literal('running') }),
+  data: z.object({ proxbox_sync: z.object({ params: z.unknown() }) }),
+});
+const parametersSchema = z.object({
+  sync_types: z.array(z.string()),
+  proxmox_endpoint_ids: z.array(z.coerce.number()),
+  netbox_vm_ids: z.array(z.unknown()).default([]),
+  batch_object_ids: z.array(z.unknown()).default([]),
+});
+
+/**
+ * The clusters and stages of the job that has sent a request, from NetBox's list of jobs. The request does not say which job that
+ * is, so of several that may be it only what all of them want counts.
+ *
+ * @returns `null` when that cannot be told, also for a token that may not view jobs
+ */
+export async function readRunningJob(
+  client: NetBoxClient,
+  { cluster, stage, registered }: Pick<StageRequest, 'cluster' | 'stage' | 'registered'>,
+): Promise<JobScope | null> {
+  const scopes: JobScope[] = [];
+  for (const row of await listRunning(client)) {
+    const job = jobSchema.safeParse(row).data;
+    if (job === undefined) continue;
+    const parameters = parametersSchema.safeParse(job.data.proxbox_sync.params).data;
+    if (parameters === undefined) return null;
+    const { sync_types: types, proxmox_endpoint_ids: endpoints } = parameters;
+    const clusters = [...registered].flatMap(([key, id]) =>
+      id !== null && (endpoints.length === 0 || endpoints.includes(id)) ? key : [],
+    );
+    const isForSingleObjects = parameters.netbox_vm_ids.length + parameters.batch_object_ids.length > 0;
+    if (!isForSingleObjects && clusters.includes(cluster))
+      scopes.push({
+        clusters,
+        stages: stageOrder.filter((name) => types.includes('all') || types.includes(name)),
+      });
+  }
+  const [first] = scopes;
+  if (first === undefined) return null;
+  const clusters = first.clusters.filter((key) => scopes.every((scope) => scope.clusters.includes(key)));
+  const stages = first.stages.filter((name) => scopes.every((scope) => scope.stages.includes(name)));
+  return stages.includes(stage) ? { clusters, stages } : null;
+}
+
+async function listRunning(client: NetBoxClient): Promise<unknown[]> {
+  try {
+    return await client.list('/core/jobs/', [
+      ['status', 'running'],
+      ['fields', 'id,status,data'],
+    ]);
+  } catch (error) {
+    // A proxy in front of NetBox may refuse the route with a page of its own.
+    const isRefused = error instanceof HttpFailure && error.httpStatus !== null;
+    if (error instanceof NetBoxRefusal || isRefused) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,74 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { PveClusterReader } from '../../collect/clusterReader.ts';
+import type { FleetCollector } from '../../collector.ts';
+import type { SyncProgress } from '../../netbox/compareWithNetBox.ts';
+import { fleetAccess } from '../../netbox/fleetAccess.ts';
+import type { RunFleet } from '../../netbox/netboxRun.ts';
+import { ClusterFailure } from './stageRequest.ts';
+
+export interface StageFleetOptions {
+  readonly collector: FleetCollector;
+  readonly readers: readonly PveClusterReader[];
+  readonly clock: Clock;
+  readonly onProgress: (progress: SyncProgress) => void;
+}
+
+/** How long a cluster may take to list its guests, milliseconds. */
+const patienceMs = 60_000;
+
+/** These clusters alone. One whose guests do not come in time is left out; with none left, reading fails with {@link ClusterFailure}. */
+export function stageFleet(keys: readonly string[], options: StageFleetOptions): RunFleet {
+  const { collector, readers, clock, onProgress } = options;
+  let read: string[] = [];
+  const refresh = async (): Promise<string[]> => {
+    const areRead = await Promise.all(keys.map((key) => readAnew(key, collector, clock)));
+    read = keys.filter((_key, index) => areRead[index]);
+    if (read.length === 0)
+      throw new ClusterFailure(`${keys.join(', ')}: its list of guests did not come within a minute`);
+    return read;
+  };
+  const snapshot = () => {
+    const parts = read.flatMap((key) => collector.records(key) ?? []);
+    const all = <List extends keyof FleetRecords>(list: List) =>
+      parts.flatMap((part): FleetRecords[List][number][] => part[list]);
+    return {
+      ...collector.snapshot(),
+      clusters: all('clusters'),
+      nodes: all('nodes'),
+      groups: all('groups'),
+      rules: all('rules'),
+      resources: all('resources'),
+      storages: all('storages'),
+      guests: all('guests'),
+    };
+  };
+  return fleetAccess(
+    { refresh, snapshot },
+    readers.filter(({ key }) => keys.includes(key)),
+    onProgress,
+  );
+}
+
+/**
+ * Reads a cluster until its list of guests is one from now. A round ends without lists that are late, which is right for a screen and
+ * wrong for an update that ends with "done".
+ *
+ * @returns false when the list does not come
+ */
+async function readAnew(
+  cluster: string,
+  collector: Pick<FleetCollector, 'refresh' | 'records'>,
+  clock: Clock,
+): Promise<boolean> {
+  const startedMs = clock.now();
+  do {
+    await collector.refresh(cluster);
+    const record = collector.records(cluster)?.clusters[0];
+    const { readAtMs, error } = record?.sections.resources ?? { readAtMs: null, error: null };
+    // Whoever compares says why such a cluster cannot be used.
+    if (record === undefined || record.freshness.error !== null || error !== null) return true;
+    if (readAtMs !== null && readAtMs >= startedMs) return true;
+  } while (clock.now() - startedMs < patienceMs);
+  return false;
+}

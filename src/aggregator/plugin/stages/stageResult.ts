@@ -1,0 +1,72 @@
+import { kindFacts } from '../../../netbox/kinds.ts';
+import type { AdoptionQuestion, Change, GoneGuest, NetBoxPlan } from '../../../netbox/plan.ts';
+import { sweepCodeOf } from '../../netbox/goneGuests.ts';
+import { nameOfKey } from '../../netbox/nameOfKey.ts';
+import type { WriteOutcome } from '../../netbox/writePlan.ts';
+import type { StageResult } from '../../serve/stream/stageStream.ts';
+
+/** The job's log cuts a line at 600 characters. */
+const longestNames = 250;
+
+/** What the plugin is told of what was written. */
+export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): StageResult {
+  const count = (action: Change['action']): number =>
+    outcome.written.filter((change) => change.action === action).length;
+  return {
+    created: count('create'),
+    updated: count('update'),
+    deleted: count('remove'),
+    failed: outcome.failed.map(({ change, why }) => `${kindFacts[change.kind].noun} ${change.label}: ${why}`),
+    hasFailed: hasFailed(outcome),
+    warnings,
+  };
+}
+
+/** Whether nothing could be written at all, rather than some objects that NetBox refuses each time. */
+function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
+  const present = new Set([...ids.keys()].map((key) => key.slice(0, key.indexOf(':'))));
+  return (
+    written.length === 0 &&
+    failed.length > 0 &&
+    failed.every(({ change, isForbidden }) => isForbidden === true || !present.has(change.kind))
+  );
+}
+
+/** Why NetBox has no object of this key. */
+export function whyMissing(key: string, { questions }: NetBoxPlan): string {
+  const name = nameOfKey(key);
+  const asked = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
+  return asked === undefined ? `${name} is not in Proxmox, or cannot be written` : questionText(asked);
+}
+
+function questionText({ key, label, origin }: AdoptionQuestion): string {
+  return `${label} (${nameOfKey(key)}) is in NetBox already, ${origin}. Nothing was written of it. If it is the same, adopt it in the Proxbox console or with: proxbox-aggregator sync --adopt ${nameOfKey(key)}`;
+}
+
+/** Names all guests that a sweep with the code would mark. */
+export function goneTexts(gone: readonly GoneGuest[]): string[] {
+  const unmarked = gone.filter(({ isMarked }) => !isMarked);
+  const [first] = unmarked;
+  if (first === undefined) return [];
+  const sync = `proxbox-aggregator sync --cluster ${first.cluster}`;
+  const names = unmarked.map(({ label, vmid }) => `${label} (${vmid})`).join(', ');
+  return [
+    names.length > longestNames
+      ? `${unmarked.length} guests are gone from Proxmox and stay in NetBox. See them in the Proxbox console or with: ${sync} --dry-run`
+      : `Gone from Proxmox and still in NetBox: ${names}. To mark that, clean up in the Proxbox console or run: ${sync} --sweep ${sweepCodeOf(gone)}`,
+  ];
+}
+
+/** What a comparison has found beside changes: of all clusters, or of those that are picked (`null`: of none in particular). */
+export function warningsOf(
+  plan: NetBoxPlan,
+  isPicked: (cluster: string | null) => boolean = () => true,
+): string[] {
+  const picked = <T extends { readonly cluster: string | null }>(list: readonly T[]): T[] =>
+    list.filter(({ cluster }) => isPicked(cluster));
+  return [
+    ...picked(plan.problems).map(({ label, text }) => `${label}: ${text}`),
+    ...picked(plan.questions).map(questionText),
+    ...picked(plan.remarks).map(({ label, text }) => `${label}: ${text}`),
+  ];
+}

@@ -1,0 +1,52 @@
+import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
+import type { Change, NetBoxPlan } from '../../../netbox/plan.ts';
+import type { WriteOutcome } from '../../netbox/writePlan.ts';
+import type { StageResult } from '../../serve/stream/stageStream.ts';
+import type { JobScope } from './runningJob.ts';
+import { goneTexts, resultOf, warningsOf } from './stageResult.ts';
+import { stageOf } from './stageScope.ts';
+
+/** A job that was written at once. Each stage that the plugin then asks for is told its share, once. */
+export class WrittenJob {
+  readonly #plan: NetBoxPlan;
+  readonly #outcome: WriteOutcome;
+  /** Stages that were not asked for so far, by cluster. */
+  readonly #open: Map<string, readonly StageName[]>;
+  readonly #stages: readonly StageName[];
+  #isFirst = true;
+
+  constructor({ clusters, stages }: JobScope, plan: NetBoxPlan, outcome: WriteOutcome) {
+    this.#plan = plan;
+    this.#outcome = outcome;
+    this.#stages = stages;
+    this.#open = new Map(clusters.map((cluster) => [cluster, stages]));
+  }
+
+  /** `null` for a stage that was not a part of it, or comes again: nothing is told of that cluster from then on. */
+  take(cluster: string, stage: StageName): StageResult | null {
+    const open = this.#open.get(cluster) ?? [];
+    const place = open.indexOf(stage);
+    this.#open.set(cluster, place < 0 ? [] : open.slice(place + 1));
+    if (place < 0) return null;
+    // The plugin skips the stages of what is switched off.
+    const due = open.slice(0, place + 1);
+    const isFirstOfCluster = open.length === this.#stages.length;
+    const isFirst = this.#isFirst;
+    this.#isFirst = false;
+    const isAbout = (key: string | null): boolean => (key === null ? isFirst : key === cluster);
+    const isShare = (change: Change): boolean => {
+      if (change.cluster !== cluster) return isAbout(change.cluster);
+      const own = stageOf(change);
+      return own !== null && this.#stages.includes(own) ? due.includes(own) : isFirstOfCluster;
+    };
+    const { written, failed, ids } = this.#outcome;
+    const gone = this.#plan.gone.filter((guest) => guest.cluster === cluster);
+    return resultOf(
+      { written: written.filter(isShare), failed: failed.filter(({ change }) => isShare(change)), ids },
+      [
+        ...(isFirstOfCluster ? warningsOf(this.#plan, isAbout) : []),
+        ...(stage === 'virtual-machines' ? goneTexts(gone) : []),
+      ],
+    );
+  }
+}

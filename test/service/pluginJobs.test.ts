@@ -1,0 +1,207 @@
+import assert from 'node:assert/strict';
+import { type StageName, stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
+import { listJob, registerClusters } from '../support/netbox/netboxEndpoint.ts';
+import { syncOnce } from '../support/netbox/netboxSetting.ts';
+import type { NetBoxStandIn } from '../support/netbox/netboxStandIn.ts';
+import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { type PluginCalls, pushedNetBox, type StageEnd } from '../support/plugin/pluginCalls.ts';
+import { PluginSetting } from './pluginHarness.ts';
+
+const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
+const vms = '/virtualization/virtual-machines/';
+const endpoints = '/plugins/proxbox/endpoints/proxmox/';
+const allStages = Object.keys(stagePaths) as StageName[];
+
+describe('a job of the plugin that NetBox lists', function () {
+  this.timeout(90_000);
+  let setting: PluginSetting;
+  let netbox: NetBoxUnderTest;
+  let standIn: NetBoxStandIn;
+  let plugin: PluginCalls;
+  let ids: Record<string, number>;
+
+  const start = async (names = ['lab', 'edge']): Promise<void> => {
+    setting = await PluginSetting.start(names);
+    netbox = await startStandIn({ hasPlugin: true });
+    standIn = netbox.standIn ?? assert.fail();
+    ({ plugin } = await setting.open(names, { netboxPlugin }));
+    const { clusters } = setting.simulator;
+    const numbers = await registerClusters(netbox, clusters);
+    ids = Object.fromEntries(clusters.map(({ name }, index) => [name, numbers[index] ?? 0]));
+    await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
+    for (const [name, id] of Object.entries(ids))
+      await plugin.call('POST', '/proxmox/endpoints', setting.endpoint(name, id));
+  };
+  afterEach(async () => {
+    await setting.stop();
+    await netbox.stop();
+  });
+
+  const stage = (name: string, which: StageName, query = {}): Promise<StageEnd> =>
+    plugin.stage(stagePaths[which], { proxmox_endpoint_ids: String(ids[name]), ...query });
+  /** How each stage has ended, by `lab devices`. */
+  const runJob = async (names = Object.keys(ids), stages = allStages): Promise<Map<string, StageEnd>> => {
+    const ends = new Map<string, StageEnd>();
+    for (const name of names)
+      for (const which of stages) ends.set(`${name} ${which}`, await stage(name, which));
+    return ends;
+  };
+  const methodsOf = async (work: () => Promise<unknown>): Promise<string[]> => {
+    const before = standIn.requests.length;
+    await work();
+    return standIn.requests.slice(before).map(({ method }) => method);
+  };
+  const clusterNames = async (): Promise<unknown[]> =>
+    (await netbox.all('/virtualization/clusters/')).map(({ name }) => name).sort();
+  const leftToWrite = async (): Promise<string[]> => {
+    const { url, token } = netbox;
+    const { changes } = await syncOnce(setting.simulator.clusters, { url, token }, { isDryRun: true });
+    return changes.map(({ kind, object }) => `${kind} ${object}`);
+  };
+
+  it('takes at most 60 requests for three clusters, and one more than an update by hand when nothing has changed', async () => {
+    await start(['prod', 'lab', 'edge']);
+    listJob(netbox);
+    const first = await methodsOf(runJob);
+    assert.ok(first.length <= 60, `${first.length} requests`);
+    assert.deepEqual(await leftToWrite(), []);
+    assert.deepEqual(await methodsOf(runJob), Array(26).fill('GET'));
+  });
+
+  it('tells each stage what was written of it, and what NetBox has refused', async () => {
+    await start();
+    listJob(netbox);
+    standIn.interfere = ({ method, path, body }) => {
+      const index = Array.isArray(body) ? body.findIndex(({ name }) => name === 'web-1') : -1;
+      if (method !== 'POST' || path !== vms || index < 0) return null;
+      const errors = [{ index, errors: { name: ['This name is not allowed here.'] } }];
+      return { status: 400, body: JSON.stringify({ errors }) };
+    };
+    const objects = (): number => [...standIn.tables.rows.values()].reduce((sum, rows) => sum + rows.size, 0);
+    const before = objects();
+    const ends = await runJob(['edge', 'lab']);
+    assert.deepEqual(
+      [...ends.values()].filter(({ ok }) => !ok),
+      [],
+    );
+    const made = (end: StageEnd | undefined): number => Number(/(\d+) new/.exec(end?.message ?? '')?.[1]);
+    assert.equal(
+      [...ends.values()].reduce((sum, end) => sum + made(end), 0),
+      objects() - before,
+    );
+    assert.ok(made(ends.get('lab vm-disks')) > 0);
+    assert.deepEqual(
+      [...ends].filter(([, { warnings }]) => /is not allowed here/.test(warnings.join())).map(([key]) => key),
+      ['lab virtual-machines'],
+    );
+  });
+
+  it('names a guest that is gone in the stage of its own cluster', async () => {
+    await start();
+    listJob(netbox);
+    await runJob();
+    setting.simulator.world.clusters.get('lab')?.world.guests.delete(150);
+    const warned = [...(await runJob(['edge', 'lab']))].filter(([, { warnings }]) => warnings.length > 0);
+    assert.deepEqual(
+      warned.map(([key]) => key),
+      ['lab virtual-machines'],
+    );
+    assert.match(warned[0]?.[1].warnings.join() ?? '', /scratch \(150\).*--cluster lab --sweep/);
+  });
+
+  const narrow: [string, () => void][] = [
+    ['it is for that one', () => listJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] })],
+    [
+      'one of two that run is for that one',
+      () => {
+        listJob(netbox);
+        listJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] });
+      },
+    ],
+    ['the one for all has ended', () => listJob(netbox, {}, 'completed')],
+    ['the one for all is for single machines', () => listJob(netbox, { netbox_vm_ids: ['7'] })],
+    [
+      'another one cannot be understood',
+      () => {
+        listJob(netbox);
+        listJob(netbox, { sync_types: 'devices' });
+      },
+    ],
+    ...['/core/jobs/', '/plugins/proxbox/settings/'].map((refused): [string, () => void] => [
+      `the token may not view ${refused}`,
+      () => {
+        listJob(netbox);
+        standIn.interfere = ({ path }) =>
+          path === refused ? { status: 403, body: '{"detail":"You do not have permission."}' } : null;
+      },
+    ]),
+  ];
+  for (const [when, prepare] of narrow)
+    it(`writes the cluster that is asked for and no other when ${when}`, async () => {
+      await start();
+      prepare();
+      assert.ok([...(await runJob(['lab'])).values()].every(({ ok }) => ok));
+      assert.deepEqual(await clusterNames(), ['lab']);
+      assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);
+    });
+
+  it('writes only the stages that it is for', async () => {
+    await start();
+    listJob(netbox, { sync_types: ['devices', 'storage'] });
+    await stage('lab', 'devices');
+    assert.deepEqual(await clusterNames(), ['edge-01', 'lab']);
+    assert.ok((await netbox.all('/plugins/proxbox/storage/')).length > 0);
+    assert.deepEqual(await netbox.all(vms), []);
+  });
+
+  it('keeps to what the endpoint of a cluster allows before the plugin asks for that one', async () => {
+    await start();
+    listJob(netbox);
+    await runJob();
+    const machine = Number((await netbox.named(vms, 'web-1')).id);
+    await netbox.change(vms, machine, { description: 'ours', vcpus: 99 });
+    await netbox.change(endpoints, ids.lab ?? 0, { overwrite_vm_description: false });
+    await stage('edge', 'devices');
+    const { description, vcpus } = await netbox.named(vms, 'web-1');
+    assert.deepEqual([description, vcpus === 99], ['ours', false]);
+  });
+
+  it('leaves a cluster to its own stages when NetBox does not show its endpoint', async () => {
+    await start();
+    listJob(netbox);
+    await netbox.remove(endpoints, ids.lab ?? 0);
+    await runJob(['edge']);
+    assert.deepEqual(await clusterNames(), ['edge-01']);
+    await runJob(['lab']);
+    assert.deepEqual(await clusterNames(), ['edge-01', 'lab']);
+  });
+
+  it('fails for a cluster that does not answer alone, which is written when it is asked for again', async () => {
+    await start();
+    listJob(netbox);
+    setting.simulator.faults.get('lab')?.set({ kind: '401' });
+    const unread = await stage('lab', 'devices');
+    assert.deepEqual([unread.ok, await clusterNames()], [false, ['edge-01']]);
+    assert.match(unread.message, /^lab /);
+    setting.simulator.faults.get('lab')?.set({ kind: 'none' });
+    const ends = await runJob(['lab', 'edge']);
+    assert.match(ends.get('edge virtual-machines')?.message ?? '', /[1-9]\d* new/);
+    assert.deepEqual(await leftToWrite(), []);
+  });
+
+  it('writes anew when a stage that has failed comes again', async () => {
+    await start();
+    listJob(netbox);
+    standIn.interfere = ({ method, path }) =>
+      method === 'POST' && path === vms ? { status: 403, body: '{"detail":"No permission."}' } : null;
+    await runJob(['lab'], ['devices', 'storage']);
+    assert.equal((await stage('lab', 'virtual-machines')).ok, false);
+    standIn.interfere = () => null;
+    const ends = await runJob(['lab'], allStages.slice(2));
+    assert.deepEqual(
+      [...ends.values()].filter(({ ok, warnings }) => !ok || warnings.length > 0),
+      [],
+    );
+    assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);
+  });
+});
