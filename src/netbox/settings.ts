@@ -23,6 +23,8 @@ export interface PluginEndpoint {
   readonly nodeRoles: ReadonlyMap<string, DefaultRoles>;
   /** Why the plugin's general settings, which stand in for what is not set here, were not read; `null` when they were. */
   readonly unreadSettings: string | null;
+  /** Whether its jobs may mark machines whose guest is gone. */
+  readonly isSweepOn: boolean;
   /** Left out where the configuration decides. */
   readonly choices?: PluginChoices;
 }

@@ -109,6 +109,64 @@ describe('a job of the plugin that NetBox lists', function () {
     assert.match(warned[0]?.[1].warnings.join() ?? '', /scratch \(150\).*--cluster lab --sweep/);
   });
 
+  describe('and the setting Delete orphan VMs', () => {
+    const destroy = (vmid: number): unknown =>
+      setting.simulator.world.clusters.get('lab')?.world.guests.delete(vmid);
+    /** What the log of the job says. */
+    const job = async (id: string, query = {}): Promise<string> => {
+      const lines: string[] = [];
+      for (const name of Object.keys(ids))
+        for (const which of allStages)
+          lines.push(...(await stage(name, which, { run_id: id, ...query })).warnings);
+      return lines.join('\n');
+    };
+    const marked = async (): Promise<unknown[]> =>
+      (await netbox.all(vms))
+        .filter(({ status }) => /decommissioning/.test(JSON.stringify(status)))
+        .map(({ name }) => name)
+        .sort();
+    const turn = (isOn: boolean) => netbox.change('/plugins/proxbox/settings/', 1, { delete_orphans: isOn });
+
+    beforeEach(async () => {
+      await start();
+      listJob(netbox);
+      await job('first');
+      await turn(true);
+      destroy(150);
+    });
+
+    for (const isListed of [true, false])
+      it(`mark a guest that the job before has named, and delete none (${isListed ? 'listed' : 'not listed'})`, async () => {
+        if (!isListed) standIn.tables.jobs.length = 0;
+        assert.match(await job('a'), /scratch \(150\)\. The next update marks that/);
+        assert.deepEqual(await marked(), []);
+        assert.match(await job('b'), /^Gone from Proxmox and marked as decommissioning: scratch \(150\)/);
+        assert.deepEqual([await job('c'), await job('d'), await marked()], ['', '', ['scratch']]);
+      });
+
+    it('mark none when the same job comes again, when it is off, or machines are', async () => {
+      await job('a');
+      await job('a');
+      await job('b', { sync_mode_vm: 'disabled' });
+      await turn(false);
+      assert.match(await job('c'), /--sweep/);
+      assert.deepEqual(await marked(), []);
+    });
+
+    it('name them anew when others have gone since, or somebody has taken the mark off', async () => {
+      await job('a');
+      destroy(102);
+      assert.match(await job('b'), /still in NetBox: web-2 \(102\), scratch \(150\)/);
+      assert.deepEqual(await marked(), []);
+      await job('c');
+      assert.deepEqual(await marked(), ['scratch', 'web-2']);
+      for (const name of ['scratch', 'web-2'])
+        await netbox.change(vms, Number((await netbox.named(vms, name)).id), { status: 'active' });
+      assert.match(await job('d'), /The next update marks that/);
+      assert.deepEqual(await marked(), []);
+    });
+  });
+
   const narrow: [string, () => void][] = [
     ['it is for that one', () => listJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] })],
     [

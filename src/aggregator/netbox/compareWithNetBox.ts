@@ -3,6 +3,7 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import type { Adopts } from '../../netbox/matching.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { reconcile } from '../../netbox/reconcile.ts';
+import type { PluginEndpoint } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import { withoutSwitchedOff } from '../../netbox/syncModes.ts';
 import { wantedObjects, whyNotRead } from '../../netbox/wantedObjects.ts';
@@ -67,8 +68,8 @@ export interface UnreadCluster {
 export interface Comparison {
   readonly plan: NetBoxPlan;
   readonly unread: readonly UnreadCluster[];
-  /** Number of each cluster's Proxmox endpoint in the plugin, where one was found. */
-  readonly endpoints: ReadonlyMap<string, number>;
+  /** Each cluster's Proxmox endpoint in the plugin, where one was found. */
+  readonly endpoints: ReadonlyMap<string, PluginEndpoint>;
   /** Keys of the machines (`vm:prod/900`) that are templates. */
   readonly templates: ReadonlySet<string>;
   /** Release of NetBox. */
@@ -126,7 +127,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   return {
     plan: withoutSwitchedOff(plan, (key) => settings.endpoints?.get(key)?.choices?.off ?? [], templates),
     unread,
-    endpoints: new Map([...(settings.endpoints ?? [])].map(([key, { id }]) => [key, id])),
+    endpoints: settings.endpoints ?? new Map(),
     templates,
     version: release.version,
   };

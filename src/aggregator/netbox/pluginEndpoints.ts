@@ -32,7 +32,7 @@ export async function readPluginEndpoints(
   if (rows === null) return null;
   if (rows.length === 0 && !withChoices) return [];
   const [settings, nodes] = await settled([
-    readPluginSettings(client, fields),
+    readPluginSettings(client, [...fields, 'delete_orphans']),
     readRecords(client, present, 'pluginNode'),
   ]);
   const isRefused = settings instanceof NetBoxRefusal;
@@ -50,6 +50,7 @@ export async function readPluginEndpoints(
         .filter((node) => fieldOf(node, 'endpoint') === row.id)
         .map((node) => [textOf(node, 'name'), rolesIn(node.row)]),
     ),
+    isSweepOn: general.delete_orphans === true,
     unreadSettings: isRefused ? settings.message : null,
     ...(withChoices ? { choices: choicesOf(row, general) } : {}),
   }));

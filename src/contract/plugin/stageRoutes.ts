@@ -49,6 +49,8 @@ export const stageQuerySchema = z.object({
   proxmox_endpoint_ids: z.string().max(255).optional(),
   /** Numbers in NetBox of the virtual machines that are written alone, with commas. */
   netbox_vm_ids: z.string().max(4_096).optional(),
+  /** Tells the job from others. */
+  run_id: z.string().max(255).optional(),
   /** Branch of NetBox that is written to instead. */
   netbox_branch_schema_id: z
     .string()

@@ -40,6 +40,7 @@ export const usualSettings = {
   node_device_name_template: '{node}',
   default_role_qemu: null,
   default_role_lxc: null,
+  delete_orphans: false,
 };
 
 export const netboxFields: Readonly<Record<string, Readonly<Record<string, FieldFacts>>>> = {
@@ -182,7 +183,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
     default_role_lxc: relation('/dcim/device-roles/'),
   };
   const own = {
-    '/settings/': { node_device_name_template: text(128), ...roles },
+    '/settings/': { node_device_name_template: text(128), ...roles, delete_orphans: flag },
     '/endpoints/proxmox/': {
       name: text(255),
       domain: text(),

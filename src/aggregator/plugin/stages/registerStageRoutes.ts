@@ -9,6 +9,7 @@ import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { Plugin } from '../plugin.ts';
 import { ClusterFailure, type StageChoice, type StageRequest } from './stageRequest.ts';
+import { sumOf } from './stageResult.ts';
 import type { StageRunner } from './stageRunner.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { idsOf, stageTargets } from './stageTargets.ts';
@@ -92,15 +93,4 @@ async function answer(
     logger.warn('a stage of an update of NetBox failed', { stage: what.stage, cause: message });
     stream.fail(message);
   }
-}
-
-function sumOf(results: readonly StageResult[]): StageResult {
-  return {
-    created: results.reduce((sum, { created }) => sum + created, 0),
-    updated: results.reduce((sum, { updated }) => sum + updated, 0),
-    deleted: results.reduce((sum, { deleted }) => sum + deleted, 0),
-    failed: results.flatMap(({ failed }) => failed),
-    hasFailed: results.some(({ hasFailed }) => hasFailed),
-    warnings: results.flatMap(({ warnings }) => warnings),
-  };
 }

@@ -25,6 +25,8 @@ export interface StageRequest {
   readonly off: readonly string[];
   /** What is written of the stage alone, or in its place; `null` for all of it. */
   readonly choice: StageChoice | null;
+  /** Tells the job from others; the plugin sends it with the stage of machines only. */
+  readonly job: string | null;
   /** Stands in NetBox's change log. */
   readonly startedBy: string;
 }

@@ -1,12 +1,8 @@
 import { kindFacts } from '../../../netbox/kinds.ts';
-import type { AdoptionQuestion, Change, GoneGuest, NetBoxPlan } from '../../../netbox/plan.ts';
-import { sweepCodeOf } from '../../netbox/goneGuests.ts';
+import type { AdoptionQuestion, Change, NetBoxPlan } from '../../../netbox/plan.ts';
 import { nameOfKey } from '../../netbox/nameOfKey.ts';
 import type { WriteOutcome } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
-
-/** The job's log cuts a line at 600 characters. */
-const longestNames = 250;
 
 /** What the plugin is told of what was written. */
 export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): StageResult {
@@ -43,20 +39,6 @@ function questionText({ key, label, origin }: AdoptionQuestion): string {
   return `${label} (${nameOfKey(key)}) is in NetBox already, ${origin}. Nothing was written of it. If it is the same, adopt it in the Proxbox console or with: proxbox-aggregator sync --adopt ${nameOfKey(key)}`;
 }
 
-/** Names all guests that a sweep with the code would mark. */
-export function goneTexts(gone: readonly GoneGuest[]): string[] {
-  const unmarked = gone.filter(({ isMarked }) => !isMarked);
-  const [first] = unmarked;
-  if (first === undefined) return [];
-  const sync = `proxbox-aggregator sync --cluster ${first.cluster}`;
-  const names = unmarked.map(({ label, vmid }) => `${label} (${vmid})`).join(', ');
-  return [
-    names.length > longestNames
-      ? `${unmarked.length} guests are gone from Proxmox and stay in NetBox. See them in the Proxbox console or with: ${sync} --dry-run`
-      : `Gone from Proxmox and still in NetBox: ${names}. To mark that, clean up in the Proxbox console or run: ${sync} --sweep ${sweepCodeOf(gone)}`,
-  ];
-}
-
 /** What a comparison has found beside changes: of all clusters, or of those that are picked (`null`: of none in particular). */
 export function warningsOf(
   plan: NetBoxPlan,
@@ -69,4 +51,15 @@ export function warningsOf(
     ...picked(plan.questions).map(questionText),
     ...picked(plan.remarks).map(({ label, text }) => `${label}: ${text}`),
   ];
+}
+
+export function sumOf(results: readonly StageResult[]): StageResult {
+  return {
+    created: results.reduce((sum, { created }) => sum + created, 0),
+    updated: results.reduce((sum, { updated }) => sum + updated, 0),
+    deleted: results.reduce((sum, { deleted }) => sum + deleted, 0),
+    failed: results.flatMap(({ failed }) => failed),
+    hasFailed: results.some(({ hasFailed }) => hasFailed),
+    warnings: results.flatMap(({ warnings }) => warnings),
+  };
 }

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
+import { sweepPlan } from '../../../netbox/gone.ts';
 import type { NetBoxPlan } from '../../../netbox/plan.ts';
 import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
@@ -12,11 +13,12 @@ import { UnreadChoices } from '../../netbox/pluginEndpoints.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
+import { GoneNotices, type GoneOfCluster, markedText, unmarkedOf } from './goneNotices.ts';
 import { type HeldNetBox, JobHold } from './jobHold.ts';
 import { type JobScope, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { ClusterFailure, type StageRequest } from './stageRequest.ts';
-import { goneTexts, resultOf, warningsOf, whyMissing } from './stageResult.ts';
+import { resultOf, sumOf, warningsOf, whyMissing } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { WrittenJob } from './writtenJob.ts';
 
@@ -42,6 +44,8 @@ interface JobMemory {
   written: WrittenJob | null;
   /** Of clusters that are written stage by stage, by what was compared, and how. */
   readonly comparisons: Map<string, Comparison>;
+  /** By cluster, as its last comparison has found. */
+  readonly gone: Map<string, GoneOfCluster>;
   /** Keys of the clusters whose last stage has ended. */
   readonly ended: Set<string>;
 }
@@ -61,6 +65,7 @@ interface Turn extends HeldNetBox<JobMemory> {
 export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
   readonly #hold: JobHold<JobMemory>;
+  readonly #notices = new GoneNotices();
   #wroteAtMs: number | null = null;
   #toldAtMs: number | null = null;
 
@@ -68,7 +73,7 @@ export class StageRunner implements Disposable {
     this.#options = options;
     this.#hold = new JobHold<JobMemory>({
       ...options,
-      newMemory: () => ({ written: null, comparisons: new Map(), ended: new Set() }),
+      newMemory: () => ({ written: null, comparisons: new Map(), gone: new Map(), ended: new Set() }),
     });
   }
 
@@ -102,11 +107,12 @@ export class StageRunner implements Disposable {
       const turn = { ...held, request, onProgress };
       const result =
         (choice === null ? await this.#shareOfJob(turn) : null) ?? (await this.#writeStage(turn));
+      const ofGone = stage === 'virtual-machines' && choice === null ? [await this.#seeToGone(turn)] : [];
       const { scope, ended } = held.memory;
       if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
       const isOver = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
       mayGoOn = !isOver && (choice?.object ?? null) === null;
-      return result;
+      return sumOf([result, ...ofGone]);
     } catch (error) {
       mayGoOn = error instanceof ClusterFailure && held.memory.written !== null;
       throw error;
@@ -135,7 +141,7 @@ export class StageRunner implements Disposable {
   }
 
   async #writeJob(turn: Turn, { clusters: asked, stages }: JobScope): Promise<WrittenJob> {
-    const { client, request, onProgress } = turn;
+    const { client, memory, request, onProgress } = turn;
     const fleet = this.#options.openFleet(asked, onProgress);
     const { plan, unread, endpoints } = await compareWithNetBox({
       client,
@@ -148,15 +154,21 @@ export class StageRunner implements Disposable {
     });
     const clusters = asked.filter(
       (key) =>
-        endpoints.get(key) === request.registered.get(key) && !unread.some(({ cluster }) => cluster === key),
+        endpoints.get(key)?.id === request.registered.get(key) &&
+        !unread.some(({ cluster }) => cluster === key),
     );
     const gone = await confirmGone(plan.gone, fleet.paths);
+    for (const key of clusters)
+      memory.gone.set(key, {
+        gone: gone.filter(({ cluster }) => cluster === key),
+        isSweepOn: endpoints.get(key)?.isSweepOn === true,
+      });
     const part = new StagedPlan(plan).take((change) => {
       const stage = stageOf(change);
       const isOfJob = change.cluster === null ? clusters.length > 0 : clusters.includes(change.cluster);
       return isOfJob && stage !== null && stages.includes(stage);
     });
-    return new WrittenJob({ clusters, stages }, { ...plan, gone }, await this.#write(turn, part, newRun()));
+    return new WrittenJob({ clusters, stages }, plan, await this.#write(turn, part, newRun()));
   }
 
   async #writeStage(turn: Turn): Promise<StageResult> {
@@ -177,21 +189,38 @@ export class StageRunner implements Disposable {
     staged.note(outcome.ids);
     comparison.done.add(stage);
     if (outcome.failed.length === 0) memory.comparisons.set(key, comparison);
-    const result = resultOf(outcome, [
-      ...(isNext ? [] : warningsOf(plan)),
-      ...(stage === 'virtual-machines' ? goneTexts(plan.gone) : []),
-    ]);
+    const result = resultOf(outcome, isNext ? [] : warningsOf(plan));
     const object = choice?.object ?? null;
     return object === null || outcome.ids.has(object)
       ? result
       : { ...result, failed: [...result.failed, whyMissing(object, plan)] };
   }
 
+  /** Names the guests that are gone, or marks them. */
+  async #seeToGone(turn: Turn): Promise<StageResult> {
+    const { request, memory } = turn;
+    const found = (): GoneOfCluster => {
+      const { gone = [], isSweepOn = false } = memory.gone.get(request.cluster) ?? {};
+      return { gone, isSweepOn: isSweepOn && !request.off.includes('sync_mode_vm') };
+    };
+    const isDue = (): boolean => this.#notices.isDue(request, found());
+    // The job may have been compared long ago.
+    const fresh = isDue() ? await this.#compare(turn) : null;
+    if (fresh === null || !isDue()) return { ...sumOf([]), warnings: this.#notices.tell(request, found()) };
+    const due = unmarkedOf(found().gone);
+    const outcome = await this.#write(turn, sweepPlan(due, false, fresh.plan), fresh.run);
+    const marked = due.filter(({ id }) =>
+      outcome.written.some((change) => change.kind === 'vm' && change.id === id),
+    );
+    this.#notices.forget(request);
+    return resultOf(outcome, marked.length === 0 ? [] : [markedText(marked)]);
+  }
+
   async #compare({ client, memory, request, onProgress }: Turn): Promise<Comparison> {
     const { cluster, netbox, off, choice } = request;
     memory.ended.delete(cluster);
     const fleet = this.#options.openFleet([cluster], onProgress);
-    const { plan, unread, templates } = await compareWithNetBox({
+    const { plan, unread, templates, endpoints } = await compareWithNetBox({
       client,
       config: netbox,
       fleet,
@@ -201,9 +230,14 @@ export class StageRunner implements Disposable {
     });
     const [missing] = unread;
     if (missing !== undefined) throw new ClusterFailure(`${missing.cluster} ${missing.why}`);
+    if (choice === null)
+      memory.gone.set(cluster, {
+        gone: await confirmGone(plan.gone, fleet.paths),
+        isSweepOn: endpoints.get(cluster)?.isSweepOn === true,
+      });
     return {
       run: newRun(),
-      plan: { ...plan, gone: choice === null ? await confirmGone(plan.gone, fleet.paths) : [] },
+      plan,
       staged: new StagedPlan(withoutSwitchedOff(plan, () => off, templates)),
       done: new Set(),
     };

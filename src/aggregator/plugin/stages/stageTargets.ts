@@ -15,7 +15,7 @@ import type { StageRequest } from './stageRequest.ts';
 export async function stageTargets(
   plugin: Plugin,
   query: StageQuery,
-): Promise<Pick<StageRequest, 'cluster' | 'registered' | 'netbox' | 'branch' | 'off'>[]> {
+): Promise<Pick<StageRequest, 'cluster' | 'registered' | 'netbox' | 'branch' | 'off' | 'job'>[]> {
   const netbox = await plugin.netbox.resolve().catch((error: unknown) => {
     throw error instanceof RegistrationRefusal ? ReplyError.application(422, error.message) : error;
   });
@@ -40,6 +40,7 @@ export async function stageTargets(
     registered,
     branch: query.netbox_branch_schema_id || null,
     off: switchedOff(query),
+    job: query.run_id || null,
     netbox: {
       ...netbox,
       // They come with the request.

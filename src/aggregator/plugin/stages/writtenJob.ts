@@ -3,7 +3,7 @@ import type { Change, NetBoxPlan } from '../../../netbox/plan.ts';
 import type { WriteOutcome } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
 import type { JobScope } from './runningJob.ts';
-import { goneTexts, resultOf, warningsOf } from './stageResult.ts';
+import { resultOf, warningsOf } from './stageResult.ts';
 import { stageOf } from './stageScope.ts';
 
 /** A job that was written at once. Each stage that the plugin then asks for is told its share, once. */
@@ -40,13 +40,9 @@ export class WrittenJob {
       return own !== null && this.#stages.includes(own) ? due.includes(own) : isFirstOfCluster;
     };
     const { written, failed, ids } = this.#outcome;
-    const gone = this.#plan.gone.filter((guest) => guest.cluster === cluster);
     return resultOf(
       { written: written.filter(isShare), failed: failed.filter(({ change }) => isShare(change)), ids },
-      [
-        ...(isFirstOfCluster ? warningsOf(this.#plan, isAbout) : []),
-        ...(stage === 'virtual-machines' ? goneTexts(gone) : []),
-      ],
+      isFirstOfCluster ? warningsOf(this.#plan, isAbout) : [],
     );
   }
 }

@@ -54,7 +54,7 @@ describe('the stages of a job of the plugin that NetBox does not list', () => {
     for (const stage of own) {
       const signal = new AbortController().signal;
       const { failed } = await runner.run(
-        { ...request, stage, startedBy: 'netbox' },
+        { ...request, stage, job: null, startedBy: 'netbox' },
         () => undefined,
         signal,
       );
