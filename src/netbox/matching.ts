@@ -348,7 +348,7 @@ export class Matching {
     if (holder !== undefined)
       return {
         state: 'blocked',
-        why: `NetBox takes an address only once, and has it as ${this.#labelOf(holder)}`,
+        why: `NetBox takes an address only once, and has it on ${this.#labelOf(this.#wanted.get(holder)?.parent ?? holder)}`,
       };
     if (other === undefined) {
       this.#made.set(host, wanted.key);
