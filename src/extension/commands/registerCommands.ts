@@ -153,7 +153,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./view/acknowledge.ts')).acknowledgeAlarm(services, write, argument),
   );
   on('proxbox.intent.newDocument', async () =>
-    (await import('./intent/newDocument.ts')).newDocument(services),
+    (await import('./intent/newDocument.ts')).newDocument(services, await intent.load()),
   );
   on('proxbox.intent.plan', async (argument) =>
     (await import('./intent/planDocument.ts')).planDocument(await intent.load(), argument),
@@ -242,7 +242,8 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   on('proxbox.guest.change', async (argument) => {
     const id =
       guestIdFor(services, argument) ?? (await pickGuest(services, 'is:guest', 'Change which guest?'));
-    if (id !== undefined) await (await import('./intent/newDocument.ts')).changeGuest(services, id);
+    if (id !== undefined)
+      await (await import('./intent/newDocument.ts')).changeGuest(services, await intent.load(), id);
   });
   on('proxbox.guest.unlock', async (argument) => {
     const id =

@@ -18,7 +18,6 @@ export function registerIntentLanguage(
     owned.add(toDisposable(() => registration.dispose()));
   };
   const selector: vscode.DocumentSelector = { pattern: intentFileGlob };
-  const facts = factsOf(model);
   keep(
     vscode.languages.registerCompletionItemProvider(
       selector,
@@ -27,6 +26,7 @@ export function registerIntentLanguage(
           const language = intentLanguageOf(document.uri.path);
           if (language === null) return [];
           const offset = document.offsetAt(position);
+          const facts = factsOf(model, documents.sessionOf(document)?.session.target()?.id);
           return completionsAt(document.getText(), language, offset, schema, facts).map((offer, index) => {
             // A number says nothing by itself, so what it stands for is shown beside every one of them.
             const item = new vscode.CompletionItem(
@@ -149,9 +149,10 @@ function codeLenses(document: vscode.TextDocument, { uri, session }: OpenIntent)
   return lenses;
 }
 
-/** What the connected clusters offer as values. */
-function factsOf(model: FleetModel): IntentFacts {
-  const entries = (key: string) => model.clusters().filter(({ record }) => record.key === key);
+/** What the connected clusters offer as values. @param targetId the one among namesakes that the document is for */
+function factsOf(model: FleetModel, targetId: string | undefined): IntentFacts {
+  const entries = (key: string) =>
+    model.clusters().filter(({ id, record }) => record.key === key && id === (targetId ?? id));
   return {
     clusters: () =>
       model.clusters().map(({ record, connection }) => ({ value: record.key, detail: connection.name })),

@@ -58,6 +58,15 @@ export class KeptRuns {
     // One that was seen to end does not go again while it is being read anew.
     const isSame = noted?.runUuid === run?.runUuid && (noted?.isGoing !== true || run?.isGoing === true);
     if (isSame || (run === null && plan === null)) return;
+    this.#keep(about, run);
+  }
+
+  /** Forgets the run of an address, which a new document is about to get. */
+  forget(about: string): void {
+    if (this.#read()[about] !== undefined) this.#keep(about, null);
+  }
+
+  #keep(about: string, run: KeptRun | null): void {
     this.#noted.set(about, run);
     // Other windows note theirs in the same file.
     const others = Object.entries(this.#read()).filter(([key]) => key !== about);

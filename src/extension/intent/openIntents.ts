@@ -74,6 +74,19 @@ export class OpenIntents implements Disposable {
     return open;
   }
 
+  /**
+   * Opens a document that is not saved yet. Nothing of an earlier one at that address is taken over.
+   *
+   * @param connectionId through which its cluster was chosen; another connection may have one of the same name
+   */
+  async openNew(uri: vscode.Uri, text: string, connectionId: string | undefined): Promise<void> {
+    this.#runs.forget(uri.toString());
+    const document = await vscode.workspace.openTextDocument(uri);
+    const editor = await vscode.window.showTextDocument(document);
+    await editor.edit((edit) => edit.insert(new vscode.Position(0, 0), text));
+    if (connectionId !== undefined) this.sessionOf(document)?.session.chooseConnection(connectionId);
+  }
+
   find(about: string): OpenIntent | undefined {
     return this.#sessions.get(about);
   }

@@ -57,6 +57,12 @@ describe('the run of a document', () => {
     assert.deepEqual([await found('a.yaml'), await found('b.yaml')], [[], ['run-b']]);
   });
 
+  it('is not that of a new document which gets the name of an earlier one', async () => {
+    openWindow().note(document('new.yaml', 'run-a').open);
+    openWindow().forget('file:///new.yaml');
+    assert.deepEqual(await found('new.yaml'), []);
+  });
+
   it('asks for its page until a window has seen it end', async () => {
     const window = openWindow();
     const { open } = document('a.yaml', 'run-a');

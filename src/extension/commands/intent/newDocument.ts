@@ -1,34 +1,35 @@
 import * as vscode from 'vscode';
 import { changeGuestText, newIntentPlace, newIntentText } from '../../../console/intent/newIntent.ts';
+import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
+import type { OpenIntents } from '../../intent/openIntents.ts';
 import type { Services } from '../../services.ts';
 import { pickClusterId } from '../pickRow.ts';
 
 /** Opens a new document with one guest of each kind of change. Nothing is written before somebody saves it. */
-export async function newDocument({ model }: Services): Promise<void> {
+export async function newDocument({ model }: Services, { documents }: IntentWorkbench): Promise<void> {
   const clusterId = await pickClusterId(model, undefined, 'For which cluster?');
   if (clusterId === undefined && model.clusters().length > 0) return;
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
-  await openNew(newIntentText(newIntentPlace(entry?.record.key ?? 'lab', entry)));
+  const text = newIntentText(newIntentPlace(entry?.record.key ?? 'lab', entry));
+  await documents.openNew(await freeUri(documents), text, entry?.connection.id);
 }
 
 /** Opens a new document that changes one guest, with what it has now. */
-export async function changeGuest({ model }: Services, guestId: string): Promise<void> {
+export async function changeGuest(
+  { model }: Services,
+  { documents }: IntentWorkbench,
+  guestId: string,
+): Promise<void> {
   const guest = model.guest(guestId);
   if (guest === undefined) return;
-  const { connection } = model.entryOf(guestId)?.connection ?? {};
+  const { connection, id } = model.entryOf(guestId)?.connection ?? {};
   // Without an answer the document has examples instead.
   const detail = await connection?.guestDetail(guest.cluster, guest.vmid, 'hour').catch(() => null);
-  await openNew(changeGuestText(guest, detail?.config ?? null));
-}
-
-async function openNew(text: string): Promise<void> {
-  const document = await vscode.workspace.openTextDocument(await freeUri());
-  const editor = await vscode.window.showTextDocument(document);
-  await editor.edit((edit) => edit.insert(new vscode.Position(0, 0), text));
+  await documents.openNew(await freeUri(documents), changeGuestText(guest, detail?.config ?? null), id);
 }
 
 /** Address of a document that is not saved yet, in the first folder where there is one. */
-async function freeUri(): Promise<vscode.Uri> {
+async function freeUri(documents: OpenIntents): Promise<vscode.Uri> {
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
   for (let number = 1; ; number += 1) {
     const name = `${number === 1 ? 'new' : `new-${number}`}.proxbox-intent.yaml`;
@@ -39,7 +40,10 @@ async function freeUri(): Promise<vscode.Uri> {
     // After a reload the editor looks for it under the name of its server, and opens it twice if it had none.
     const authority = folder === undefined ? '' : (vscode.env.remoteName ?? target.authority);
     const uri = target.with({ scheme: 'untitled', authority });
-    const isOpen = vscode.workspace.textDocuments.some((document) => document.uri.path === uri.path);
+    // The page of a plan or run outlives its document.
+    const isOpen = [...vscode.workspace.textDocuments, ...documents.sessions].some(
+      (open) => open.uri.path === uri.path,
+    );
     if (!isOpen && (folder === undefined || !(await exists(target)))) return uri;
   }
 }
