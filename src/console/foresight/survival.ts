@@ -156,7 +156,7 @@ function lossWords({ node, stuck, failing }: Loss): string {
 function lossBadge({ node, stuck }: Loss, others: number): string {
   const nodes = others === 0 ? node : `${node} or ${plural(others, 'other node')}`;
   const what = stuck === null ? 'no quorum' : `${plural(stuck, 'guest')} down`;
-  return `${what} if ${nodes} ${others === 0 ? 'fails' : 'fail'}`;
+  return `${what} if ${nodes} ${others > 1 ? 'fail' : 'fails'}`;
 }
 
 /** How many guests nobody can promise a start, over all nodes; `null` when there is none. */

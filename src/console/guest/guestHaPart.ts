@@ -59,9 +59,12 @@ export function guestHaPart(
   const notManaged = guest?.haManaged === 'notManaged';
   if (notManaged && !isOld(context) && doubtOf(context) === null) {
     const node = guest.node === null ? 'its node' : nameText(guest.node);
+    const isNodeLost = entry !== undefined && model.isLost(entry.id, guest.node);
     return {
       managed: 'no',
-      sentence: `This guest is not HA-managed: if ${node} dies, it stays stopped until somebody starts it.`,
+      sentence: isNodeLost
+        ? `This guest is not HA-managed: ${node} is lost, and nothing starts it on another node.`
+        : `This guest is not HA-managed: if ${node} dies, it stays stopped until somebody starts it.`,
       facts: [],
       clusterPage,
     };

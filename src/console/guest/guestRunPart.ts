@@ -1,5 +1,5 @@
 import { clockText } from '../../base/clockText.ts';
-import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
+import { formatAge, formatBytes, formatPercent, plural } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { whyHidden } from '../../ha/findings/hiddenParts.ts';
@@ -63,11 +63,19 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
       },
       {
         label: 'CPU',
-        value: `${cpu === null ? 'not reported' : formatPercent(cpu)} of ${coresText(cores)}${cpu === null ? '' : asOf}`,
+        value: usageText(
+          cpu === null ? null : formatPercent(cpu),
+          cores === null ? null : plural(cores, 'core'),
+          asOf,
+        ),
       },
       {
         label: 'Memory',
-        value: `${memory === null ? 'not reported' : formatBytes(memory)} of ${maxMemory === null ? 'not reported' : formatBytes(maxMemory)}${memory === null ? '' : asOf}`,
+        value: usageText(
+          memory === null ? null : formatBytes(memory),
+          maxMemory === null ? null : formatBytes(maxMemory),
+          asOf,
+        ),
       },
       { label: 'Disk', value: disk === null ? 'not reported' : formatBytes(disk) },
       ...(guest.tags.length === 0 ? [] : [{ label: 'Tags', value: guest.tags.map(nameText).join(', ') }]),
@@ -79,9 +87,10 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
   };
 }
 
-function coresText(cores: number | null): string {
-  if (cores === null) return 'an unknown number of cores';
-  return cores === 1 ? '1 core' : `${cores} cores`;
+/** "2 GiB of 4 GiB", or as much of it as is reported. */
+function usageText(used: string | null, whole: string | null, asOf: string): string {
+  if (used === null) return whole === null ? 'not reported' : `${whole}, use not reported`;
+  return `${used}${whole === null ? '' : ` of ${whole}`}${asOf}`;
 }
 
 function uptimeText(uptimeS: number | null, status: string | null): string {

@@ -141,7 +141,7 @@ function lostState(word: string, { resources, unmanaged = 0 }: NodeFacts, sinceM
       word,
       'fail',
       'debug-disconnect',
-      `Not in the quorate part, perhaps still running. Until 60 s nothing moves.${left === '' ? '' : ` ${left} on it will not start elsewhere.`}`,
+      `Not in the quorate part. HA restarts none of its guests before it is fenced.${left === '' ? '' : ` ${left} on it will not start elsewhere.`}`,
       'Check power and network.',
       sinceMs,
     );

@@ -252,7 +252,7 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
     verbs: [testVerb],
   }),
   nodeUnreachable: (error) => ({
-    what: 'the answering node cannot reach another node, so its details are missing.',
+    what: 'a node does not answer.',
     why: quoted(error) ?? 'The rest is current.',
     next: 'Check that node and the cluster network.',
     verbs: [],
@@ -325,7 +325,7 @@ const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
 /** The reporter's own words: quoted, cut, without secrets. */
 function quoted(error: FleetError): string | null {
   const text = plainText(redactText(error.message), 300).trim();
-  return text === '' ? null : `Reported: "${text}".`;
+  return text === '' ? null : `Reported: "${text.replace(/\.$/, '')}".`;
 }
 
 function join(...parts: readonly (string | null)[]): string | null {

@@ -120,7 +120,7 @@ describe('surviving the loss of any one node', () => {
       resources: [service(101, 'pve1')],
       cluster: { ...picture.cluster, quorum: { ...picture.cluster.quorum, votes: 2, neededVotes: 2 } },
     };
-    assert.equal(stateOf(few).badge, 'no quorum if pve1 or 1 other node fail');
+    assert.equal(stateOf(few).badge, 'no quorum if pve1 or 1 other node fails');
     assert.equal(survivalState([], []).badge, 'failover unknown');
   });
 

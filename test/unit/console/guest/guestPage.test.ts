@@ -52,6 +52,18 @@ describe('guest page', () => {
     assert.match(value('Memory') ?? '', / when last seen$/);
   });
 
+  it('does not say "if it dies" of the lost node of a guest without HA, nor give a share of nothing', () => {
+    const unread = { cpuRatio: null, maxCpu: null, memoryBytes: null, maxMemoryBytes: 4 * 1024 ** 3 };
+    const lost = page(103, {
+      ...buildFleet(),
+      nodes: [buildLostNode('pve1', builtAtMs), buildNode('pve2'), buildNode('pve3')],
+      guests: [buildGuest(103, { haManaged: 'notManaged', ...unread })],
+    });
+    assert.match(lost.ha.sentence, /pve1 is lost, and nothing starts it on another node/);
+    const value = (label: string) => lost.guest.facts.find((each) => each.label === label)?.value;
+    assert.deepEqual([value('CPU'), value('Memory')], ['not reported', '4 GiB, use not reported']);
+  });
+
   it('believes the live list over an older detail, and no detail of another guest', () => {
     const left = page(101, {
       ...buildFleet(),
