@@ -70,7 +70,10 @@ describe('connecting to Proxmox nodes by hand', function () {
     await workbench.quickInput().locator('input').first().fill(address);
     await page.keyboard.press('Enter');
     await answer(/Token id/, token.slice(0, token.indexOf('=')));
-    await answer(/Secret of/, 'wrong');
+    await answer(/Secret of/, token.slice(0, token.indexOf('=')));
+    await title(/That is a token id/);
+    await workbench.quickInput().locator('input').first().fill('wrong');
+    await page.keyboard.press('Enter');
     await choose(/Connect Unverified/);
     await page.locator('.monaco-dialog-box').getByText('Connect Unverified', { exact: true }).click();
     await choose(/Show Whole Message/);

@@ -25,10 +25,18 @@ export async function askTokenSecret(position: StepPosition, id: string): Promis
   const answer = await askText(position, {
     prompt: `Secret of ${id}. It is kept in the secret storage.`,
     password: true,
-    check: (text) =>
-      text === '' ? 'The secret is needed.' : /\s/.test(text) ? 'A secret has no spaces.' : null,
+    check: secretFault,
   });
   return typeof answer === 'object'
     ? { value: parsePveToken(answer.value) ?? { id, secret: answer.value } }
     : answer;
+}
+
+/** Nobody sees what was pasted into a box for secrets, and it replaces a key that may work. */
+function secretFault(text: string): string | null {
+  if (parsePveToken(text) !== null) return null;
+  if (text === '') return 'The secret is needed.';
+  if (isPveTokenId(text.replace(/=$/, '')))
+    return 'That is a token id. Enter its secret, or the whole token.';
+  return /\s/.test(text) ? 'A secret has no spaces.' : null;
 }
