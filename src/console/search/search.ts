@@ -111,7 +111,7 @@ export function searchFleet(
   }
   const inEmpty = terms.length === 0;
   const kept = withoutTwins(model, inEmpty ? found.filter(({ rank }) => rank <= problemRank) : found);
-  kept.sort((a, b) => a.rank - b.rank || b.severity - a.severity || (a.id < b.id ? -1 : 1));
+  kept.sort((a, b) => standingOf(a) - standingOf(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
   return {
     hits: kept
       .slice(0, hitLimit)
@@ -127,6 +127,11 @@ interface Found {
   readonly entry: ClusterEntry;
   readonly rank: number;
   readonly severity: number;
+}
+
+/** Among equals what is simulated stands behind what is real, so that Enter does not take it. */
+function standingOf({ rank, entry }: Found): number {
+  return rank + (entry.connection.kind === 'demo' ? 0.5 : 0);
 }
 
 /** Leaves out an HA resource where its guest was found too, or the guest where the resource is worse off. */

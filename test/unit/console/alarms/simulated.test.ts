@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { FleetModel, type ModelConnection } from '../../../../src/console/model/fleetModel.ts';
 import { summarizeQuorum } from '../../../../src/console/quorum/quorumSummary.ts';
+import { searchFleet } from '../../../../src/console/search/search.ts';
 import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
@@ -40,6 +41,7 @@ function open(real: ConstructorParameters<typeof FakeConnection>[0]) {
         badge: tree.badge.count,
       };
     },
+    found: (query: string) => searchFleet(model, query, clock.now()).hits.map(({ id }) => id),
     demo,
     own,
   };
@@ -54,6 +56,12 @@ describe('simulated clusters', () => {
       bar: '$(error) guest-101 in error · HA gave up',
       badge: 1,
     });
+  });
+
+  it('are found after a real namesake', () => {
+    const { show, found, demo, own } = open(buildFleet('prod'));
+    show(demo, own);
+    assert.deepEqual(found('guest-101'), ['guest:own.prod/101', 'guest:demo.prod/101']);
   });
 
   it('do not hide that the real ones are well', () => {
