@@ -570,3 +570,8 @@ export class FakeConnection implements FleetConnection {
     this.#stateChanged.dispose();
   }
 }
+
+/** What one node says of quorum. */
+export function buildView(node: string, quorate: boolean, atMs: number): Cluster['quorum']['views'][number] {
+  return { endpoint: node, node, quorate, atMs, error: null };
+}

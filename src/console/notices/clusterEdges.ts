@@ -49,6 +49,8 @@ export class ClusterEdges {
         continue;
       }
       const edge = direction === 'rise' ? name : name === 'quorumLost' ? 'quorumRegained' : null;
+      // Quorum on one side of a split is not yet its return.
+      if (edge === 'quorumRegained' && this.standing('splitView').length > 0) continue;
       const settledMs = cell.changedMs + edgeRules[edge ?? name].settleMs;
       const reportedMs = edge === null ? undefined : this.#reportedMs.get(edge);
       const atMs = reportedMs === undefined ? settledMs : Math.max(settledMs, reportedMs + quietMs);
@@ -59,12 +61,14 @@ export class ClusterEdges {
     return { edges, nextMs };
   }
 
-  /** The cluster being out of sight, settled or not; `null` when that is not about to be reported. */
-  get unreadable(): DueEdge | null {
-    return (
-      [...this.#known.values()].find(({ edge, cell }) => edge === 'notReadable' && cell.edge === 'rise') ??
-      null
-    );
+  /** What is bad now of one kind, reported or not. */
+  standing(name: EdgeName): DueEdge[] {
+    return [...this.#known.values()].filter(({ edge, cell }) => edge === name && cell.isBad);
+  }
+
+  /** Of that, what is about to be reported, settled or not. */
+  rising(name: EdgeName): DueEdge[] {
+    return this.standing(name).filter(({ cell }) => cell.edge === 'rise');
   }
 
   /** Notes that an edge was reported, so that the next of its kind waits. */

@@ -26,7 +26,8 @@ interface EdgeRule {
 
 export const edgeRules = {
   quorumLost: { kind: 'quorum', settleMs: 2_000 },
-  splitView: { kind: 'quorum', settleMs: 2_000 },
+  // Told as soon as the loss of a node behind it is due: only then is it known what becomes of the guests.
+  splitView: { kind: 'quorum', settleMs: 15_000 },
   quorumRegained: { kind: 'quorum', settleMs: 5_000 },
   marginGone: { kind: 'margin', settleMs: 5_000 },
   deviceLost: { kind: 'quorumDevice', settleMs: 5_000 },

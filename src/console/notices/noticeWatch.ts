@@ -102,6 +102,7 @@ export class NoticeWatch implements Disposable {
     const unreadable: [clusterId: string, edge: DueEdge][] = [];
     let nextMs: number | null = null;
     for (const [clusterId, cluster] of this.#clusters) {
+      this.#tellSplit(clusterId, cluster, passedMs);
       const due = cluster.due(passedMs);
       if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
       const fresh = due.edges.filter((edge) => this.#isNews(clusterId, cluster, edge, passedMs));
@@ -113,34 +114,54 @@ export class NoticeWatch implements Disposable {
     if (nextMs !== null) this.#timer = clock.setTimeout(() => this.#flush(), Math.max(0, nextMs - passedMs));
   }
 
-  /** Whether it may be reported at all, and was not reported of the same cluster over another connection. */
-  #isNews(
-    clusterId: string,
-    cluster: ClusterEdges,
-    { edge, subject, alarm }: DueEdge,
-    passedMs: number,
-  ): boolean {
-    const { model, settings, isWatched } = this.#options;
-    if (!settings.isOn(edgeRules[edge].kind) || isWatched(clusterId)) return false;
-    const about = subject.startsWith('guest:')
-      ? subject.slice(subject.lastIndexOf('/') + 1)
-      : (alarm.subject ?? '');
-    // Another connection's loss of sight is news of its own.
-    const before =
-      edge === 'notReadable'
-        ? undefined
-        : this.#reported.find(
-            (reported) =>
-              reported.edge === edge &&
-              reported.subject === about &&
-              isSameCluster(model, reported.clusterId, clusterId),
-          );
-    if (before !== undefined) {
-      cluster.reported(edge, before.atMs);
-      return false;
+  /**
+   * A split and the loss of the nodes behind it have one cause, and get one notice: that of the split, which says what becomes of
+   * their guests, unless their loss was told before the split was seen. What this leaves untold is reported as any other edge.
+   */
+  #tellSplit(clusterId: string, cluster: ClusterEdges, passedMs: number): void {
+    const { model } = this.#options;
+    const entry = model.clusterEntry(clusterId);
+    const [split] = cluster.rising('splitView');
+    const lost = cluster.standing('nodeLost');
+    // Without a cost its sides are not known, and it says nothing of guests.
+    if (entry === undefined || split === undefined || split.alarm.cost === null || lost.length === 0) return;
+    const untold = cluster.rising('nodeLost');
+    if (untold.length === 0 && lost.every((node) => this.#reportOf(clusterId, node) !== undefined)) {
+      split.cell.accept();
+      return;
     }
-    this.#reported.push({ edge, clusterId, subject: about, atMs: passedMs });
-    return true;
+    const isDue = cluster.due(passedMs).edges.some(({ edge }) => edge === 'splitView' || edge === 'nodeLost');
+    if (!isDue || !this.#isNews(clusterId, cluster, split, passedMs)) return;
+    for (const node of untold) this.#remember(clusterId, node, passedMs);
+    for (const { edge, cell } of [split, ...untold]) {
+      cell.accept();
+      cluster.reported(edge, passedMs);
+    }
+    this.#tell('splitView', { model, entries: [entry], edges: [split] }, untold);
+  }
+
+  /** Whether it may be reported at all, and was not reported of the same cluster over another connection. */
+  #isNews(clusterId: string, cluster: ClusterEdges, due: DueEdge, passedMs: number): boolean {
+    const { settings, isWatched } = this.#options;
+    if (!settings.isOn(edgeRules[due.edge].kind) || isWatched(clusterId)) return false;
+    // Another connection's loss of sight is news of its own.
+    const before = due.edge === 'notReadable' ? undefined : this.#reportOf(clusterId, due);
+    if (before === undefined) this.#remember(clusterId, due, passedMs);
+    else cluster.reported(due.edge, before.atMs);
+    return before === undefined;
+  }
+
+  #remember(clusterId: string, due: DueEdge, atMs: number): void {
+    this.#reported.push({ edge: due.edge, clusterId, subject: subjectOf(due), atMs });
+  }
+
+  #reportOf(clusterId: string, due: DueEdge): Reported | undefined {
+    return this.#reported.find(
+      (reported) =>
+        reported.edge === due.edge &&
+        reported.subject === subjectOf(due) &&
+        isSameCluster(this.#options.model, reported.clusterId, clusterId),
+    );
   }
 
   #tellCluster(clusterId: string, cluster: ClusterEdges, due: readonly DueEdge[], passedMs: number): void {
@@ -166,8 +187,8 @@ export class NoticeWatch implements Disposable {
     for (const [id, cluster] of this.#clusters) {
       const entry = model.clusterEntry(id);
       if (entry === undefined || !connections.has(entry.connection.id)) continue;
-      const edge = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.unreadable;
-      if (edge === null) continue;
+      const edge = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.rising('notReadable')[0];
+      if (edge === undefined) continue;
       if (!due.some(([clusterId]) => clusterId === id) && !this.#isNews(id, cluster, edge, passedMs))
         continue;
       edge.cell.accept();
@@ -180,7 +201,8 @@ export class NoticeWatch implements Disposable {
     for (const group of byConnection.values()) this.#tell('notReadable', { model, ...group });
   }
 
-  #tell(edge: EdgeName, about: Omit<NoticeSubject, 'nowMs'>): void {
+  /** @param alsoTold edges of other kinds that the notice stands for; it stays while they do. */
+  #tell(edge: EdgeName, about: Omit<NoticeSubject, 'nowMs'>, alsoTold: readonly DueEdge[] = []): void {
     const subject = { ...about, nowMs: this.#options.clock.now() };
     const { model, entries, edges } = subject;
     const isAsReported = ({ alarm, cell }: DueEdge): boolean =>
@@ -190,7 +212,14 @@ export class NoticeWatch implements Disposable {
       edge,
       text: noticeText(edge, subject),
       buttons: noticeButtons(subject),
-      holds: () => entries.some(({ id }) => model.cluster(id) !== undefined) && edges.some(isAsReported),
+      holds: () =>
+        entries.some(({ id }) => model.cluster(id) !== undefined) &&
+        [...edges, ...alsoTold].some(isAsReported),
     });
   }
+}
+
+/** What an edge is about, without the connection. */
+function subjectOf({ subject, alarm }: DueEdge): string {
+  return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
 }

@@ -8,6 +8,7 @@ import {
   buildResource,
   buildStorage,
   buildTies,
+  buildView,
 } from '../../../support/fleetBuilders.ts';
 import { openAlarms } from './support.ts';
 
@@ -90,13 +91,7 @@ describe('alarms in the side bar', () => {
   });
 
   it('say at a split which guests come back, also of nodes that have no address of their own', async () => {
-    const view = (node: string, quorate: boolean) => ({
-      endpoint: node,
-      node,
-      quorate,
-      atMs: bench.clock.now(),
-      error: null,
-    });
+    const view = (node: string, quorate: boolean) => buildView(node, quorate, bench.clock.now());
     await bench.change(
       { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
       { nodes: lost('pve2', 'pve3') },
