@@ -35,7 +35,7 @@ describe('everyday jobs from the row where the trouble shows', function () {
     await clusters().collapse('edge-01');
     await clusters().expand('lab');
     await clusters().expand('Nodes');
-    await clusters().expand('Guests');
+    await clusters().expand('Guests without HA');
   });
   beforeEach(() => {
     steps = 0;

@@ -125,7 +125,9 @@ describe('the Clusters tree in a real extension host', () => {
     ];
     try {
       const lab = simulated.simulator.world.cluster('lab');
-      const guest = [...lab.world.guests.values()].find(({ template }) => !template);
+      const guest = [...lab.world.guests.values()].find(
+        ({ template, vmid }) => !template && before.has(`guest:tree.lab/${vmid}`),
+      );
       assert.ok(guest);
       const id = `guest:tree.lab/${guest.vmid}`;
       const was = provider.getTreeItem({ id }).description;
@@ -167,19 +169,19 @@ describe('the Clusters tree in a real extension host', () => {
     const { treeView, services } = parts;
     const branch = 'cat:tree.lab/guests';
     const groups = (): string[] => treeView.provider.getChildren({ id: branch }).map(({ id }) => id);
-    const [guest] = services.model.index('cluster:tree.lab').guestsIn('state', 'running');
+    const { model } = services;
+    const running = [...model.index('cluster:tree.lab').guestsIn('state', 'running')];
+    const guest = running.find((id) => model.resourceIdOf(id) !== undefined);
     assert.ok(guest);
+    const row = model.resourceIdOf(guest);
     await treeView.reveal(guest);
-    await eventually('the guest to be selected', () => treeView.view.selection[0]?.id === guest || undefined);
+    await eventually('the guest to be selected', () => treeView.view.selection[0]?.id === row || undefined);
     try {
       await vscode.commands.executeCommand('proxbox.view.groupByState');
       assert.ok(groups().includes(`${branch}/state/running`), groups().join(' '));
       assert.equal(services.windowState.get('proxbox.guestGrouping'), 'state');
       await treeView.reveal(guest);
-      await eventually(
-        'it to be selected again',
-        () => treeView.view.selection[0]?.id === guest || undefined,
-      );
+      await eventually('it to be selected again', () => treeView.view.selection[0]?.id === row || undefined);
       const ids = allRows().map(({ item }) => idOf(item));
       assert.equal(new Set(ids).size, ids.length);
       await vscode.commands.executeCommand('proxbox.view.groupByNone');

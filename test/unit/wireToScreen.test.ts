@@ -94,7 +94,10 @@ describe('guests that the token may not see', () => {
         all['/access/permissions'] = { ...blind, '/vms/101': auditor, '/vms/100': auditor };
       }),
     );
-    assert.match(rows.find((row) => row.startsWith('Guests')) ?? '', /^Guests \| 2 · others not reported/);
+    assert.match(
+      rows.find((row) => row.startsWith('Guests')) ?? '',
+      /^Guests without HA \| 1 · others not reported/,
+    );
     assert.ok(rows.some((row) => /may see only some guests \(VM\.Audit on \/vms shows all\)/.test(row)));
   });
 

@@ -98,11 +98,12 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
   return lines.join('\n');
 }
 
-/** The record behind a row as JSON, secrets removed; `null` for rows without a record. */
+/** The record behind a row as JSON, an HA resource with its `guest`, secrets removed; `null` for rows without a record. */
 export function copyJson(model: FleetModel, rowId: string): string | null {
   const id = recordIdOfRow(rowId);
   const record = id === null ? undefined : model.record(id);
-  return record === undefined ? null : JSON.stringify(redactData(record), null, 2);
+  if (id === null || record === undefined) return null;
+  return JSON.stringify(redactData({ ...record, guest: model.guestOf(id) }), null, 2);
 }
 
 function readLine(readAtMs: number | null, answeringNode: string | null): string {

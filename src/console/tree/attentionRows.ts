@@ -2,6 +2,7 @@ import { type Alarm, isStanding } from '../alarms/alarm.ts';
 import { leadingAlarms, steadyNews } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
 import { failoverFacts, failoverOf } from '../quorum/failover.ts';
+import { recordsInRow, rowOf } from './guestPairs.ts';
 import { type MemberPlace, memberRow } from './memberRows.ts';
 import { edgeLetter, spoken, threeFacts, toneWords } from './rowWords.ts';
 import type { RenderedRow } from './treeRowParts.ts';
@@ -18,8 +19,9 @@ export function attentionRow(
   const own = memberRow(model, recordId, place);
   if (own === undefined) return undefined;
   const alarms = model.alarms.of(place.clusterId);
-  const isWell = !model.index(place.clusterId).problems.has(recordId);
-  const alarm = isWell ? alarms.find(({ about }) => about === recordId) : undefined;
+  const records = recordsInRow(model, recordId);
+  const isWell = !records.some((id) => model.index(place.clusterId).problems.has(id));
+  const alarm = isWell ? alarms.find(({ about }) => records.includes(about)) : undefined;
   const rendered = alarm === undefined ? own : withAlarm(own, alarm);
   const next = nextOf(model, recordId, alarms, place);
   if (next === '') return rendered;
@@ -52,7 +54,7 @@ function nextOf(
   { clusterId, nowMs }: MemberPlace,
 ): string {
   const news = leadingAlarms(alarms.filter((alarm) => alarm.acknowledged === null && !isStanding(alarm)));
-  const alarm = news.find(({ about }) => about === recordId || model.resourceIdOf(about) === recordId);
+  const alarm = news.find(({ about }) => rowOf(model, about) === recordId);
   const isCutOff =
     model.lossOf(recordId) !== undefined &&
     news.some(({ kind }) => kind === 'quorumLost' || kind === 'splitView');

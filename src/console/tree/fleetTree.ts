@@ -3,12 +3,13 @@ import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetModel, ModelChange } from '../model/fleetModel.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
+import { partnersOf, rowOf } from './guestPairs.ts';
 import { categoryNames } from './treeCategories.ts';
 import { treeBadge, treeMessage } from './treeHeadline.ts';
 import { attentionId, categoryId } from './treeIds.ts';
 import { TreeLists } from './treeLists.ts';
 import { TreeMatches } from './treeMatches.ts';
-import { categoryOf, TreeMembers } from './treeMembers.ts';
+import { categoriesTouchedBy, TreeMembers } from './treeMembers.ts';
 import { TreeRenderer } from './treeRenderer.ts';
 import type { FleetTree, RowTooltip, TreeChange, TreeFilter, TreeRow } from './treeRow.ts';
 import type { RenderedRow } from './treeRowParts.ts';
@@ -73,6 +74,10 @@ class ModelTree implements FleetTree {
     return rendered.row;
   }
 
+  rowOf(id: string): string {
+    return rowOf(this.#model, id);
+  }
+
   parent(id: string): string | null {
     return this.#lists.parent(id);
   }
@@ -105,15 +110,12 @@ class ModelTree implements FleetTree {
 
   set guestGrouping(grouping: GuestGrouping) {
     if (grouping === this.#members.groups.grouping) return;
-    this.#members.groups.grouping = grouping;
-    this.#announce(
-      this.#model.clusters().map(({ id }) => categoryId(id, 'guests')),
-      [],
-    );
+    this.#members.regroup(grouping);
+    this.#announce([...this.#children.keys()], [...this.#rows.keys()]);
   }
 
   get message(): string {
-    return treeMessage(this.#model, this.#matches);
+    return treeMessage(this.#model, this.#matches, this.#members);
   }
 
   get badge(): { readonly count: number; readonly tooltip: string } {
@@ -147,7 +149,7 @@ class ModelTree implements FleetTree {
   #touchSubjects(clusterId: string, rows: Set<string>): void {
     if (!this.#children.has(categoryId(clusterId, 'attention'))) return;
     for (const { about } of this.#model.alarms.of(clusterId))
-      if (about !== clusterId) rows.add(attentionId(this.#model.resourceIdOf(about) ?? about));
+      if (about !== clusterId) rows.add(attentionId(this.rowOf(about)));
   }
 
   #touch(id: string, removed: boolean, rows: Set<string>, parents: Set<string | null>): void {
@@ -174,13 +176,11 @@ class ModelTree implements FleetTree {
       rows.add(group);
       parents.add(group);
     }
-    const name = categoryOf(id);
-    if (name === undefined) return;
-    rows.add(attentionId(id));
-    rows.add(categoryId(clusterId, name));
-    rows.add(categoryId(clusterId, 'attention'));
-    parents.add(categoryId(clusterId, name));
-    parents.add(categoryId(clusterId, 'attention'));
+    for (const one of [id, ...partnersOf(id)]) rows.add(one).add(attentionId(one));
+    for (const name of [...categoriesTouchedBy(id), 'attention' as const]) {
+      rows.add(categoryId(clusterId, name));
+      parents.add(categoryId(clusterId, name));
+    }
     parents.add(clusterId);
   }
 

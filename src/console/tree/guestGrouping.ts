@@ -5,7 +5,7 @@ import { nameText } from './rowWords.ts';
 export const guestGroupKinds = ['node', 'state', 'pool'] as const;
 export type GuestGroupKind = (typeof guestGroupKinds)[number];
 
-/** What the reader chose for the guests in the tree; `automatic` groups long lists by node. */
+/** What the reader chose for the guests in the tree; `automatic` lists those with HA apart, and groups many others by node. */
 export const guestGroupings = ['automatic', ...guestGroupKinds, 'none'] as const;
 export type GuestGrouping = (typeof guestGroupings)[number];
 

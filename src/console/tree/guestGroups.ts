@@ -8,11 +8,11 @@ import {
 } from './guestGrouping.ts';
 import { guestGroupId } from './treeIds.ts';
 
-/** What the groups are made over: the guests of a cluster that are shown, in their order. */
+/** What the groups are made over. */
 export interface GuestGroupsSource {
   readonly model: FleetModel;
-  readonly guests: (clusterId: string) => readonly string[];
-  readonly isShown: (guestId: string) => boolean;
+  /** The rows that are shown under a cluster's guests, in their order, by the guest that each shows. */
+  readonly guests: (clusterId: string) => ReadonlyMap<string, string>;
 }
 
 /**
@@ -43,7 +43,7 @@ export class GuestGroups {
   /** What a cluster's guests are grouped by now; `null` for one list. */
   kind(clusterId: string): GuestGroupKind | null {
     const { guests } = this.#source;
-    return effectiveGroupKind(this.#grouping, this.#grouping === 'automatic' ? guests(clusterId).length : 0);
+    return effectiveGroupKind(this.#grouping, this.#grouping === 'automatic' ? guests(clusterId).size : 0);
   }
 
   /** Row ids of the groups of a cluster that hold anything shown. */
@@ -54,7 +54,7 @@ export class GuestGroups {
       .map((key) => guestGroupId(clusterId, kind, key));
   }
 
-  /** Shown guests of a group, in order. */
+  /** Shown rows of a group, in order. */
   guests(clusterId: string, kind: GuestGroupKind, key: string): readonly string[] {
     const id = guestGroupId(clusterId, kind, key);
     const known = this.#lists.get(id);
@@ -62,10 +62,11 @@ export class GuestGroups {
     const inGroup = this.#source.model.index(clusterId).guestsIn(kind, key);
     const all = this.#source.guests(clusterId);
     // A large part of all guests is picked out of their order; a small one is cheaper to put in order itself.
-    const list =
-      inGroup.size * 8 > all.length
-        ? all.filter((guestId) => inGroup.has(guestId))
-        : inOrder(inGroup, 'guest').filter(this.#source.isShown);
+    const guests =
+      inGroup.size * 8 > all.size
+        ? [...all.keys()].filter((guestId) => inGroup.has(guestId))
+        : inOrder(inGroup, 'guest');
+    const list = guests.flatMap((guestId) => all.get(guestId) ?? []);
     this.#lists.set(id, list);
     return list;
   }

@@ -12,6 +12,7 @@ import { isNodeLost } from '../states/nodeStates.ts';
 import { groupWords, ruleWords } from '../states/placementStates.ts';
 import { stateText } from '../states/states.ts';
 import { freeText } from '../states/storageStates.ts';
+import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
 import { guestKindWord, guestLabel, nameText, resourceLabel, storageLabel } from './rowWords.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 
@@ -20,6 +21,8 @@ export interface MemberPlace {
   readonly rowId: string;
   readonly clusterId: string;
   readonly nowMs: number;
+  /** Guests with HA and without are one list there, and are named alike. */
+  readonly isAmongGuests: boolean;
 }
 
 export function memberRow(model: FleetModel, recordId: string, place: MemberPlace): RenderedRow | undefined {
@@ -96,28 +99,35 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   };
 }
 
+/** An HA resource together with its guest. */
 function resourceRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
   const resource = model.resource(id);
-  const base = memberBase(model, id, place);
-  if (resource === undefined || base === undefined) return undefined;
-  const { state } = base;
+  const state = model.state(id);
+  const leading = leadingRecord(model, id);
+  const base = memberBase(model, leading, place);
+  if (resource === undefined || state === undefined || base === undefined) return undefined;
   const wanted = wantedWord(resource);
   const differs = differsFromWanted(resource) === true && state.tone !== 'busy' && wanted !== null;
   const saysNode = resource.state === 'migrate' || resource.state === 'relocate';
   const guestId = resource.vmid === null ? null : model.guestId(place.clusterId, resource.vmid);
   const guest = model.guestOf(id);
+  const asGuest = place.isAmongGuests && guestInRow(model, id) !== undefined ? guest : undefined;
+  const ha = `${asGuest === undefined ? '' : 'HA: '}${stateText(state, place.nowMs)}`;
+  const added = guestAddition(model, id)?.label ?? null;
+  const own = asGuest === undefined ? undefined : model.state(guestId ?? '');
   return {
     ticks: state.sinceMs !== null,
     row: toRow({
       ...base.parts,
-      label: resourceLabel(resource),
+      ...(own?.tone === 'calm' && base.state.tone === 'calm' ? { icon: own.icon } : {}),
+      label: asGuest === undefined ? resourceLabel(resource) : guestLabel(asGuest),
       facts: [
-        stateText(state, place.nowMs),
+        ...(leading === id ? [ha, added] : [added, ha]),
         resource.node === null || (saysNode && state.tone === 'busy') ? null : nameText(resource.node),
         differs ? `requested: ${nameText(wanted)}` : null,
       ],
       contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForResource(resource, guest), ...offTags(model, id)])}`,
-      kindWord: 'HA resource',
+      kindWord: asGuest === undefined ? 'HA resource' : guestKindWord(asGuest.kind),
       open: guestId === null ? null : { kind: 'guest', guestId },
     }),
   };

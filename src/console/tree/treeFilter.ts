@@ -1,6 +1,8 @@
 import { plural } from '../../base/format.ts';
+import { toneRank } from '../../contract/stateView.ts';
 import { sidOf } from '../../ha/foresight/guestIds.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
+import { recordsInRow } from './guestPairs.ts';
 import type { TreeFilter } from './treeRow.ts';
 
 /** Shows everything. */
@@ -47,7 +49,7 @@ export function haystackOf(model: FleetModel, id: string): string {
     .toLowerCase();
 }
 
-/** Whether a record stays under the filter. Every word of the text has to be found. */
+/** Whether a row stays under the filter, by any record that it shows. Every word of the text has to be found. */
 export function matchesFilter(
   model: FleetModel,
   id: string,
@@ -60,12 +62,12 @@ export function matchesFilter(
     if (!filter.showTemplates && guest.template) return false;
     if (filter.haOnly && guest.haManaged !== 'managed') return false;
   }
-  if (filter.problemsOnly) {
-    const tone = model.judgement(id)?.state.tone;
-    if (tone !== 'fail' && tone !== 'warn' && tone !== 'unknown') return false;
-  }
+  const records = recordsInRow(model, id);
+  const isProblem = (one: string): boolean =>
+    toneRank[model.judgement(one)?.state.tone ?? 'calm'] >= toneRank.warn;
+  if (filter.problemsOnly && !records.some(isProblem)) return false;
   if (words.length === 0) return true;
-  const haystack = haystackOf(model, id);
+  const haystack = records.map((one) => haystackOf(model, one)).join('\n');
   return words.every((word) => haystack.includes(word));
 }
 

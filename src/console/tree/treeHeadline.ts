@@ -3,12 +3,13 @@ import { alarmBrief } from '../alarms/alarmBrief.ts';
 import { steadyNews } from '../alarms/alarmText.ts';
 import { placedNews } from '../alarms/placedNews.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
-import { memberKinds } from '../model/judgement.ts';
+import { categoryNames } from './treeCategories.ts';
 import { filterMessage } from './treeFilter.ts';
 import type { TreeMatches } from './treeMatches.ts';
+import type { TreeMembers } from './treeMembers.ts';
 
 /** Text above the tree, the only one of the side bar that wraps: what is not live, what the filter leaves, what the alarm means. */
-export function treeMessage(model: FleetModel, matches: TreeMatches): string {
+export function treeMessage(model: FleetModel, matches: TreeMatches, members: TreeMembers): string {
   const clusters = model.clusters();
   const live = clusters.filter(({ id }) => {
     const reason = model.lastKnown(id);
@@ -22,7 +23,8 @@ export function treeMessage(model: FleetModel, matches: TreeMatches): string {
     parts.push(`${live} of ${plural(clusters.length, 'cluster')} live.`);
   if (matches.isFiltering) {
     const total = clusters.reduce(
-      (sum, { id }) => sum + memberKinds.reduce((inner, kind) => inner + model.index(id).ids[kind].size, 0),
+      (sum, { id }) =>
+        sum + categoryNames.reduce((inner, name) => inner + members.listed(id, name).length, 0),
       0,
     );
     parts.push(filterMessage(matches.filter, matches.count, total));

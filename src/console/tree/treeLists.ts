@@ -4,7 +4,16 @@ import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../model/fleetModel.ts';
 import { memberKinds } from '../model/judgement.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { type CategoryName, categoryNames, hiddenIn, noteOf, placementCategories } from './treeCategories.ts';
+import { guestInRow } from './guestPairs.ts';
+import {
+  type CategoryName,
+  categories,
+  categoryNames,
+  hiddenIn,
+  type NoteKind,
+  noteOf,
+  placementCategories,
+} from './treeCategories.ts';
 import {
   attentionId,
   type Branch,
@@ -16,7 +25,7 @@ import {
   parseBranch,
 } from './treeIds.ts';
 import type { TreeMatches } from './treeMatches.ts';
-import { categoryOf, type TreeMembers } from './treeMembers.ts';
+import type { TreeMembers } from './treeMembers.ts';
 
 /** A branch ends here with "… n more"; trouble beyond it still stands under "Needs attention". */
 export const branchLimit = 1_000;
@@ -106,20 +115,32 @@ export class TreeLists {
         if (name === 'storages' && index.ids.storage.size === 0 && hiddenIn(cluster, name) === null)
           return false;
         if ((name === 'groups' || name === 'rules') && !placement.includes(name)) return false;
-        return !this.#matches.isFiltering || this.#members.members(clusterId, name).length > 0;
+        if (this.#members.members(clusterId, name).length > 0) return true;
+        const note = this.#note(clusterId, name);
+        // Among the guests, each row says itself whether HA has it; only a list that is not whole is worth a word.
+        if (name === 'resources' && this.#members.hasOneGuestList)
+          return note === 'failed' || note === 'notUnderstood';
+        return note !== null;
       })
       .map((name) => categoryId(clusterId, name));
   }
 
+  /** A category whose records all stand in another one is not empty, and has no note that says so. */
+  #note(clusterId: string, name: CategoryName): NoteKind | null {
+    const cluster = this.#model.cluster(clusterId);
+    const { kind } = categories[name];
+    if (cluster === undefined || kind === null || this.#matches.isFiltering) return null;
+    return noteOf(cluster, name, this.#model.index(clusterId).ids[kind].size);
+  }
+
   #categoryChildren(id: string): readonly string[] {
     const branch = this.branch(id);
-    const cluster = branch === undefined ? undefined : this.#model.cluster(branch.clusterId);
-    if (branch === undefined || cluster === undefined) return [];
+    if (branch === undefined) return [];
     const { clusterId, name, group } = branch;
     if (name === 'attention') return cut(this.#members.attention(clusterId).map(attentionId), moreId(id));
     if (group !== null) return cut(this.#members.groups.guests(clusterId, group.kind, group.key), moreId(id));
     const members = this.#members.members(clusterId, name);
-    const note = !this.#matches.isFiltering ? noteOf(cluster, name, members.length) : null;
+    const note = this.#note(clusterId, name);
     const notes = note === null ? [] : [noteId(clusterId, name, note)];
     const kind = name === 'guests' ? this.#members.groups.kind(clusterId) : null;
     if (kind !== null) return [...notes, ...this.#members.groups.groups(clusterId, kind)];
@@ -143,11 +164,11 @@ export class TreeLists {
       const [name = ''] = id.slice(`row:${clusterKeyOf(clusterId)}/`.length).split('/');
       return categoryId(clusterId, name as CategoryName);
     }
-    const kind = id.slice(0, id.indexOf(':'));
-    const group = kind === 'guest' ? this.#members.groups.groupOf(clusterId, id) : null;
-    if (group !== null) return group;
-    const name = categoryOf(id);
-    return name === undefined ? null : categoryId(clusterId, name);
+    const name = this.#members.categoryOfRow(id);
+    if (name === undefined) return null;
+    const guestId = name === 'guests' ? guestInRow(this.#model, id) : undefined;
+    const group = guestId === undefined ? null : this.#members.groups.groupOf(clusterId, guestId);
+    return group ?? categoryId(clusterId, name);
   }
 
   /** The branch a `cat:` row shows; groups of guests only while that is how they are grouped. */

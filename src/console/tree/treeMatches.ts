@@ -1,9 +1,10 @@
 import type { FleetModel } from '../model/fleetModel.ts';
 import { memberKinds } from '../model/judgement.ts';
+import { partnersOf, rowOf } from './guestPairs.ts';
 import { emptyFilter, filterWordList, isFiltering, matchesFilter } from './treeFilter.ts';
 import type { TreeFilter } from './treeRow.ts';
 
-/** Which records stay under the tree's filter, kept up record by record. */
+/** Which rows stay under the tree's filter, kept up record by record. */
 export class TreeMatches {
   readonly #model: FleetModel;
   #filter: TreeFilter = emptyFilter;
@@ -34,7 +35,7 @@ export class TreeMatches {
     return this.#words;
   }
 
-  /** How many records stay; 0 without a filter. */
+  /** How many rows stay; 0 without a filter. */
   get count(): number {
     return this.#matching?.size ?? 0;
   }
@@ -43,11 +44,21 @@ export class TreeMatches {
     return this.#matching === null || this.#matching.has(id);
   }
 
-  /** Looks at a record that changed. */
-  update(id: string, removed: boolean): void {
+  /** Looks at a record that changed, came or went, and at the one that shares its row. */
+  update(id: string): void {
     if (this.#matching === null) return;
-    if (!removed && matchesFilter(this.#model, id, this.#filter, this.#words)) this.#matching.add(id);
-    else this.#matching.delete(id);
+    for (const one of [id, ...partnersOf(id)])
+      if (this.#isMatchingRow(one)) this.#matching.add(one);
+      else this.#matching.delete(one);
+  }
+
+  #isMatchingRow(id: string): boolean {
+    const model = this.#model;
+    return (
+      model.record(id) !== undefined &&
+      rowOf(model, id) === id &&
+      matchesFilter(model, id, this.#filter, this.#words)
+    );
   }
 
   #all(): Set<string> {
@@ -55,8 +66,7 @@ export class TreeMatches {
     for (const { id: clusterId } of this.#model.clusters()) {
       const { ids } = this.#model.index(clusterId);
       for (const kind of memberKinds)
-        for (const id of ids[kind])
-          if (matchesFilter(this.#model, id, this.#filter, this.#words)) matching.add(id);
+        for (const id of ids[kind]) if (this.#isMatchingRow(id)) matching.add(id);
     }
     return matching;
   }

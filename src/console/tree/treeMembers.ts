@@ -2,7 +2,9 @@ import { type AlarmKind, isRisk, isStanding } from '../alarms/alarm.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../model/judgement.ts';
 import { inOrder } from '../model/memberOrder.ts';
+import type { GuestGrouping } from './guestGrouping.ts';
 import { GuestGroups } from './guestGroups.ts';
+import { guestInRow, partnersOf, rowOf } from './guestPairs.ts';
 import { type CategoryName, categories, categoryNames } from './treeCategories.ts';
 import { categoryId } from './treeIds.ts';
 import type { TreeMatches } from './treeMatches.ts';
@@ -19,12 +21,26 @@ const guestKinds: ReadonlySet<AlarmKind> = new Set([
   'guestPaused',
 ]);
 
+/** A row of a category. */
+export interface Listed {
+  readonly rowId: string;
+  /** The guest that it shows, alone or with its HA resource. */
+  readonly guestId: string | undefined;
+}
+
+/** The rows of a category that the filter leaves. */
+interface Shown {
+  readonly rowIds: readonly string[];
+  readonly byGuest: ReadonlyMap<string, string>;
+}
+
 /** The shown records of each cluster in their fixed order. Lists are remembered until a record comes, goes or moves. */
 export class TreeMembers {
   readonly groups: GuestGroups;
   readonly #model: FleetModel;
   readonly #matches: TreeMatches;
-  readonly #sorted = new Map<string, readonly string[]>();
+  readonly #listed = new Map<string, readonly Listed[]>();
+  readonly #shown = new Map<string, Shown>();
   readonly #known = new Set<string>();
 
   constructor(model: FleetModel, matches: TreeMatches) {
@@ -34,23 +50,52 @@ export class TreeMembers {
       for (const kind of memberKinds) for (const member of model.index(id).ids[kind]) this.#known.add(member);
     this.groups = new GuestGroups({
       model,
-      guests: (clusterId) => this.members(clusterId, 'guests'),
-      isShown: (id) => this.#matches.isShown(id),
+      guests: (clusterId) => this.#shownOf(clusterId, 'guests').byGuest,
     });
   }
 
-  /** Ids of a branch in their fixed order, under the filter. */
-  members(clusterId: string, name: CategoryName): readonly string[] {
-    const kind = categories[name].kind;
+  /** Whether guests with HA stand among the others, as they do in any grouping that the reader chose, or under HA Resources. */
+  get hasOneGuestList(): boolean {
+    return this.groups.grouping !== 'automatic';
+  }
+
+  regroup(grouping: GuestGrouping): void {
+    this.#listed.clear();
+    this.#shown.clear();
+    this.groups.grouping = grouping;
+  }
+
+  /** The category in which the row of a record stands; `undefined` for other ids. */
+  categoryOfRow(rowId: string): CategoryName | undefined {
+    return this.hasOneGuestList && guestInRow(this.#model, rowId) !== undefined
+      ? 'guests'
+      : categoryOf(rowId);
+  }
+
+  /** Rows of a category in their fixed order, whatever the filter. */
+  listed(clusterId: string, name: CategoryName): readonly Listed[] {
+    const { kind } = categories[name];
     if (kind === null) return [];
-    const cacheId = categoryId(clusterId, name);
-    const cached = this.#sorted.get(cacheId);
-    if (cached !== undefined) return cached;
-    const list = inOrder(this.#model.index(clusterId).ids[kind], kind).filter((id) =>
-      this.#matches.isShown(id),
+    const pairedUnder = this.hasOneGuestList ? 'guests' : 'resources';
+    return remembered(this.#listed, categoryId(clusterId, name), () =>
+      inOrder(this.#model.index(clusterId).ids[kind], kind)
+        .map((id) => ({ rowId: rowOf(this.#model, id), guestId: guestInRow(this.#model, id) }))
+        .filter(({ rowId, guestId = rowId }) => guestId === rowId || name === pairedUnder),
     );
-    this.#sorted.set(cacheId, list);
-    return list;
+  }
+
+  /** Their ids under the filter. */
+  members(clusterId: string, name: CategoryName): readonly string[] {
+    return this.#shownOf(clusterId, name).rowIds;
+  }
+
+  #shownOf(clusterId: string, name: CategoryName): Shown {
+    return remembered(this.#shown, categoryId(clusterId, name), () => {
+      const shown = this.listed(clusterId, name).filter(({ rowId }) => this.#matches.isShown(rowId));
+      const byGuest = new Map<string, string>();
+      for (const { rowId, guestId } of shown) if (guestId !== undefined) byGuest.set(guestId, rowId);
+      return { rowIds: shown.map(({ rowId }) => rowId), byGuest };
+    });
   }
 
   /** Shown records that need attention, in the order of their alarms: what is not well itself, and what an alarm is about. */
@@ -60,15 +105,12 @@ export class TreeMembers {
     const subjects = alarms
       .filter((alarm) => !isStanding(alarm) && model.state(alarm.about) !== undefined)
       .map(({ about }) => about);
-    const shown = new Set(
-      [...model.index(clusterId).problems, ...subjects].filter((id) => this.#matches.isShown(id)),
-    );
-    // A guest and its HA resource are one row.
-    const problems = [...shown].filter((id) => !shown.has(model.resourceIdOf(id) ?? ''));
+    const rows = new Set([...model.index(clusterId).problems, ...subjects].map((id) => rowOf(model, id)));
+    const problems = [...rows].filter((id) => this.#matches.isShown(id));
     const ranks = new Map<string, number>();
     for (const [rank, { about, kind, guests }] of alarms.entries())
       for (const id of guestKinds.has(kind) ? guests.map((guest) => guest.id) : [about])
-        for (const row of [id, model.resourceIdOf(id) ?? id]) if (!ranks.has(row)) ranks.set(row, rank);
+        if (!ranks.has(rowOf(model, id))) ranks.set(rowOf(model, id), rank);
     // What suffers from the alarm of something else stands between what fails and what only may.
     const between = alarms.filter((alarm) => !isRisk(alarm)).length - 0.5;
     const rankOf = (id: string): number => ranks.get(id) ?? between;
@@ -84,21 +126,24 @@ export class TreeMembers {
 
   /** Forgets every list, because other records are shown now. */
   reset(): void {
-    this.#sorted.clear();
+    this.#shown.clear();
     this.groups.reset();
   }
 
   /** Takes notice of a record that changed; @returns the rows of the guest groups it concerns. */
   touch(id: string, clusterId: string, removed: boolean): readonly string[] {
-    this.#matches.update(id, removed);
+    this.#matches.update(id);
     const isNew = !this.#known.has(id);
     if (removed) this.#known.delete(id);
     else this.#known.add(id);
-    const name = categoryOf(id);
-    if (name === undefined) return [];
-    const cameOrWent = removed || isNew || this.#matches.isFiltering;
-    if (cameOrWent) this.#sorted.delete(categoryId(clusterId, name));
-    return name === 'guests' ? this.groups.touch(clusterId, id, cameOrWent) : [];
+    const cameOrWent = removed || isNew;
+    const showsOthers = cameOrWent || this.#matches.isFiltering;
+    for (const name of categoriesTouchedBy(id)) {
+      if (cameOrWent) this.#listed.delete(categoryId(clusterId, name));
+      if (showsOthers) this.#shown.delete(categoryId(clusterId, name));
+    }
+    const guestId = id.startsWith('guest:') ? id : partnersOf(id)[0];
+    return guestId === undefined ? [] : this.groups.touch(clusterId, guestId, showsOthers);
   }
 
   /** Forgets a record whose cluster went in the same moment; when both return, it is a new one. */
@@ -109,12 +154,25 @@ export class TreeMembers {
 
   /** Forgets the lists of a cluster that went. */
   forgetCluster(clusterId: string): void {
-    for (const name of categoryNames) this.#sorted.delete(categoryId(clusterId, name));
+    for (const name of categoryNames)
+      for (const lists of [this.#listed, this.#shown]) lists.delete(categoryId(clusterId, name));
   }
 }
 
-/** The category that lists a record; `undefined` for other ids. */
-export function categoryOf(id: string): CategoryName | undefined {
+function remembered<T>(known: Map<string, T>, key: string, make: () => T): T {
+  const value = known.get(key) ?? make();
+  known.set(key, value);
+  return value;
+}
+
+/** The categories that a change of a record can concern. */
+export function categoriesTouchedBy(id: string): readonly CategoryName[] {
+  const name = categoryOf(id);
+  if (name === 'guests' || name === 'resources') return ['resources', 'guests'];
+  return name === undefined ? [] : [name];
+}
+
+function categoryOf(id: string): CategoryName | undefined {
   const kind = id.slice(0, id.indexOf(':')) as MemberKind;
   return categoryNames.find((candidate) => categories[candidate].kind === kind);
 }

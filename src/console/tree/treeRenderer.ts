@@ -1,16 +1,12 @@
 import type { Clock } from '../../base/clock.ts';
-import { plural } from '../../base/format.ts';
-import { toneRank } from '../../contract/stateView.ts';
-import { missingRightFor } from '../../ha/findings/hiddenParts.ts';
 import { clusterDisplayName } from '../model/clusterNames.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
-import { categoryRow, noteRow } from '../table/plainRows.ts';
+import { noteRow } from '../table/plainRows.ts';
 import { attentionRow } from './attentionRows.ts';
+import { branchRow } from './branchRows.ts';
 import { clusterRow, connectionRow } from './clusterRows.ts';
-import { guestGroupLabel } from './guestGrouping.ts';
 import { memberRow } from './memberRows.ts';
-import { rollUpIcon } from './rowWords.ts';
-import { categories, categoryNames, hiddenIn, type NoteKind, renderNote } from './treeCategories.ts';
+import { categoryNames, type NoteKind, renderNote } from './treeCategories.ts';
 import { attentionTarget, branchOfMore, clusterKeyOf } from './treeIds.ts';
 import { branchLimit, noMatchId, type TreeLists } from './treeLists.ts';
 import type { TreeMembers } from './treeMembers.ts';
@@ -61,6 +57,7 @@ export class TreeRenderer {
       rowId: id,
       clusterId,
       nowMs,
+      isAmongGuests: id === recordId && this.#members.hasOneGuestList,
     });
   }
 
@@ -75,73 +72,7 @@ export class TreeRenderer {
 
   #renderCategory(id: string): TreeRow | undefined {
     const branch = this.#lists.branch(id);
-    const entry = branch === undefined ? undefined : this.#model.clusterEntry(branch.clusterId);
-    if (branch === undefined || entry === undefined) return undefined;
-    const { clusterId, name, group } = branch;
-    const isMemory = this.#model.lastKnown(clusterId) !== null;
-    const clusterName = clusterDisplayName(this.#model, entry);
-    const index = this.#model.index(clusterId);
-    if (name === 'attention') {
-      const count = this.#members.attention(clusterId).length;
-      return categoryRow(
-        id,
-        'Needs attention',
-        [String(count)],
-        'calm',
-        null,
-        'expanded',
-        isMemory,
-        clusterName,
-      );
-    }
-    if (group !== null) {
-      const ids = index.guestsIn(group.kind, group.key);
-      if (ids.size === 0) return undefined;
-      return categoryRow(
-        id,
-        guestGroupLabel(group.kind, group.key, missingRightFor(entry.record, 'pools') !== null),
-        [plural(ids.size, 'guest')],
-        'calm',
-        null,
-        'collapsed',
-        isMemory,
-        clusterName,
-      );
-    }
-    const { kind, label, section } = categories[name];
-    if (kind === null) return undefined;
-    const tally = index.tallies[kind];
-    const { state, droppedRows } = entry.record.sections[section];
-    const isOld = isMemory || state === 'failed';
-    const hidden = hiddenIn(entry.record, name);
-    const isWhole = state === 'read' && droppedRows === 0 && hidden === null;
-    const total = tally.total === 0 && !isWhole ? [] : [String(tally.total)];
-    const withheld = hidden === null ? [] : [tally.total === 0 ? 'not reported' : 'others not reported'];
-    const offered = state === 'notOffered' && tally.total === 0 ? ['not offered'] : [];
-    const memory = offered.length === 0 ? ['last known'] : [];
-    const mentioned = isOld
-      ? memory
-      : tally.buckets.filter(({ tone }) => toneRank[tone] >= 2).map(({ word, count }) => `${count} ${word}`);
-    const extra =
-      kind === 'guest'
-        ? [
-            index.guestCounts.notManaged > 0 ? `${index.guestCounts.notManaged} not in HA` : null,
-            index.guestCounts.unknown > 0 ? `${index.guestCounts.unknown} HA not reported` : null,
-          ]
-        : [];
-    const own = isOld && tally.total > 0 ? 'unknown' : tally.worst;
-    const tone = (droppedRows > 0 || hidden !== null) && toneRank[own] < toneRank.unknown ? 'unknown' : own;
-    const icon = isOld && tally.total > 0 ? 'history' : rollUpIcon(tone);
-    return categoryRow(
-      id,
-      label,
-      [...total, ...withheld, ...offered, ...mentioned, ...extra],
-      tone,
-      icon,
-      name === 'nodes' ? 'expanded' : 'collapsed',
-      isMemory,
-      clusterName,
-    );
+    return branch === undefined ? undefined : branchRow(this.#model, this.#members, id, branch);
   }
 
   #renderNote(id: string): TreeRow | undefined {

@@ -53,6 +53,8 @@ export interface FleetTree extends Disposable {
   children(id: string | null): readonly string[];
   /** `undefined` for a row that is gone. */
   row(id: string): TreeRow | undefined;
+  /** Id of the row that shows a record: a guest with HA shares that of its resource. */
+  rowOf(recordId: string): string;
   parent(id: string): string | null;
   tooltip(id: string): RowTooltip;
   /** One event per batch, holding only rows whose shown content or children differ. */

@@ -3,6 +3,7 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import { capitalized } from '../../base/text.ts';
 import type { CountdownMark } from '../../contract/countdown.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
+import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -31,6 +32,7 @@ import { freeText } from '../states/storageStates.ts';
 import { flagCell } from '../table/tableCells.ts';
 import { explainFleetError } from '../text/errorText.ts';
 import { markdownText } from '../text/markdown.ts';
+import { guestInRow, leadingRecord } from './guestPairs.ts';
 import { guestKindWord } from './rowWords.ts';
 import { categories, categoryNames } from './treeCategories.ts';
 import type { RowTooltip, TreeRow } from './treeRow.ts';
@@ -55,7 +57,10 @@ export function rowTooltip(
   const clusterId = recordId === null ? undefined : model.clusterIdOf(recordId);
   const context = clusterId === undefined ? undefined : model.context(clusterId, nowMs);
   if (recordId === null || clusterId === undefined || context === undefined) return { markdown: '' };
-  const state = recordId === clusterId ? clusterState(model, context, clusterId) : model.state(recordId);
+  const state =
+    recordId === clusterId
+      ? clusterState(model, context, clusterId)
+      : model.state(leadingRecord(model, recordId));
   if (state === undefined) return { markdown: '' };
   const lines =
     recordId === clusterId
@@ -65,7 +70,7 @@ export function rowTooltip(
     markdown: [
       heading(row.label, recordId === clusterId ? null : stateText(state, nowMs)),
       sentence(state),
-      facts([...lines, ...netboxLines(model, recordId)]),
+      facts([...lines, ...netboxLines(model, guestInRow(model, recordId) ?? recordId)]),
       ...offSentences(model, recordId).map((text) => `**Off:** ${markdownText(text, 400)}`),
       provenance(model, context, clusterId),
     ]
@@ -155,25 +160,20 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
   const node = model.node(id);
   if (node !== undefined) return nodeLines(model, node, clusterId);
   const resource = model.resource(id);
-  if (resource !== undefined) return resourceLines(model, resource, clusterId, nowMs);
-  const guest = model.guest(id);
-  if (guest !== undefined) {
+  const guestId = guestInRow(model, id) ?? '';
+  const guest = model.guest(guestId);
+  if (resource !== undefined)
     return [
-      ['Kind', guestKindWord(guest.kind)],
+      ...resourceLines(model, resource, clusterId, nowMs),
+      ['Guest', model.state(guestId)?.label],
+      ...(guest === undefined ? [] : guestLines(guest)),
+    ];
+  if (guest !== undefined)
+    return [
       ['Node', guest.node],
       ['High availability', haManagedState(guest).explanation],
-      ['Lock', guest.lock === null ? undefined : `${guest.lock}. ${lockReason(guest.lock)}`],
-      [
-        'CPU',
-        guest.cpuRatio === null
-          ? null
-          : `${formatPercent(guest.cpuRatio)} of ${guest.maxCpu ?? 'unknown'} cores`,
-      ],
-      ['Memory', memoryText(guest.memoryBytes, guest.maxMemoryBytes)],
-      ['Tags', guest.tags.length === 0 ? undefined : guest.tags.join(', ')],
-      ['Pool', guest.pool ?? undefined],
+      ...guestLines(guest),
     ];
-  }
   const storage = model.storage(id);
   if (storage !== undefined) {
     return [
@@ -204,6 +204,22 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
         ['Failback', flagCell(group.nofailback === null ? null : !group.nofailback).text],
         ['Comment', group.comment ?? undefined],
       ];
+}
+
+function guestLines(guest: Guest): FactLine[] {
+  return [
+    ['Kind', guestKindWord(guest.kind)],
+    ['Lock', guest.lock === null ? undefined : `${guest.lock}. ${lockReason(guest.lock)}`],
+    [
+      'CPU',
+      guest.cpuRatio === null
+        ? null
+        : `${formatPercent(guest.cpuRatio)} of ${guest.maxCpu ?? 'unknown'} cores`,
+    ],
+    ['Memory', memoryText(guest.memoryBytes, guest.maxMemoryBytes)],
+    ['Tags', guest.tags.length === 0 ? undefined : guest.tags.join(', ')],
+    ['Pool', guest.pool ?? undefined],
+  ];
 }
 
 function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): FactLine[] {

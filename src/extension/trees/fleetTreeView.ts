@@ -60,7 +60,8 @@ export class FleetTreeView implements Disposable {
    * Shows a row and selects it; a row that is not there (any more) is no fault. The editor loses a selection that meets
    * a refresh of the tree, so it is asked again when nothing came of it.
    */
-  async reveal(id: string): Promise<void> {
+  async reveal(recordId: string): Promise<void> {
+    const id = this.#tree.rowOf(recordId);
     for (let attempt = 1; attempt <= revealAttempts && this.#tree.row(id) !== undefined; attempt += 1) {
       await this.#view.reveal(this.#provider.element(id), { select: true, focus: true, expand: true });
       if (await this.#becomesSelected(id)) return;

@@ -127,9 +127,7 @@ describe('clusters tree', () => {
       'HA Resources | 2',
       'vm:101 guest-101 | started · pve1',
       'vm:102 guest-102 | started · pve2',
-      'Guests | 3 · 1 not in HA',
-      '101 guest-101 | running · pve1 · HA-managed',
-      '102 guest-102 | running · pve2 · HA-managed',
+      'Guests without HA | 1',
       '103 guest-103 | running · pve1 · not HA-managed',
     ]);
     assert.deepEqual(
@@ -678,8 +676,8 @@ describe('filter of the tree', () => {
         .map(({ id }) => id)
         .filter((id) => /^(guest|ha|node|rule):/.test(id));
     };
-    assert.deepEqual(found('DB-01'), ['ha:demo.prod/vm:102', 'guest:demo.prod/102']);
-    assert.deepEqual(found('core prod'), ['guest:demo.prod/102']);
+    assert.deepEqual(found('DB-01'), ['ha:demo.prod/vm:102']);
+    assert.deepEqual(found('core prod'), ['ha:demo.prod/vm:102']);
     assert.deepEqual(found('9000'), ['guest:demo.prod/9000']);
     assert.deepEqual(found('nothing-like-it'), []);
     assert.deepEqual(lines(unfold(tree)), ['Nothing matches. Clear Filter']);
@@ -688,20 +686,21 @@ describe('filter of the tree', () => {
   it('tells itself above the tree', async () => {
     const { tree } = await openTree({ demo: fleet() });
     tree.filter = { ...emptyFilter, problemsOnly: true };
-    assert.match(tree.message, /^Filter: problems only, 1 of 11 rows shown\./);
+    assert.match(tree.message, /^Filter: problems only, 1 of 9 rows shown\./);
     tree.filter = emptyFilter;
     assert.doesNotMatch(tree.message, /Filter/);
   });
 
   it('narrows to problems, to HA, and leaves out templates', async () => {
     const { tree } = await openTree({ demo: fleet() });
-    const guests = () => tree.children('cat:demo.prod/guests').map((id) => id.split('/')[1]);
+    tree.guestGrouping = 'none';
+    const guests = () => tree.children('cat:demo.prod/guests').map((id) => id.slice(-3));
     tree.filter = { ...emptyFilter, haOnly: true };
     assert.deepEqual(guests(), ['101', '102']);
     tree.filter = { ...emptyFilter, showTemplates: false };
     assert.deepEqual(guests(), ['101', '102', '103', '104']);
     tree.filter = { ...emptyFilter, problemsOnly: true };
-    assert.deepEqual(tree.children('cat:demo.prod/resources'), ['ha:demo.prod/vm:101']);
+    assert.deepEqual(guests(), ['101']);
   });
 
   it('follows changes while it is set', async () => {
@@ -720,6 +719,6 @@ describe('filter of the tree', () => {
     unfold(bench.tree);
     bench.announced();
     bench.tree.filter = { ...emptyFilter, text: 'db-01' };
-    assert.ok(bench.announced().includes('cat:demo.prod/guests'));
+    assert.ok(bench.announced().includes('cat:demo.prod/resources'));
   });
 });

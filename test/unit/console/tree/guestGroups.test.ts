@@ -27,7 +27,7 @@ const guests = (): Guest[] => [
 
 /** A tree over these guests, and what it announced since the last call. */
 function openTree(list: readonly Guest[] = guests()) {
-  const bench = openModel({ demo: { ...buildFleet('prod'), guests: [...list] } });
+  const bench = openModel({ demo: { ...buildFleet('prod'), resources: [], guests: [...list] } });
   const tree = createFleetTree(bench.model, bench.clock);
   let ids: (string | null)[] = [];
   tree.onDidChange(({ rows }) => ids.push(...rows));
