@@ -175,14 +175,6 @@ describe('everyday jobs from the row where the trouble shows', function () {
       waitMs,
     );
     await menu('104 cad-licence', 'Recover from HA Error…');
-    // The stopwatch of the alarm redraws the tree. A click in that moment comes without its row, and the console asks.
-    const which = workbench.page.getByPlaceholder('Recover which guest?');
-    await which
-      .or(workbench.page.locator('.monaco-dialog-box'))
-      .filter({ visible: true })
-      .first()
-      .waitFor({ timeout: waitMs });
-    if (await which.isVisible()) await pick(/104 cad-licence/);
     await answer(/qmstart at \d\d:\d\d failed, no such dongle/, 'Recover');
     await says(/cad-licence: HA has it started/);
   });

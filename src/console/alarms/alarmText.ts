@@ -1,3 +1,4 @@
+import { sinceText } from '../../base/clockText.ts';
 import { firstNames, formatDuration, plural } from '../../base/format.ts';
 import type { Alarm } from './alarm.ts';
 
@@ -5,10 +6,18 @@ const hourMs = 3_600_000;
 /** Nodes named before the rest is only counted. */
 const namedAtMost = 3;
 
-/** "px-04 lost 28 s · 11 guests down": what a row, a headline and the status bar begin with. */
+/** "px-04 lost 28 s · 11 guests down": what a headline and the status bar begin with. */
 export function newsText(alarm: Alarm, nowMs: number): string {
   if (alarm.sinceMs === null) return steadyNews(alarm);
   return join(alarm, `${beforeAge(alarm)} ${formatDuration(nowMs - alarm.sinceMs)}`);
+}
+
+/** "px-04 lost since 21:55 · 11 guests down": the same for a row that must not change every second. */
+export function datedNews(alarm: Alarm, nowMs: number): string {
+  return join(
+    alarm,
+    alarm.sinceMs === null ? alarm.what : `${alarm.what} ${sinceText(alarm.sinceMs, nowMs)}`,
+  );
 }
 
 /** The same for a page, which puts the stopwatch behind the first fact itself. */

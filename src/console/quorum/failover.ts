@@ -1,5 +1,3 @@
-import { formatDuration } from '../../base/format.ts';
-import { compareNatural } from '../../base/text.ts';
 import { type CountdownMark, countdownText } from '../../contract/countdown.ts';
 import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/foresight/timeline.ts';
 import type { AlarmSource } from '../alarms/alarmSource.ts';
@@ -79,21 +77,9 @@ export function isCounting({ recovery }: Failover, nowMs: number): boolean {
   return nowMs < recovery.atMs + overMs;
 }
 
-/** "fence after 1 min", "recovery after 2 min" beside the time since the loss, or what is due. */
+/** "fence in 32 s", or that it is due and how long it is to the recovery. */
 export function failoverFacts(failover: Failover, nowMs: number): string[] {
-  const { fence, recovery, sinceMs, isMomentKnown } = failover;
-  const at = ({ atMs }: CountdownMark): string => formatDuration(atMs - sinceMs);
-  const say = (mark: CountdownMark, word: string): string =>
-    isMomentKnown && mark.atMs > nowMs ? `${word} ${at(mark)}` : countdownText(mark, nowMs);
-  if (fence === null) return [say(recovery, 'recovery after')];
-  if (fence.atMs > nowMs) return [say(fence, 'fence after')];
-  return [fence.due, say(recovery, 'recovery after')];
-}
-
-/** Failovers of a cluster, the oldest loss first. */
-export function failoversOf(model: AlarmSource, entry: ClusterEntry): Failover[] {
-  return [...model.index(entry.id).problems]
-    .filter((id) => id.startsWith('node:'))
-    .flatMap((id) => failoverOf(model, entry, id) ?? [])
-    .sort((a, b) => a.sinceMs - b.sinceMs || compareNatural(a.node, b.node));
+  const { fence } = failover;
+  const marks = fence !== null && fence.atMs > nowMs ? [fence] : failoverMarks(failover);
+  return marks.map((mark) => countdownText(mark, nowMs));
 }

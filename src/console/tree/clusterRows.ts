@@ -1,22 +1,23 @@
-import { clockText } from '../../base/clockText.ts';
+import { clockText, sinceText } from '../../base/clockText.ts';
 import { plural } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { isStanding } from '../alarms/alarm.ts';
-import { joinedNews, newsText } from '../alarms/alarmText.ts';
+import { datedNews, joinedNews } from '../alarms/alarmText.ts';
 import type { Survival } from '../foresight/survival.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../model/fleetModel.ts';
 import { offTags } from '../operate/offWords.ts';
 import { unfitForCluster, unfitTags } from '../operate/unfitVerbs.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { failoversOf, isCounting } from '../quorum/failover.ts';
 import { clusterRefusal, connectionStateView } from '../states/freshnessStates.ts';
-import { stateText } from '../states/states.ts';
 import { nameText } from './rowWords.ts';
 import type { TreeRow } from './treeRow.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 
-/** A cluster: quorum first, then what is wrong, worst first. */
+/**
+ * A cluster: what is wrong, else its quorum. It tells times of day and never ages: when a row is drawn anew, the editor forgets all
+ * rows below it for a moment, and a menu entry that is clicked then comes without its row.
+ */
 export function clusterRow(
   model: FleetModel,
   entry: ClusterEntry,
@@ -34,7 +35,6 @@ export function clusterRow(
   const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRefusal(entry.record));
   return {
     ticks: true,
-    counts: failoversOf(model, entry).some((failover) => isCounting(failover, nowMs)),
     row: toRow({
       id: entry.id,
       label,
@@ -64,14 +64,15 @@ function clusterFacts(
   clusterId: string,
   nowMs: number,
 ): (string | null)[] {
-  const { freshness, quorum, cluster, lastKnown } = context;
+  const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
   const alarms = model.alarms.of(clusterId);
   const news = alarms.filter((one) => !isStanding(one));
   const { alarm, count } = joinedNews(news) ?? {};
-  const freshnessFact = stateText(freshness, nowMs);
+  const { label, sinceMs } = freshness;
+  const freshnessFact = sinceMs === null ? label : `${label} ${sinceText(sinceMs, nowMs)}`;
   if (alarm !== undefined && alarm.acknowledged === null)
     return [
-      newsText(alarm, nowMs),
+      datedNews(alarm, nowMs),
       news.length > (count ?? 0) ? plural(news.length - (count ?? 0), 'more alarm') : null,
       alarm.kind === 'quorumLost' ? seenBy(cluster) : quorum.label,
     ];
@@ -79,11 +80,17 @@ function clusterFacts(
   if (lastKnown === 'stale') return [freshnessFact, quorum.label];
   const size =
     cluster.mode === 'standalone' ? plural(model.index(clusterId).tallies.node.total, 'node') : null;
-  const late = freshness.icon === 'clock' ? freshnessFact : null;
+  const late = freshness.icon === 'clock' && readAtMs !== null ? `last read ${clockText(readAtMs)}` : null;
   const duplicate = cluster.duplicateOf === null ? null : `looks like ${nameText(cluster.duplicateOf)}`;
   const survival = lastKnown === null ? (model.survival(clusterId)?.badge ?? null) : null;
   const [standing] = alarms;
-  return [quorum.label, duplicate, size, late, standing === undefined ? survival : newsText(standing, nowMs)];
+  return [
+    quorum.label,
+    duplicate,
+    size,
+    late,
+    standing === undefined ? survival : datedNews(standing, nowMs),
+  ];
 }
 
 /** "survives any one node: no, pve3: 2 guests stuck". */

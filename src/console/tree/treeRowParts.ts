@@ -56,5 +56,5 @@ export function toRow(parts: RowParts): TreeRow {
 function steadyText(description: string): string {
   return description
     .replace(/\b(lost|being fenced|locked out|waiting)( \d+ (d|h|min|s)\b)+/g, '$1')
-    .replace(/ in at most [\dms ]+(?= ·|$)/g, ' soon');
+    .replace(/ in (at most |about )?\d+ (min|s)( \d+ s)?(?= ·|$)/g, ' soon');
 }

@@ -145,7 +145,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'the cluster cannot be reached',
     begin: reach(false),
-    news: /prod no answer \d+ (s|min)[^·]* · state of \d+ guests unknown/,
+    news: /prod no answer (since |\d)[^·]+ · state of \d+ guests unknown/,
     fact: /prod:? no answer/g,
     meaning: /All 5 addresses fail; whether guests run is not known/,
     end: reach(true),
@@ -153,7 +153,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a node is dead',
     begin: power(false, 'px-04'),
-    news: /^px-04 lost \d+ (s|min)[^·]* · \d+ guests? down/,
+    news: /^px-04 lost (since |\d)[^·]+ · \d+ guests? down/,
     fact: /px-04\s+(lost|being fenced)/g,
     meaning: /px-04: \d+ guests .* without HA stays? down \(ci-runner-1/,
     end: power(true, 'px-04'),
@@ -161,7 +161,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a guest cannot be recovered',
     begin: power(false, 'px-05'),
-    news: /^px-05 lost \d+ (s|min)[^·]* · \d+ guests? down/,
+    news: /^px-05 lost (since |\d)[^·]+ · \d+ guests? down/,
     fact: /px-05\s+(lost|being fenced)/g,
     meaning: /render-gpu cannot.*: rule gpu allows only px-05/,
     end: power(true, 'px-05'),
@@ -169,7 +169,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'a node is dead and a storage full at once',
     begin: both(fill(1), power(false, 'px-03')),
-    news: /^px-03 lost \d+ (s|min)[^·]* · \d+ guests? down/,
+    news: /^px-03 lost (since |\d)[^·]+ · \d+ guests? down/,
     fact: /px-03\s+(lost|being fenced)/g,
     meaning: /px-03: \d+ guests .* Also: .*storage ceph-vm 100 % full/,
     end: both(fill(0.5), power(true, 'px-03')),

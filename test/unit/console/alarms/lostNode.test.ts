@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { clockText } from '../../../../src/base/clockText.ts';
-import { failoversOf } from '../../../../src/console/quorum/failover.ts';
+import { failoverOf } from '../../../../src/console/quorum/failover.ts';
 import {
   buildFencing,
   buildGuest,
@@ -87,7 +87,7 @@ describe('the alarm of a lost node', () => {
     await bench.change(twoVotes, { nodes: [buildLostNode('pve3', bench.clock.now())] });
     const [entry] = bench.model.clusters();
     assert.ok(entry !== undefined);
-    assert.deepEqual(failoversOf(bench.model, entry), []);
+    assert.equal(failoverOf(bench.model, entry, 'node:c0.prod/pve3'), null);
     assert.doesNotMatch(bench.alarms()[0]?.meaning ?? '', /restarts? from/);
     await bench.change(twoVotes, { resources: [buildResource(102, { node: 'pve3', state: 'recovery' })] });
     const row = bench.model.state(bench.model.resourceId(bench.clusterId, 'vm:102'));

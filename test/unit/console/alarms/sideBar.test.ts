@@ -121,7 +121,7 @@ describe('alarms in the side bar', () => {
     await bench.change({}, { storages: [full] });
     assert.match(shown().join('|'), /^free space or extend it[^|]*$/);
     await bench.change({}, { nodes: lost('pve3') });
-    assert.match(shown().join('|'), /^fence after 1 min · check power and network\|100 % full/);
+    assert.match(shown().join('|'), /^fence in 59 s · check power and network\|100 % full/);
     await bench.change({}, { nodes: [buildNode('pve3')] });
     assert.match(shown().join('|'), /^free space or extend it[^|]*$/);
     tree.dispose();

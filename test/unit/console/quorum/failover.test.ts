@@ -4,7 +4,6 @@ import {
   failoverFacts,
   failoverMarks,
   failoverOf,
-  failoversOf,
 } from '../../../../src/console/quorum/failover.ts';
 import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
 import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
@@ -48,9 +47,9 @@ function openLoss(over: ClusterOverrides = {}, upserted: Partial<FleetRecords> =
 describe('the countdown of a lost node', () => {
   it('names the fence at a minute and the earliest recovery at two, and never goes below zero', () => {
     const { facts, failover } = openLoss();
-    assert.deepEqual(facts(0), ['fence after 1 min']);
-    assert.deepEqual(facts(59), ['fence after 1 min']);
-    assert.deepEqual(facts(60), ['fencing is due', 'recovery after 2 min']);
+    assert.deepEqual(facts(0), ['fence in 1 min']);
+    assert.deepEqual(facts(59), ['fence in 1 s']);
+    assert.deepEqual(facts(60), ['fencing is due', 'earliest recovery in about 1 min']);
     assert.deepEqual(facts(500), ['fencing is due', 'recovery is due']);
     const marks = failoverMarks(failover() as Failover);
     const reported = (atMs: number) => marks.map((mark) => countdownText(mark, builtAtMs + atMs));
@@ -62,7 +61,7 @@ describe('the countdown of a lost node', () => {
 
   it('waits only for recovery once the manager fences it', () => {
     const { facts } = openLoss({}, { nodes: [buildLostNode('pve2', builtAtMs, { haState: 'fence' })] });
-    assert.deepEqual(facts(70), ['recovery after 2 min']);
+    assert.deepEqual(facts(70), ['earliest recovery in about 50 s']);
   });
 
   it('says "at most" when nobody saw the node before it was lost, or not for a while', () => {
@@ -77,11 +76,11 @@ describe('the countdown of a lost node', () => {
 
   it('takes longer when the master went with it, also once another one was chosen', () => {
     const bench = openLoss({ master: buildMaster({ node: 'pve2' }) });
-    assert.deepEqual(bench.facts(70), ['fence after 3 min']);
+    assert.deepEqual(bench.facts(70), ['fence in about 1 min 50 s']);
     only(bench).change({
       clusters: [buildCluster('prod', { ...long, master: buildMaster({ node: 'pve1' }) })],
     });
-    assert.deepEqual(bench.facts(130), ['fence after 3 min']);
+    assert.deepEqual(bench.facts(130), ['fence in about 50 s']);
     assert.deepEqual(bench.facts(181), ['fencing is due', 'recovery is due']);
   });
 
@@ -98,7 +97,7 @@ describe('the countdown of a lost node', () => {
     );
     only(bench).store.applySnapshot(ahead, builtAtMs);
     assert.equal(bench.failover()?.sinceMs, builtAtMs - 42_000);
-    assert.deepEqual(bench.facts(0), ['fence after 1 min']);
+    assert.deepEqual(bench.facts(0), ['fence in 18 s']);
   });
 
   const none: [string, ClusterOverrides, Partial<FleetRecords>][] = [
@@ -136,11 +135,8 @@ describe('countdowns on screen', () => {
     await bench.clock.advance(1_000);
     tree.tick();
     assert.deepEqual(announced, [nodeId]);
-    assert.equal(tree.row(nodeId)?.description, 'lost 1 s · fence after 1 min · 1 HA');
-    assert.match(
-      tree.row(nodeId)?.accessibleLabel ?? '',
-      /^pve2, node, lost, fence after 1 min, 1 HA, act now/,
-    );
+    assert.equal(tree.row(nodeId)?.description, 'lost 1 s · fence in 59 s · 1 HA');
+    assert.match(tree.row(nodeId)?.accessibleLabel ?? '', /^pve2, node, lost, fence soon, 1 HA, act now/);
     assert.match(
       tree.tooltip(nodeId).markdown,
       /\n- Fence: about \d\d\\:\d\d\\:00\n- Earliest recovery: about \d\d\\:\d\d\\:00\n/,
@@ -168,8 +164,5 @@ describe('countdowns on screen', () => {
       cell?.marks?.map(({ what }) => what),
       ['fence', 'earliest recovery'],
     );
-    const [entry] = bench.model.clusters();
-    assert.ok(entry !== undefined);
-    assert.equal(failoversOf(bench.model, entry).length, 2);
   });
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import { clockText } from '../../../../src/base/clockText.ts';
 import type { ModelConnection } from '../../../../src/console/model/fleetModel.ts';
 import { stateView } from '../../../../src/console/states/states.ts';
 import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
@@ -23,6 +24,8 @@ import {
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
 import { type ModelBench, only, openModel } from '../support.ts';
+
+const sinceBuilt = `since ${clockText(builtAtMs)}`;
 
 interface TreeBench extends ModelBench {
   readonly tree: FleetTree;
@@ -150,7 +153,7 @@ describe('clusters tree', () => {
     assert.deepEqual(bench.tree.children('cat:demo.prod/resources'), before);
     const rows = unfold(bench.tree);
     assert.deepEqual(lines(rows).slice(0, 4), [
-      'prod | pve2 lost 42 s · 1 guest down · quorate 3/3',
+      `prod | pve2 lost since ${clockText(builtAtMs - 42_000)} · 1 guest down · quorate 3/3`,
       'Needs attention | 2',
       'pve2 | check power and network',
       'vm:102 guest-102 | error · pve2 · requested: started',
@@ -199,7 +202,7 @@ describe('clusters tree', () => {
     assert.equal(row()?.description, 'quorate 3/3 · can lose 1 · 2 guests down if pve3 fails');
     only(bench).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
     await bench.clock.advance(300);
-    assert.equal(row()?.description, 'guest-102 in error 0 s · HA gave up · quorate 3/3');
+    assert.equal(row()?.description, `guest-102 in error ${sinceBuilt} · HA gave up · quorate 3/3`);
     assert.match(row()?.accessibleLabel ?? '', /survives any one node: no, pve3: 2 guests stuck/);
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
     await bench.clock.advance(300);
@@ -215,9 +218,9 @@ describe('clusters tree', () => {
       },
     });
     const description = () => bench.tree.row('node:demo.prod/pve2')?.description;
-    assert.equal(description(), 'lost 0 s · fence after 1 min · 1 HA');
+    assert.equal(description(), 'lost 0 s · fence in 1 min · 1 HA');
     await bench.clock.advance(65_000);
-    assert.equal(description(), 'lost 1 min 5 s · fencing is due · recovery after 2 min');
+    assert.equal(description(), 'lost 1 min 5 s · fencing is due · earliest recovery in about 55 s');
     await bench.clock.advance(130_000);
     assert.equal(description(), 'lost 3 min 15 s · fencing is due · recovery is due');
   });
@@ -283,7 +286,7 @@ describe('clusters tree', () => {
     const before = unfold(bench.tree).map(({ id }) => id);
     await bench.clock.advance(134_000);
     const [cluster, ...rows] = unfold(bench.tree);
-    assert.equal(cluster?.description, 'no data 2 min 10 s · state of 3 guests unknown · was quorate 3/3');
+    assert.equal(cluster?.description, `no data ${sinceBuilt} · state of 3 guests unknown · was quorate 3/3`);
     assert.equal(cluster?.edge, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
     assert.match(bench.tree.message, /^prod: No new data arrives\./);
@@ -342,7 +345,7 @@ describe('clusters tree', () => {
       demo: { clusters: [buildCluster('prod', { freshness, quorum: { state: 'unknown' } })] },
     });
     const row = tree.row('cluster:demo.prod');
-    assert.deepEqual([row?.description, row?.edge], ['no answer 0 s · quorum unknown', 'E']);
+    assert.deepEqual([row?.description, row?.edge], [`no answer ${sinceBuilt} · quorum unknown`, 'E']);
     assert.doesNotMatch(row?.accessibleLabel ?? '', /old data/);
   });
 
@@ -639,7 +642,44 @@ describe('refreshes of the tree', () => {
     unfold(bench.tree);
     bench.announced();
     await bench.clock.advance(5_300);
-    assert.deepEqual(bench.announced(), ['cluster:demo.prod', 'node:demo.prod/pve2']);
+    assert.deepEqual(bench.announced(), ['node:demo.prod/pve2']);
+  });
+
+  const troubles: Record<string, Partial<FleetRecords>> = {
+    'a lost node': { nodes: [buildLostNode('pve2', builtAtMs)] },
+    'a resource in error': { resources: [buildResource(101, { state: 'error' })] },
+    'a cluster that does not answer': {
+      clusters: [buildCluster('prod', { freshness: { consecutiveFailures: 3, error: buildError() } })],
+    },
+  };
+  for (const [trouble, records] of Object.entries(troubles))
+    for (const isAcknowledged of [false, true])
+      it(`leave rows that hold others alone, so that menus keep their row, while ${trouble} ${isAcknowledged ? 'is acknowledged' : 'lasts'}`, async () => {
+        const bench = await openTree({ demo: buildFleet('prod', { freshness: { intervalMs: 600_000 } }) });
+        const { tree, model, clock } = bench;
+        unfold(tree);
+        only(bench).change(records);
+        await clock.advance(300);
+        if (isAcknowledged) model.alarms.acknowledgements.add(model.alarms.all(), 'mira', clock.now());
+        await clock.advance(300);
+        unfold(tree);
+        bench.announced();
+        for (let second = 0; second < 150; second += 1) {
+          await clock.advance(1_000);
+          tree.tick();
+        }
+        assert.deepEqual(
+          bench.announced().filter((id) => tree.children(id).length > 0),
+          [],
+        );
+      });
+
+  it('name the day of a loss that is more than a day old', async () => {
+    const lostAtMs = builtAtMs - 25 * 3_600_000;
+    const { tree } = await openTree({
+      demo: { ...buildFleet('prod'), nodes: [buildLostNode('pve2', lostAtMs)] },
+    });
+    assert.match(tree.row('cluster:demo.prod')?.description ?? '', /^pve2 lost since \d+ [A-Z][a-z]{2} · /);
   });
 
   it('reach every shown row of a cluster that lost quorum, which comes first now', async () => {
