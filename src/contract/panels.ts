@@ -102,8 +102,6 @@ export interface Cell {
   readonly sort?: number;
   /** Age that ticks behind the first fact of the text. */
   readonly sinceMs?: number;
-  /** Writes that age to the second: 1 min 42 s instead of 1 min. */
-  readonly isStopwatch?: boolean;
   /** Countdowns that tick behind it; the next one is shown. */
   readonly marks?: readonly CountdownMark[];
   readonly action?: PageAction;

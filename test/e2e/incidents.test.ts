@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { Frame, Locator } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { connectNodes } from './support/connectNodes.ts';
@@ -40,11 +41,27 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
       waitMs,
     );
 
-  const saysOnceOrTwice = (text: string, fact: RegExp): void =>
-    assert.ok(
-      [1, 2].includes(text.replaceAll('\u2060', '').match(fact)?.length ?? 0),
-      `${fact} in:\n${text}`,
-    );
+  /** The window states each fact in the row of the cluster, in the status bar and under "What is wrong", and nowhere else. */
+  const statesThreeTimes = async (page: Frame, facts: readonly RegExp[]): Promise<void> => {
+    const textOf = async (where: Locator): Promise<string> =>
+      (await where.allInnerTexts()).join('\n').replaceAll('\u2060', '');
+    const count = async (): Promise<true> => {
+      const places = [
+        await textOf(workbench.tree('Clusters').row('prod')),
+        await textOf(workbench.page.locator('.part.statusbar')),
+        await textOf(page.locator('.banners')),
+      ];
+      const editor = await textOf(workbench.page.locator('.part, .notifications-toasts'));
+      const window = `${editor}\n${await textOf(page.locator('#head, #blocks'))}`;
+      for (const fact of facts) {
+        const counts = [...places, window].map((text) => text.match(fact)?.length ?? 0);
+        assert.deepEqual(counts, [1, 1, 1, 3], `${fact} ${counts} times in:\n${window}`);
+      }
+      return true;
+    };
+    // A notice takes a second to make way for the page.
+    await waitUntil('three statements', count, 10_000);
+  };
 
   // First of all: what was reported lately is not reported again.
   it('takes a notice away once its cause has ended', async () => {
@@ -61,7 +78,7 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
     await waitUntil('the notice to go', async () => !(await isReported()), waitMs);
   });
 
-  for (const { title, begin, news, fact, meaning, end } of [standingIncident, ...incidents]) {
+  for (const { title, begin, news, facts, meaning, end } of [standingIncident, ...incidents]) {
     it(`says without a click that ${title}, and what that costs`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
@@ -74,16 +91,15 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
         await shows('the side bar', () => tree.pane.locator('.message').first().innerText(), meaning);
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.screenshot(`incident-${name}`);
-        const rows = (await tree.rows()).map(({ label, description }) => `${label} ${description}`);
-        saysOnceOrTwice([await tree.pane.locator('.message').first().innerText(), ...rows].join('\n'), fact);
         await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
         const page = await workbench.webviewFrame('HA status: prod');
         await page.getByRole('heading', { name: 'What is wrong' }).waitFor();
-        await page.locator('#nodes tbody tr').first().waitFor();
-        saysOnceOrTwice((await page.locator('#head, #blocks').allInnerTexts()).join('\n'), fact);
+        for (const table of ['nodes', 'resources'])
+          await page.locator(`#${table} tbody tr`).first().waitFor();
+        await statesThreeTimes(page, facts);
         await workbench.screenshot(`page-${name}`);
-        await workbench.runCommand('View: Close All Editors');
       } finally {
+        await workbench.runCommand('View: Close All Editors');
         await end(simulator, workbench);
       }
       if (title !== standingIncident.title)

@@ -51,9 +51,9 @@ describe('countdowns on the HA status page', function () {
 
   it('stand behind the state of a lost node, and say "at most" where the moment was not seen', async () => {
     await showAt(5);
-    assert.match(await row('pve2').innerText(), /lost\s+\d s · fence in 5\d s/);
+    assert.match(await row('pve2').innerText(), /lost · fence in 5\d s/);
     assert.match(await row(hostile).innerText(), /fence in at most 2\d s/);
-    assert.match(await row('pve4').innerText(), /lost\s+\d s · 1 guest without HA on it/);
+    assert.match(await row('pve4').innerText(), /lost(?! ·| \d)/);
   });
 
   it('stand below every alarm that fails, whose guests lead to their pages', async () => {

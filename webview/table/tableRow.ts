@@ -2,7 +2,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import type { Cell, TableModel, TableRow } from '../../src/contract/panels.ts';
 import { goneContext, rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
-import { age, markTimer, stopwatch, withAge } from '../ticking.ts';
+import { age, markTimer, withAge } from '../ticking.ts';
 import { type GroupItem, itemId, type RowItem } from './tableItems.ts';
 
 /** Where a line stands: its index in the whole table, and whether the Tab key reaches it. */
@@ -134,9 +134,8 @@ function drawWords(cell: Cell | undefined, about = ''): TemplateResult {
   }`;
 }
 
-function drawText({ text, sinceMs, isStopwatch }: Cell): TemplateResult | string {
-  if (sinceMs === undefined) return text;
-  return withAge(text, isStopwatch === true ? stopwatch(sinceMs) : age(sinceMs));
+function drawText({ text, sinceMs }: Cell): TemplateResult | string {
+  return sinceMs === undefined ? text : withAge(text, age(sinceMs));
 }
 
 /** A name such as px-04 is read as one word, so it is not broken at its hyphen; a long one may be. */

@@ -114,8 +114,11 @@ function quorumCard(context: ClusterContext): ClusterCard {
   return {
     id: 'quorum',
     title: 'Quorum',
-    // Where quorum is not reported to be there, a banner says what to do.
-    state: quorum.state === 'quorate' ? context.quorum : { ...context.quorum, nextStep: null },
+    // Where quorum is not reported to be there, a banner says how many votes there are and what to do.
+    state:
+      quorum.state === 'quorate'
+        ? context.quorum
+        : { ...context.quorum, label: context.quorum.label.replace(/ \d.*/, ''), nextStep: null },
     facts: [
       {
         label: 'Votes',
@@ -201,7 +204,9 @@ function stackCard(model: FleetModel, entry: ClusterEntry, context: ClusterConte
       facts.push({ label: 'Groups', value: count('group', 'haGroups') });
   }
   if (placementModel !== 'groups') facts.push({ label: 'Rules', value: count('rule', 'haRules') });
-  return { id: 'stack', title: 'HA stack', state: context.fencing, facts };
+  const hasAlarm = model.alarms.of(entry.id).some(({ kind }) => kind === 'haOff');
+  const state = hasAlarm ? { ...context.fencing, sinceMs: null, nextStep: null } : context.fencing;
+  return { id: 'stack', title: 'HA stack', state, facts };
 }
 
 /** What is wrong with a cluster among others, the loudest first. */

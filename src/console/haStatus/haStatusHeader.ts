@@ -40,7 +40,14 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
   return {
     tab: name === undefined ? 'HA status' : `HA status: ${name}`,
     title,
-    freshness: worstFreshness(contexts.map(({ context }) => context.freshness)),
+    freshness: worstFreshness(
+      contexts.map(({ entry, context: { freshness } }) =>
+        // The alarm of a cluster that does not answer has the stopwatch.
+        model.alarms.of(entry.id).some(({ kind }) => kind === 'unreachable')
+          ? { ...freshness, sinceMs: null }
+          : freshness,
+      ),
+    ),
     banners: bannersOf(model, selected, clusters, nowMs),
     cardGroups: groups.length > 1 ? groups.map(cardRow) : groups.map((group) => withoutRepeats(model, group)),
     announcement: alarmAnnouncement(model, clusters),

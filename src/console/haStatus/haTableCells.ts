@@ -7,7 +7,7 @@ import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
 import { newestReportS } from '../model/verdicts.ts';
 import { failoverMarks, failoverOf } from '../quorum/failover.ts';
 import { lrmState, watchdogState } from '../states/haStackStates.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
+import { bareNodeWord, isNodeLost } from '../states/nodeStates.ts';
 import { nodeOrder, ruleWords } from '../states/placementStates.ts';
 import { lastKnownState } from '../states/states.ts';
 import { flagCell, listText, ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
@@ -64,8 +64,11 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
   return {
     node: { text: nameText(node.name), action: { kind: 'reveal', id } },
     state: {
-      ...stateCell(isMaster && !isMemory ? { ...state, label: `${state.label} · master` } : state),
-      ...(isLost ? { isStopwatch: true } : {}),
+      ...stateCell({
+        ...state,
+        label: `${bareNodeWord(node, state)}${isMaster && !isMemory ? ' · master' : ''}`,
+        sinceMs: null,
+      }),
       ...(failover === null ? {} : { marks: failoverMarks(failover) }),
     },
     lrm: stateCell(isLrmPast ? lastKnownState(lrm) : lrm),

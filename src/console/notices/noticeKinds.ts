@@ -79,6 +79,6 @@ export interface Notice {
   /** What happened and the next step. Names in it cannot form links. */
   readonly text: string;
   readonly buttons: readonly NoticeButton[];
-  /** Whether it is still as the text says. */
+  /** Whether it is still as the text says, and no page in sight says it. */
   readonly holds: () => boolean;
 }

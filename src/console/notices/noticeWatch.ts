@@ -213,7 +213,7 @@ export class NoticeWatch implements Disposable {
       text: noticeText(edge, subject),
       buttons: noticeButtons(subject),
       holds: () =>
-        entries.some(({ id }) => model.cluster(id) !== undefined) &&
+        entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isWatched(id)) &&
         [...edges, ...alsoTold].some(isAsReported),
     });
   }

@@ -96,6 +96,12 @@ export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
   return stateView('online', 'calm', 'server', 'Member of the quorate part.');
 }
 
+/** The state of a node for its row in a list, without what the alarm of a lost one tells: since when, and what went with it. */
+export function bareNodeWord(node: ClusterNode, { label, tone }: StateView): string {
+  if (tone !== 'fail' || isNodeLost(node) !== true) return label;
+  return label.replace(/( at least)?( · .*)?$/, '');
+}
+
 /**
  * A node as a node without quorum sees it. Whom that one reaches is the only thing that it still knows for sure. `null` when even
  * that is not reported.

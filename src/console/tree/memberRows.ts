@@ -8,7 +8,7 @@ import { failoverFacts, failoverOf, isCounting } from '../quorum/failover.ts';
 import { haManagedState } from '../states/guestStates.ts';
 import { differsFromWanted, wantedWord } from '../states/haResourceStates.ts';
 import { lrmState } from '../states/haStackStates.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
+import { bareNodeWord, isNodeLost } from '../states/nodeStates.ts';
 import { groupWords, ruleWords } from '../states/placementStates.ts';
 import { stateText } from '../states/states.ts';
 import { freeText } from '../states/storageStates.ts';
@@ -71,22 +71,26 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const lost = isNodeLost(node) === true;
   const resources = model.index(place.clusterId).resourcesOn(node.name).size;
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
-  const stopwatch = stateText(state, place.nowMs, lost ? 'stopwatch' : 'age');
-  const failover = failoverOf(model, entry, id);
+  // In its list a node has the bare word: for how long, and what follows, is told by its alarm.
+  const isListed = place.rowId === id;
+  const failover = isListed ? null : failoverOf(model, entry, id);
   const steps = failover === null ? [] : failoverFacts(failover, place.nowMs);
+  const said = isListed
+    ? bareNodeWord(node, state)
+    : stateText(state, place.nowMs, lost ? 'stopwatch' : 'age');
   const lrm =
     node.lrm === null
       ? null
       : lrmState(node.lrm, { newestReportS: null, clockOffsetMs: 0, busy: null, haUsed: true }).label;
-  const hasHa = resources > 0 ? `${resources} HA` : null;
+  const hasHa = resources > 0 && !(lost && isListed) ? `${resources} HA` : null;
   const load = node.cpuRatio === null ? null : `cpu ${formatPercent(node.cpuRatio)}`;
   const quiet = state.tone === 'calm' && state.icon === 'server';
   const facts = quiet
     ? [isMaster ? 'master' : null, lrm ?? 'online', hasHa, load]
-    : [stopwatch, ...steps, isMaster && !lost && !model.isMemory(id) ? 'master' : null, hasHa];
+    : [said, ...steps, isMaster && !lost && !model.isMemory(id) ? 'master' : null, hasHa];
   const maintained = isInMaintenance(node) === true ? '+maintenance' : '';
   return {
-    ticks: state.sinceMs !== null,
+    ticks: !isListed && state.sinceMs !== null,
     counts: failover !== null && isCounting(failover, place.nowMs),
     row: toRow({
       ...base.parts,
@@ -112,7 +116,7 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
   const guestId = resource.vmid === null ? null : model.guestId(place.clusterId, resource.vmid);
   const guest = model.guestOf(id);
   const asGuest = place.isAmongGuests && guestInRow(model, id) !== undefined ? guest : undefined;
-  const ha = `${asGuest === undefined ? '' : 'HA: '}${stateText(state, place.nowMs)}`;
+  const ha = `${asGuest === undefined ? '' : 'HA: '}${place.rowId === id ? state.label : stateText(state, place.nowMs)}`;
   const added = guestAddition(model, id)?.label ?? null;
   const own = asGuest === undefined ? undefined : model.state(guestId ?? '');
   return {

@@ -130,7 +130,10 @@ export class TreeLists {
     const cluster = this.#model.cluster(clusterId);
     const { kind } = categories[name];
     if (cluster === undefined || kind === null || this.#matches.isFiltering) return null;
-    return noteOf(cluster, name, this.#model.index(clusterId).ids[kind].size);
+    const count = this.#model.index(clusterId).ids[kind].size;
+    const note = noteOf(cluster, name, count);
+    // That a whole cluster does not answer is said once, by its row.
+    return note === 'failed' && count > 0 && this.#model.lastKnown(clusterId) === 'stale' ? null : note;
   }
 
   #categoryChildren(id: string): readonly string[] {

@@ -12,8 +12,8 @@ export interface Incident {
   readonly begin: Step;
   /** In the status bar and the row of the cluster. */
   readonly news: RegExp;
-  /** What has failed, however it is worded: the side bar and a page may each say that twice. */
-  readonly fact: RegExp;
+  /** What has failed or since when, and what it costs, however they are worded. The bare state of a row in a list is none of it. */
+  readonly facts: readonly RegExp[];
   /** Above the tree. */
   readonly meaning: RegExp;
   readonly end: Step;
@@ -94,7 +94,7 @@ export const standingIncident: Incident = {
   title: 'a rule cannot be held',
   begin: both(),
   news: /rule "lonely" infeasible · HA places erp-report without it/,
-  fact: /lonely"?\s+(is )?infeasible/g,
+  facts: [/lonely"?\s+(is )?infeasible(?!, not applied)/g, /places erp-report without it/g],
   meaning:
     /rule "lonely": HA ignores this rule .* Affected: erp-report\. Also: Frankfurt key not readable · its clusters are not watched/,
   end: both(),
@@ -106,7 +106,7 @@ export const incidents: readonly Incident[] = [
     title: 'a certificate has expired',
     begin: certify(-0.5),
     news: /certificate of px-02 expired 12 h ago · clients refuse it/,
-    fact: /px-02 expired/g,
+    facts: [/expired/g, /clients refuse it/g],
     meaning: /certificate of px-02: Guests keep running\./,
     end: certify(700),
   },
@@ -114,7 +114,7 @@ export const incidents: readonly Incident[] = [
     title: 'a guest is paused by an I/O error',
     begin: database('io-error'),
     news: /db-01 paused by a storage error .*· 1 guest down/,
-    fact: /db-01\s+(paused|storage error)/g,
+    facts: [/(storage error|paused)( since)? \d/g, /1 guest down(?! if)/g],
     meaning: /db-01: A disk .* Its disks are on ceph-vm/,
     end: database('running'),
   },
@@ -122,7 +122,7 @@ export const incidents: readonly Incident[] = [
     title: 'a storage is full',
     begin: fill(1),
     news: /storage ceph-vm 100 % full · \d+ guests about to stop/,
-    fact: /ceph-vm\W+100 % full/g,
+    facts: [/ceph-vm\W+100 % full/g, /guests about to stop/g],
     meaning: /storage ceph-vm: With nothing free.* \d+ running guests have disks on it/,
     end: fill(0.5),
   },
@@ -130,7 +130,7 @@ export const incidents: readonly Incident[] = [
     title: 'a backup failed',
     begin: backUp('job errors', (vmid) => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`),
     news: /backup on px-02 failed · 2 guests not backed up/,
-    fact: /px-02 failed/g,
+    facts: [/px-02 failed/g, /not backed up/g],
     meaning: /VM is locked.* Affected: \S+, \S+\.$/,
     end: backUp('OK', (vmid) => `INFO: Finished Backup of VM ${vmid} (00:00:09)`),
   },
@@ -138,7 +138,7 @@ export const incidents: readonly Incident[] = [
     title: 'HA is disarmed',
     begin: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs)),
     news: /HA disarm(ing|ed).* · no failover for \d+ guests/,
-    fact: /HA( stack)?\s+disarm(ing|ed)/g,
+    facts: [/disarm(ing|ed)( \(\w+\))?( since)? \d/g, /no failover for/g],
     meaning: /Guests keep running\. .* HA does not restart it/,
     end: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.arm(nowMs)),
   },
@@ -146,7 +146,7 @@ export const incidents: readonly Incident[] = [
     title: 'the cluster cannot be reached',
     begin: reach(false),
     news: /prod no answer (since |\d)[^·]+ · state of \d+ guests unknown/,
-    fact: /prod:? no answer/g,
+    facts: [/(no answer|stale)( since)? \d/g, /guests unknown/g],
     meaning: /All 5 addresses fail; whether guests run is not known/,
     end: reach(true),
   },
@@ -154,7 +154,10 @@ export const incidents: readonly Incident[] = [
     title: 'a node is dead',
     begin: power(false, 'px-04'),
     news: /^px-04 lost (since |\d)[^·]+ · \d+ guests? down/,
-    fact: /px-04\s+(lost|being fenced)/g,
+    facts: [
+      /px-04\s+(lost|being fenced)( at least)?( since)? \d/g,
+      /\d+ guests? down(?! if)|without HA on it/g,
+    ],
     meaning: /px-04: \d+ guests .* without HA stays? down \(ci-runner-1/,
     end: power(true, 'px-04'),
   },
@@ -162,7 +165,10 @@ export const incidents: readonly Incident[] = [
     title: 'a guest cannot be recovered',
     begin: power(false, 'px-05'),
     news: /^px-05 lost (since |\d)[^·]+ · \d+ guests? down/,
-    fact: /px-05\s+(lost|being fenced)/g,
+    facts: [
+      /px-05\s+(lost|being fenced)( at least)?( since)? \d/g,
+      /\d+ guests? down(?! if)|without HA on it/g,
+    ],
     meaning: /render-gpu cannot.*: rule gpu allows only px-05/,
     end: power(true, 'px-05'),
   },
@@ -170,7 +176,10 @@ export const incidents: readonly Incident[] = [
     title: 'a node is dead and a storage full at once',
     begin: both(fill(1), power(false, 'px-03')),
     news: /^px-03 lost (since |\d)[^·]+ · \d+ guests? down/,
-    fact: /px-03\s+(lost|being fenced)/g,
+    facts: [
+      /px-03\s+(lost|being fenced)( at least)?( since)? \d/g,
+      /\d+ guests? down(?! if)|without HA on it/g,
+    ],
     meaning: /px-03: \d+ guests .* Also: .*storage ceph-vm 100 % full/,
     end: both(fill(0.5), power(true, 'px-03')),
   },
@@ -178,7 +187,7 @@ export const incidents: readonly Incident[] = [
     title: 'two sites are cut from each other',
     begin: isolate(true, 'px-04', 'px-05'),
     news: /prod network split.* · \d+ guests? cut off/,
-    fact: /network split|split view/g,
+    facts: [/network split/g, /guests? cut off/g],
     meaning: /px-04, px-05 are up without quorum.* guests? .*(restart|elsewhere)/,
     end: isolate(false, 'px-04', 'px-05'),
   },
@@ -186,7 +195,7 @@ export const incidents: readonly Incident[] = [
     title: 'quorum is lost',
     begin: power(false, 'px-03', 'px-04', 'px-05'),
     news: /prod no quorum \d\/5.* · \d+ guests at risk/,
-    fact: /no quorum \d/g,
+    facts: [/no quorum \d/g, /guests at risk/g],
     meaning: /Out of sight: .*px-05, with \d+ guests that may be down already/,
     end: power(true, 'px-03', 'px-04', 'px-05'),
   },

@@ -136,7 +136,7 @@ describe('HA status page', () => {
       [cell(lost, 'watchdog')?.text, cell(lost, 'guests')?.text, lost?.tone],
       ['unknown', 'unknown', 'fail'],
     );
-    assert.equal(cell(lost, 'state')?.sinceMs, builtAtMs - 42_000);
+    assert.equal(banner(model, 'nodeLost')?.sinceMs, builtAtMs - 42_000);
     assert.match(
       words(banner(model, 'nodeLost')),
       /^pve2 lost · 1 guest down What HA does about 1 guest is being calculated\. Check power/,

@@ -211,6 +211,16 @@ describe('notices of quorum', () => {
     assert.deepEqual(bench.texts(), []);
   });
 
+  it('make way for the page of their cluster', async () => {
+    const bench = await openNotices();
+    bench.change(lostQuorum);
+    await bench.pass(minute);
+    const [notice] = bench.reported();
+    assert.equal(notice?.holds(), true);
+    bench.watched.add('cluster:c0.prod');
+    assert.equal(notice.holds(), false);
+  });
+
   it('cannot be made to show a link by a name', async () => {
     const bench = await openNotices({ cluster: { name: '[x](command:evil)' } });
     bench.change(lostQuorum);

@@ -127,16 +127,17 @@ describe('countdowns on screen', () => {
     const bench = openLoss();
     const tree = createFleetTree(bench.model, bench.clock);
     assert.equal(tree.isCounting, false);
-    tree.row(nodeId);
-    tree.row('node:c0.prod/pve1');
+    const counting = 'attention:c0.prod/node/pve2';
+    for (const id of [counting, nodeId, 'node:c0.prod/pve1']) tree.row(id);
     assert.equal(tree.isCounting, true);
     const announced: (string | null)[] = [];
     tree.onDidChange(({ rows }) => announced.push(...rows));
     await bench.clock.advance(1_000);
     tree.tick();
-    assert.deepEqual(announced, [nodeId]);
-    assert.equal(tree.row(nodeId)?.description, 'lost 1 s · fence in 59 s · 1 HA');
-    assert.match(tree.row(nodeId)?.accessibleLabel ?? '', /^pve2, node, lost, fence soon, 1 HA, act now/);
+    assert.deepEqual(announced, [counting]);
+    assert.equal(tree.row(counting)?.description, 'fence in 59 s · check power and network');
+    assert.match(tree.row(counting)?.accessibleLabel ?? '', /^pve2, node, lost, fence soon, 1 HA, act now/);
+    assert.deepEqual([tree.row(nodeId)?.description, tree.row(nodeId)?.tone], ['lost', 'fail']);
     assert.match(
       tree.tooltip(nodeId).markdown,
       /\n- Fence: about \d\d\\:\d\d\\:00\n- Earliest recovery: about \d\d\\:\d\d\\:00\n/,
@@ -164,5 +165,6 @@ describe('countdowns on screen', () => {
       cell?.marks?.map(({ what }) => what),
       ['fence', 'earliest recovery'],
     );
+    assert.deepEqual([cell?.text, cell?.sinceMs], ['lost', undefined]);
   });
 });

@@ -10,7 +10,6 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   buildCluster,
   buildError,
-  buildFencing,
   buildFleet,
   buildGroup,
   buildGuest,
@@ -217,12 +216,12 @@ describe('clusters tree', () => {
         nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)],
       },
     });
-    const description = () => bench.tree.row('node:demo.prod/pve2')?.description;
-    assert.equal(description(), 'lost 0 s · fence in 1 min · 1 HA');
+    const description = () => bench.tree.row('attention:demo.prod/node/pve2')?.description;
+    assert.equal(description(), 'fence in 1 min · check power and network');
     await bench.clock.advance(65_000);
-    assert.equal(description(), 'lost 1 min 5 s · fencing is due · earliest recovery in about 55 s');
+    assert.match(description() ?? '', /^fencing is due · earliest recovery in about 55 s/);
     await bench.clock.advance(130_000);
-    assert.equal(description(), 'lost 3 min 15 s · fencing is due · recovery is due');
+    assert.match(description() ?? '', /^fencing is due · recovery is due/);
   });
 
   it('shows what an LRM reports without its time, and reads a long report once', async () => {
@@ -632,17 +631,14 @@ describe('refreshes of the tree', () => {
   it('tick every 5 s, and only rows whose words tick', async () => {
     const bench = await openTree({
       demo: {
-        ...buildFleet('prod', {
-          freshness: { intervalMs: 600_000 },
-          fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }),
-        }),
+        ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
         nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs), buildNode('pve3')],
       },
     });
     unfold(bench.tree);
     bench.announced();
     await bench.clock.advance(5_300);
-    assert.deepEqual(bench.announced(), ['node:demo.prod/pve2']);
+    assert.deepEqual(bench.announced(), ['attention:demo.prod/node/pve2']);
   });
 
   const troubles: Record<string, Partial<FleetRecords>> = {
