@@ -112,7 +112,7 @@ describe('the status bar item in a real extension host', () => {
       () => (background() === undefined ? true : undefined),
       background,
     );
-    assert.match(text() ?? '', /no quorum 1\/3/);
+    assert.match(text() ?? '', /acknowledged · .*no quorum 1\/3/);
     setPower(true);
   });
 });

@@ -88,9 +88,10 @@ export class AlarmBook {
   /** Alarms of the whole fleet, loudest first; simulated clusters stand behind every real one. */
   all(): readonly Alarm[] {
     const nowMs = this.#clock.now();
-    const silent = this.#source.connections.flatMap((connection) =>
-      connection.connection.store.list('clusters').size > 0 ? [] : (connectionAlarm(connection, nowMs) ?? []),
-    );
+    const silent = this.#source.connections
+      .filter(({ connection }) => connection.store.list('clusters').size === 0)
+      .flatMap((connection) => connectionAlarm(connection, nowMs) ?? [])
+      .map((alarm) => ({ ...alarm, acknowledged: this.acknowledgements.of(alarm, []) }));
     return inOrder(
       [...this.#source.clusters().flatMap(({ id }) => this.of(id)), ...silent],
       ({ connectionId }) => this.#source.connection(connectionId)?.kind === 'demo',

@@ -1,6 +1,6 @@
 import { formatAge, plural } from '../../base/format.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import { type Alarm, type AlarmKind, isRisk, isStanding } from '../alarms/alarm.ts';
+import { type Alarm, type AlarmKind, isStanding } from '../alarms/alarm.ts';
 import { joinedNews, newsText, steadyNews, tickOf } from '../alarms/alarmText.ts';
 import { nameIn } from '../alarms/guestNames.ts';
 import { placedNews } from '../alarms/placedNews.ts';
@@ -60,10 +60,11 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm,
   const rest = alarms.filter(({ acknowledged }) => acknowledged === null).length - count;
   const place = isAlone && first.subject !== null ? news : placedNews(model, first, news);
   const text = `${place}${isAlone ? firstGuests(first) : ''}${rest > 0 ? ` · ${plural(rest, 'more alarm')}` : ''}`;
+  const isSeen = first.acknowledged !== null;
   return {
-    text: `$(${first.icon}) ${iconFreeText(text)}${isAllSimulated(model) ? ' · demo' : ''}`,
+    text: `${isSeen ? '$(bell-slash) acknowledged ·' : `$(${first.icon})`} ${iconFreeText(text)}${isAllSimulated(model) ? ' · demo' : ''}`,
     background: backgroundOf(first),
-    accessibleLabel: `Proxbox: ${placedNews(model, first, steadyNews(first)).replaceAll(' · ', ', ')}. ${first.meaning}${rest > 0 ? ` ${plural(rest, 'other alarm')}.` : ''}`,
+    accessibleLabel: `Proxbox: ${isSeen ? 'acknowledged, ' : ''}${placedNews(model, first, steadyNews(first)).replaceAll(' · ', ', ')}. ${first.meaning}${rest > 0 ? ` ${plural(rest, 'other alarm')}.` : ''}`,
     target:
       first.clusterId === null
         ? { command: 'proxbox.connection.test', argument: first.connectionId }
@@ -102,11 +103,11 @@ const yellowKinds: ReadonlySet<AlarmKind> = new Set([
   'connection',
 ]);
 
-/** Red for what fails now or is out of sight, yellow for what is about to, nothing for what was acknowledged. */
+/** Red for what is red in tree and pages, yellow for what is about to fail, nothing for what was acknowledged. */
 function backgroundOf({ tone, kind, acknowledged }: Alarm): QuorumSummary['background'] {
   if (acknowledged !== null) return 'none';
-  if (tone === 'fail' && !isRisk({ kind })) return 'error';
-  return tone === 'fail' || yellowKinds.has(kind) ? 'warning' : 'none';
+  if (tone === 'fail') return 'error';
+  return yellowKinds.has(kind) ? 'warning' : 'none';
 }
 
 function calmLabel(model: FleetModel, nowMs: number): Label {

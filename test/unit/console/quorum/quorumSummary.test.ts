@@ -173,7 +173,7 @@ describe('quorum in the status bar', () => {
       'a refused key',
       () => summarize(null, { state: { kind: 'halted', error: buildError({ code: 'unauthorized' }) } }),
       '$(key) server key refused · its clusters are not watched',
-      'warning',
+      'error',
     ],
     [
       'a token that Proxmox refuses from now on, however fresh the data is',
@@ -188,7 +188,13 @@ describe('quorum in the status bar', () => {
           }),
         ),
       '$(key) prod key refused · state of 3 guests unknown',
-      'warning',
+      'error',
+    ],
+    [
+      'a certificate that has expired',
+      () => summarize(fleets(['prod', { certificateEndMs: builtAtMs - 3_600_000 }])),
+      '$(shield) certificate of pve1 expired 1 h ago · clients refuse it',
+      'error',
     ],
     [
       'a lockout',
@@ -282,13 +288,32 @@ describe('quorum in the status bar', () => {
     const summary = () => summarizeQuorum(bench.model, bench.clock.now());
     const first = summary();
     bench.model.alarms.acknowledgements.add(bench.model.alarms.all(), 'mira', bench.clock.now());
-    assert.deepEqual([first.background, summary().background, summary().text], ['error', 'none', first.text]);
+    assert.deepEqual(
+      [first.background, summary().background, summary().text],
+      ['error', 'none', first.text.replace('$(debug-disconnect)', '$(bell-slash) acknowledged ·')],
+    );
     assert.match(summary().tooltipMarkdown, /acknowledged by mira/);
     only(bench).change({ guests: [buildGuest(109, { node: 'pve2' })] });
     assert.deepEqual(
       [summary().background, summary().text],
       ['error', '$(debug-disconnect) pve2 lost 42 s · 2 guests down: guest-102, guest-109'],
     );
+  });
+
+  it('shows that an alarm is acknowledged, also one without a background or without a cluster', () => {
+    const expiring = fleets(['prod', { certificateEndMs: builtAtMs + 3_600_000 }]);
+    for (const [records, background] of [
+      [expiring, 'none'],
+      [null, 'error'],
+    ] as const) {
+      const bench = openModel({ server: records });
+      if (records === null) only(bench).setState(waiting({ code: 'unauthorized' }));
+      const summary = () => summarizeQuorum(bench.model, bench.clock.now());
+      assert.equal(summary().background, background);
+      bench.model.alarms.acknowledgements.add(bench.model.alarms.all(), 'mira', bench.clock.now());
+      assert.match(`${summary().background} ${summary().text}`, /^none \$\(bell-slash\) acknowledged · \w/);
+      assert.match(summary().accessibleLabel, /^Proxbox: acknowledged, /);
+    }
   });
 
   it('reads the same to those who listen while only numbers tick', async () => {
