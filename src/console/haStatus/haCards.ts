@@ -10,6 +10,7 @@ import { clusterDisplayName } from '../model/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
 import type { MemberKind, Tally } from '../model/judgement.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { tlsState } from '../states/freshnessStates.ts';
 import { schedulerText } from '../states/haStackStates.ts';
 import { modeBadge, voteFigures } from '../states/quorumStates.ts';
@@ -86,7 +87,7 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
         value: mode.label,
         state: stateView(mode.label, mode.tone, 'server', 'As its nodes report it.'),
       },
-      { label: 'Nodes', value: tallyText(model.index(entry.id).tallies.node, context) },
+      { label: 'Nodes', value: nodesText(model, entry.id, context) },
       fact('CPU', cpuText(cpu)),
       fact('Memory', roomText(memory)),
       fact('Storage for guests', roomText(storage)),
@@ -235,8 +236,16 @@ function attentionCard(
   };
 }
 
+/** "5 · 1 lost"; without quorum, as the answering node sees them. */
+export function nodesText(model: FleetModel, clusterId: string, context: ClusterContext): string {
+  const minority = minorityNodes(model, clusterId);
+  return minority === null
+    ? tallyText(model.index(clusterId).tallies.node, context)
+    : tallyText(minority, { lastKnown: null });
+}
+
 /** "48 · 1 error · 2 moving"; only the total while the rows are memories. */
-export function tallyText(tally: Tally, context: ClusterContext): string {
+export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown'>): string {
   if (context.lastKnown !== null) return `${tally.total}, last known`;
   const mentioned = tally.buckets
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)

@@ -2,7 +2,7 @@ import { clockTextWithSeconds } from '../../base/clockText.ts';
 import { redactData } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import { newsText } from '../alarms/alarmText.ts';
-import { tallyText } from '../haStatus/haCards.ts';
+import { nodesText, tallyText } from '../haStatus/haCards.ts';
 import { clusterDisplayName } from '../model/clusterNames.ts';
 import { recordIdOfRow } from '../model/fleetIds.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
@@ -75,7 +75,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     ...(isStandalone ? [] : [`- Votes: ${voteFigures(context.cluster.quorum)}`]),
     `- Manager: ${ticketText(context.master.label)}`,
     `- HA stack: ${ticketText(stateText(context.fencing, nowMs))}`,
-    `- Nodes: ${tallyText(tallies.node, context)}`,
+    `- Nodes: ${nodesText(model, clusterId, context)}`,
     `- HA resources: ${tallyText(tallies.ha, context)}`,
     `- Proxmox VE: ${ticketText(entry.record.pveVersion ?? 'not reported')}`,
   ];

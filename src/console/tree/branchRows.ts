@@ -5,6 +5,7 @@ import type { ClusterIndex, IndexLink } from '../model/clusterIndex.ts';
 import { clusterDisplayName } from '../model/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
 import { type MemberKind, Tally } from '../model/judgement.ts';
+import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { categoryRow } from '../table/plainRows.ts';
 import { guestGroupLabel } from './guestGrouping.ts';
 import { leadingRecord } from './guestPairs.ts';
@@ -23,7 +24,8 @@ export function branchRow(
 ): TreeRow | undefined {
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return undefined;
-  const isMemory = model.lastKnown(clusterId) !== null;
+  const minority = name === 'nodes' ? minorityNodes(model, clusterId) : null;
+  const isMemory = model.lastKnown(clusterId) !== null && minority === null;
   const clusterName = clusterDisplayName(model, entry);
   const { kind } = categories[name];
   if (kind === null) {
@@ -40,7 +42,7 @@ export function branchRow(
   const tally =
     kind === 'guest' || kind === 'ha'
       ? tallyOfRows(model, clusterId, rows)
-      : model.index(clusterId).tallies[kind];
+      : (minority ?? model.index(clusterId).tallies[kind]);
   const { label, extra } = titleOf(model.index(clusterId), categories[name].label, kind, rows);
   const { facts, tone, icon } = rollUp(entry, name, tally, isMemory);
   const collapsible = name === 'nodes' ? 'expanded' : 'collapsed';

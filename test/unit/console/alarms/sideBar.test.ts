@@ -87,6 +87,8 @@ describe('alarms in the side bar', () => {
       nodes.map((row) => `${row?.edge} ${row?.description.split(' · ')[0]}`),
       ['E online, in the minority', 'E out of sight', 'E out of sight'],
     );
+    const branch = tree.row('cat:c0.prod/nodes');
+    assert.deepEqual([branch?.description, branch?.edge], ['3 · 2 out of sight', 'E']);
     tree.dispose();
   });
 

@@ -270,7 +270,7 @@ describe('clusters tree', () => {
     const { tree } = await openTree({
       demo: buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }),
     });
-    const [cluster, ...rows] = unfold(tree).filter(({ id }) => !id.startsWith('node:'));
+    const [cluster, ...rows] = unfold(tree).filter(({ id }) => !/^node:|\/nodes$/.test(id));
     assert.deepEqual(
       [cluster?.description, cluster?.edge],
       ['no quorum 1/3 · 3 guests at risk · seen by pve1', 'E'],
