@@ -12,12 +12,11 @@ export function newsText(alarm: Alarm, nowMs: number): string {
   return join(alarm, `${beforeAge(alarm)} ${formatDuration(nowMs - alarm.sinceMs)}`);
 }
 
-/** "px-04 lost since 21:55 · 11 guests down": the same for a row that must not change every second. */
+/** "px-04 lost · 11 guests down (since 21:55)": the same for a row, which is narrow and must not change every second. */
 export function datedNews(alarm: Alarm, nowMs: number): string {
-  return join(
-    alarm,
-    alarm.sinceMs === null ? alarm.what : `${alarm.what} ${sinceText(alarm.sinceMs, nowMs)}`,
-  );
+  if (alarm.sinceMs === null) return steadyNews(alarm);
+  const what = alarm.what.replace(/ at least$/, '');
+  return `${join(alarm, what)} (${what === alarm.what ? '' : 'at least '}${sinceText(alarm.sinceMs, nowMs)})`;
 }
 
 /** The same for a page, which puts the stopwatch behind the first fact itself. */

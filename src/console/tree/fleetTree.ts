@@ -71,6 +71,8 @@ class ModelTree implements FleetTree {
     const rendered = this.#renderer.render(id);
     if (rendered === undefined) return undefined;
     this.#remember(id, rendered);
+    // No row differs, but whoever shows the tree has to begin to tick.
+    if (rendered.counts === true) this.#changed.fire({ rows: [] });
     return rendered.row;
   }
 

@@ -128,8 +128,12 @@ describe('countdowns on screen', () => {
     const tree = createFleetTree(bench.model, bench.clock);
     assert.equal(tree.isCounting, false);
     const counting = 'attention:c0.prod/node/pve2';
+    let isToldToCount = false;
+    tree.onDidChange(() => {
+      isToldToCount = tree.isCounting;
+    });
     for (const id of [counting, nodeId, 'node:c0.prod/pve1']) tree.row(id);
-    assert.equal(tree.isCounting, true);
+    assert.equal(isToldToCount, true);
     const announced: (string | null)[] = [];
     tree.onDidChange(({ rows }) => announced.push(...rows));
     await bench.clock.advance(1_000);

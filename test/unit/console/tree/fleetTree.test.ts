@@ -152,7 +152,7 @@ describe('clusters tree', () => {
     assert.deepEqual(bench.tree.children('cat:demo.prod/resources'), before);
     const rows = unfold(bench.tree);
     assert.deepEqual(lines(rows).slice(0, 4), [
-      `prod | pve2 lost since ${clockText(builtAtMs - 42_000)} · 1 guest down · quorate 3/3`,
+      `prod | pve2 lost · 1 guest down (since ${clockText(builtAtMs - 42_000)}) · quorate 3/3`,
       'Needs attention | 2',
       'pve2 | check power and network',
       'vm:102 guest-102 | error · pve2 · requested: started',
@@ -201,7 +201,7 @@ describe('clusters tree', () => {
     assert.equal(row()?.description, 'quorate 3/3 · can lose 1 · 2 guests down if pve3 fails');
     only(bench).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
     await bench.clock.advance(300);
-    assert.equal(row()?.description, `guest-102 in error ${sinceBuilt} · HA gave up · quorate 3/3`);
+    assert.equal(row()?.description, `guest-102 in error · HA gave up (${sinceBuilt}) · quorate 3/3`);
     assert.match(row()?.accessibleLabel ?? '', /survives any one node: no, pve3: 2 guests stuck/);
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
     await bench.clock.advance(300);
@@ -285,7 +285,10 @@ describe('clusters tree', () => {
     const before = unfold(bench.tree).map(({ id }) => id);
     await bench.clock.advance(134_000);
     const [cluster, ...rows] = unfold(bench.tree);
-    assert.equal(cluster?.description, `no data ${sinceBuilt} · state of 3 guests unknown · was quorate 3/3`);
+    assert.equal(
+      cluster?.description,
+      `no data · state of 3 guests unknown (${sinceBuilt}) · was quorate 3/3`,
+    );
     assert.equal(cluster?.edge, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
     assert.match(bench.tree.message, /^prod: No new data arrives\./);
@@ -344,7 +347,7 @@ describe('clusters tree', () => {
       demo: { clusters: [buildCluster('prod', { freshness, quorum: { state: 'unknown' } })] },
     });
     const row = tree.row('cluster:demo.prod');
-    assert.deepEqual([row?.description, row?.edge], [`no answer ${sinceBuilt} · quorum unknown`, 'E']);
+    assert.deepEqual([row?.description, row?.edge], [`no answer (${sinceBuilt}) · quorum unknown`, 'E']);
     assert.doesNotMatch(row?.accessibleLabel ?? '', /old data/);
   });
 
@@ -675,7 +678,10 @@ describe('refreshes of the tree', () => {
     const { tree } = await openTree({
       demo: { ...buildFleet('prod'), nodes: [buildLostNode('pve2', lostAtMs)] },
     });
-    assert.match(tree.row('cluster:demo.prod')?.description ?? '', /^pve2 lost since \d+ [A-Z][a-z]{2} · /);
+    assert.match(
+      tree.row('cluster:demo.prod')?.description ?? '',
+      /^pve2 lost · 1 guest down \(since \d+ [A-Z][a-z]{2}\)/,
+    );
   });
 
   it('reach every shown row of a cluster that lost quorum, which comes first now', async () => {
