@@ -175,7 +175,7 @@ function resourceWord(word: string, facts: WordFacts): StateView {
         : stateView('finding a new node', 'busy', 'debug-restart', 'Being placed now.', null, facts.sinceMs);
     case 'freeze':
       return stateView(
-        'frozen',
+        'on hold (freeze)',
         'held',
         'debug-pause',
         'Left alone during a planned reboot or while disarmed; restarting it elsewhere would be wrong.',
@@ -257,7 +257,7 @@ export function resourceBucket(resource: HaResource, state: StateView): string |
     case 'error':
       return 'error';
     case 'freeze':
-      return 'frozen';
+      return 'on hold';
     case 'not found':
       return 'missing';
     case 'ignore':

@@ -89,7 +89,7 @@ export function fencingState(fencing: HaFencing, facts: StackFacts): StateView {
       );
     case 'disarmed': {
       const overdue = seenMs !== null && facts.nowMs - seenMs > disarmReminderMs;
-      const mode = { freeze: ' · frozen', ignore: ' · ignored', unknown: '' }[
+      const mode = { freeze: ' · freeze mode', ignore: ' · ignore mode', unknown: '' }[
         fencing.resourceMode ?? 'unknown'
       ];
       const effect = {
@@ -172,14 +172,14 @@ export function lrmState(lrm: Lrm | null, facts: LrmFacts): StateView {
         'restarting LRM',
         'held',
         'debug-restart',
-        'Planned; guests are frozen or moved by the shutdown policy.',
+        'Planned; guests are put on hold or moved by the shutdown policy.',
       );
     case 'shuttingDown':
       return stateView(
         'shutting down',
         'held',
         'debug-stop',
-        'Planned; guests are frozen or moved by the shutdown policy.',
+        'Planned; guests are put on hold or moved by the shutdown policy.',
       );
     case 'disarmed':
       // The cluster itself warns of it, once.

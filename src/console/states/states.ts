@@ -66,7 +66,7 @@ export function worstState(first: StateView, ...others: readonly StateView[]): S
 export type AgeForm = 'age' | 'stopwatch';
 
 /**
- * Label with its age behind the first fact: "stale 2m 14s", "disarmed 12 min · frozen", "lost 1 min 42 s". Screens that tick by
+ * Label with its age behind the first fact: "stale 2m 14s", "disarmed 12 min · freeze mode", "lost 1 min 42 s". Screens that tick by
  * themselves use label and `sinceMs` instead.
  */
 export function stateText(state: StateView, nowMs: number, form: AgeForm = 'age'): string {

@@ -370,12 +370,12 @@ describe('HA stack in words', () => {
       sinceMs: builtAtMs - 12 * 60_000,
     });
     const early = fencingState(disarmed, stack);
-    assert.deepEqual([stateText(early, builtAtMs), early.tone], ['disarmed 12 min · frozen', 'warn']);
+    assert.deepEqual([stateText(early, builtAtMs), early.tone], ['disarmed 12 min · freeze mode', 'warn']);
     const later = { ...stack, nowMs: builtAtMs + 19 * 60_000 };
     assert.equal(fencingState(disarmed, later).tone, 'fail');
     // It was found like that, so no watch tells how long it has been so.
     const found = { ...disarmed, lastArmedMs: null };
-    assert.equal(stateText(fencingState(found, stack), builtAtMs), 'disarmed · frozen');
+    assert.equal(stateText(fencingState(found, stack), builtAtMs), 'disarmed · freeze mode');
     assert.equal(fencingState(found, later).tone, 'fail');
   });
 
@@ -521,7 +521,7 @@ describe('HA resources in words', () => {
     ['relocate', 'relocating from pve1', 'busy'],
     ['fence', 'waiting for fence', 'fail'],
     ['recovery', 'finding a new node', 'busy'],
-    ['freeze', 'frozen', 'held'],
+    ['freeze', 'on hold (freeze)', 'held'],
     ['error', 'error', 'fail'],
     ['clearing error flag', 'clearing error', 'busy'],
     ['deleting', 'leaving HA', 'busy'],
