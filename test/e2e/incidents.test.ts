@@ -86,7 +86,7 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
         await shows('the status bar', () => readableStatus(workbench), news);
         await tree.waitForRow(
           'prod',
-          ({ description }) => news.test(description) || news.test(`prod ${description}`),
+          ({ description }) => news.test(description) || news.test(`prod: ${description}`),
         );
         await shows('the side bar', () => tree.pane.locator('.message').first().innerText(), meaning);
         const name = title.replaceAll(/\W+/g, '-');

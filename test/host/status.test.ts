@@ -103,7 +103,7 @@ describe('the status bar item in a real extension host', () => {
         for (const name of names) behaviour.setNodePower(name, on, nowMs);
       });
     setPower(false);
-    await waitForText(/^\$\(error\) lab no quorum 1\/3/);
+    await waitForText(/^\$\(error\) lab: no quorum 1\/3/);
     const background = (): string | undefined => parts.quorumItem.shown?.backgroundColor?.id;
     assert.equal(background(), 'statusBarItem.errorBackground');
     await vscode.commands.executeCommand('proxbox.quorum.acknowledge');

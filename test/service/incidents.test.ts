@@ -79,7 +79,7 @@ const incidents: readonly Incident[] = [
       simulator.world.command('prod', (behaviour, nowMs) => {
         for (const node of ['px-03', 'px-04', 'px-05']) behaviour.setNodeIsolated(node, true, nowMs);
       }),
-    bar: /prod (no quorum \d\/5|network split).* · /,
+    bar: /prod: (no quorum \d\/5|network split).* · /,
   },
   {
     title: 'a storage is full',
@@ -102,13 +102,13 @@ const incidents: readonly Incident[] = [
   {
     title: 'a cluster cannot be reached',
     stage: (service) => service.fault('prod', { kind: 'down' }),
-    bar: /prod no answer \d+ (s|min)[^·]* · state of \d+ guests unknown/,
+    bar: /prod: no answer \d+ (s|min)[^·]* · state of \d+ guests unknown/,
   },
   {
     title: 'HA is disarmed',
     stage: ({ simulator }) =>
       simulator.world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs)),
-    bar: /prod HA disarm(ing|ed).* · no failover for \d+ guests/,
+    bar: /prod: HA disarm(ing|ed).* · no failover for \d+ guests/,
   },
   {
     title: 'a backup failed',
@@ -134,7 +134,7 @@ const incidents: readonly Incident[] = [
     stage: power('px-04'),
     isOtherBroken: true,
     bar: /^\$\([a-z-]+\) px-04 lost \d+ (s|min)[^·]* · \d+ guests down/,
-    hover: /Frankfurt key not readable/,
+    hover: /Frankfurt: key not readable/,
   },
   {
     title: 'a recovery is impossible',

@@ -6,7 +6,7 @@ import type { Alarm } from './alarm.ts';
 /** News of one alarm with the name of its cluster or connection, which stands behind what is lost. */
 export function placedNews(model: FleetModel, alarm: Alarm, news: string): string {
   const name = placeName(model, alarm);
-  return alarm.subject === null ? `${name} ${news}` : `${news} · ${name}`;
+  return alarm.subject === null ? `${name}: ${news}` : `${news} · ${name}`;
 }
 
 /** Name of the cluster of an alarm; of its connection where that has reported none. */

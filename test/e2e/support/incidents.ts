@@ -96,7 +96,7 @@ export const standingIncident: Incident = {
   news: /rule "lonely" infeasible · HA places erp-report without it/,
   facts: [/lonely"?\s+(is )?infeasible(?!, not applied)/g, /places erp-report without it/g],
   meaning:
-    /rule "lonely": HA ignores this rule .* Affected: erp-report\. Also: Frankfurt key not readable · its clusters are not watched/,
+    /rule "lonely": HA ignores this rule .* Affected: erp-report\. Also: Frankfurt: key not readable · its clusters are not watched/,
   end: both(),
 };
 
@@ -145,7 +145,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'the cluster cannot be reached',
     begin: reach(false),
-    news: /prod no answer (\d[^·]+ )?· state of \d+ guests unknown/,
+    news: /prod: no answer (\d[^·]+ )?· state of \d+ guests unknown/,
     facts: [/no answer (\d|since|·)|stale \d/g, /guests unknown/g],
     meaning: /All 5 addresses fail; whether guests run is not known/,
     end: reach(true),
@@ -177,7 +177,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'two sites are cut from each other',
     begin: isolate(true, 'px-04', 'px-05'),
-    news: /prod network split.* · \d+ guests? cut off/,
+    news: /prod: network split.* · \d+ guests? cut off/,
     facts: [/network split/g, /guests? cut off/g],
     meaning: /px-04, px-05 are up without quorum.* guests? .*(restart|elsewhere)/,
     end: isolate(false, 'px-04', 'px-05'),
@@ -185,7 +185,7 @@ export const incidents: readonly Incident[] = [
   {
     title: 'quorum is lost',
     begin: power(false, 'px-03', 'px-04', 'px-05'),
-    news: /prod no quorum \d\/5.* · \d+ guests at risk/,
+    news: /prod: no quorum \d\/5.* · \d+ guests at risk/,
     facts: [/no quorum \d/g, /guests at risk/g],
     meaning: /Out of sight: .*px-05, with \d+ guests that may be down already/,
     end: power(true, 'px-03', 'px-04', 'px-05'),

@@ -253,7 +253,7 @@ describe('HA status page', () => {
       [
         'pve3 lost · no guest down',
         'pve4 lost · no guest down',
-        'prod HA disarmed · no failover for 2 guests',
+        'prod: HA disarmed · no failover for 2 guests',
       ],
     );
     assert.ok(model.header.cardGroups[0]?.cards.every(({ id }) => id !== 'attention'));
@@ -366,7 +366,7 @@ describe('banners of the HA status page', () => {
       const error = buildError({ code: code as FleetErrorCode });
       const model = page(buildFleet('prod', { freshness: { error, consecutiveFailures: 3 } }));
       const shown = banner(model, isRefusal(code as FleetErrorCode) ? 'connection' : 'unreachable');
-      assert.match(shown.what, /^prod .+ · state of 3 guests unknown$/);
+      assert.match(shown.what, /^prod: .+ · state of 3 guests unknown$/);
       assert.notEqual(shown.next, null);
       assert.ok(shown.buttons.length <= 3 && shown.buttons.some(({ label }) => label === 'Acknowledge'));
       assert.notEqual(shown.tone, 'ok');

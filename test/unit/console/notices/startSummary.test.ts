@@ -46,7 +46,7 @@ describe('the notice at the start', () => {
     assert.deepEqual(none, []);
     assert.equal(
       reported?.text,
-      '2 clusters need attention: prod no quorum 1/3 · 3 guests at risk; guest-101 in error · HA gave up · lab. Look at the HA status of each.',
+      '2 clusters need attention: prod: no quorum 1/3 · 3 guests at risk; guest-101 in error · HA gave up · lab. Look at the HA status of each.',
     );
     assert.deepEqual(
       reported.buttons.map(({ argument }) => argument),

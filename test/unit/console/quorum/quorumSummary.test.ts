@@ -96,7 +96,7 @@ describe('quorum in the status bar', () => {
     [
       'margin gone',
       () => summarize(fleets(['prod', marginGone], ['lab'])),
-      '$(warning) prod can lose no more votes · 3 of 5 present',
+      '$(warning) prod: can lose no more votes · 3 of 5 present',
       'warning',
     ],
     [
@@ -124,19 +124,19 @@ describe('quorum in the status bar', () => {
     [
       'no quorum',
       () => summarize(fleets(['prod', noQuorum], ['lab', marginGone], ['edge'])),
-      '$(error) prod no quorum 2/5 · 3 guests at risk · 1 more alarm',
+      '$(error) prod: no quorum 2/5 · 3 guests at risk · 1 more alarm',
       'error',
     ],
     [
       'split view',
       () => summarize(fleets(['prod', { quorum: { state: 'split' } }], ['lab'])),
-      '$(error) prod network split',
+      '$(error) prod: network split',
       'error',
     ],
     [
       'unknown',
       () => summarize(fleets(['prod', { quorum: { state: 'unknown' } }], ['lab'])),
-      '$(question) prod quorum unknown · state of 3 guests unknown',
+      '$(question) prod: quorum unknown · state of 3 guests unknown',
       'error',
     ],
     [
@@ -148,31 +148,31 @@ describe('quorum in the status bar', () => {
             sections: { status: { state: 'failed', error: buildError({ sinceMs: builtAtMs - 61_000 }) } },
           }),
         ),
-      '$(question) prod quorum unknown 1 min 1 s · state of 3 guests unknown',
+      '$(question) prod: quorum unknown 1 min 1 s · state of 3 guests unknown',
       'error',
     ],
     [
       'stale',
       () => summarize(buildFleet(), { atMs: 134_000 }),
-      '$(history) prod no data 2 min 14 s · state of 3 guests unknown',
+      '$(history) prod: no data 2 min 14 s · state of 3 guests unknown',
       'error',
     ],
     [
       'a server without answer',
       () => summarize(buildFleet(), { state: waiting(), atMs: 134_000 }),
-      '$(debug-disconnect) prod no answer 2 min 14 s · state of 3 guests unknown',
+      '$(debug-disconnect) prod: no answer 2 min 14 s · state of 3 guests unknown',
       'error',
     ],
     [
       'a server that never answered',
       () => summarize(null, { state: waiting({ sinceMs: builtAtMs - 120_000 }) }),
-      '$(debug-disconnect) server no answer 2 min · its clusters are not watched',
+      '$(debug-disconnect) server: no answer 2 min · its clusters are not watched',
       'warning',
     ],
     [
       'a refused key',
       () => summarize(null, { state: { kind: 'halted', error: buildError({ code: 'unauthorized' }) } }),
-      '$(key) server key refused · its clusters are not watched',
+      '$(key) server: key refused · its clusters are not watched',
       'error',
     ],
     [
@@ -187,7 +187,7 @@ describe('quorum in the status bar', () => {
             },
           }),
         ),
-      '$(key) prod key refused · state of 3 guests unknown',
+      '$(key) prod: key refused · state of 3 guests unknown',
       'error',
     ],
     [
@@ -199,7 +199,7 @@ describe('quorum in the status bar', () => {
     [
       'a lockout',
       () => summarize(null, { state: waiting({ code: 'lockedOut' }) }),
-      '$(lock) server locked out 4 min 12 s · its clusters are not watched',
+      '$(lock) server: locked out 4 min 12 s · its clusters are not watched',
       'warning',
     ],
     [
@@ -214,7 +214,7 @@ describe('quorum in the status bar', () => {
             }),
           }),
         ),
-      '$(unlock) prod HA disarmed 12 min · no failover for 2 guests',
+      '$(unlock) prod: HA disarmed 12 min · no failover for 2 guests',
       'warning',
     ],
     [
@@ -226,7 +226,7 @@ describe('quorum in the status bar', () => {
     [
       'first read that takes too long',
       () => summarize(null, { state: { kind: 'connecting', sinceMs: builtAtMs - 11_000 } }),
-      '$(debug-disconnect) server no answer 11 s',
+      '$(debug-disconnect) server: no answer 11 s',
       'warning',
     ],
   ];
@@ -381,13 +381,13 @@ describe('quorum in the status bar', () => {
     const summary = summarizeQuorum(bench.model, builtAtMs);
     assert.deepEqual(
       [summary.text, summary.background],
-      ['$(debug-disconnect) prod no answer 2 min · state of 3 guests unknown', 'error'],
+      ['$(debug-disconnect) prod: no answer 2 min · state of 3 guests unknown', 'error'],
     );
   });
 
   it('does not call a cluster well while nobody tells how its HA resources or nodes are', async () => {
     const unreported = { ...buildFleet('prod'), resources: [buildResource(101, { state: null })] };
-    assert.equal((await summarize(unreported)).text, '$(question) prod HA partly unknown · 1 HA resource');
+    assert.equal((await summarize(unreported)).text, '$(question) prod: HA partly unknown · 1 HA resource');
     const failed = (sinceMs: number) =>
       buildFleet('prod', { sections: { haResources: { state: 'failed', error: buildError({ sinceMs }) } } });
     assert.match((await summarize(failed(builtAtMs - 30_000))).text, /HA partly unknown$/);

@@ -31,11 +31,11 @@ describe('the age of quorum', () => {
       quorum: lost,
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.equal(bar.text, '$(error) prod no quorum 1/3 · 3 guests at risk: guest-101, guest-102, …');
+    assert.equal(bar.text, '$(error) prod: no quorum 1/3 · 3 guests at risk: guest-101, guest-102, …');
     assert.equal(bar.background, 'error');
     assert.equal(context?.lastKnown, 'noQuorum');
     assert.equal(context?.quorum.label, 'no quorum 1/3');
-    assert.ok(banners.includes('prod no quorum 1/3 · 3 guests at risk'), banners.join());
+    assert.ok(banners.includes('prod: no quorum 1/3 · 3 guests at risk'), banners.join());
   });
 
   it('lets a split view outrank another list that fails, and still calls the rows old', () => {
@@ -44,9 +44,9 @@ describe('the age of quorum', () => {
       quorum: { state: 'split' },
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.equal(bar.text, '$(error) prod network split');
+    assert.equal(bar.text, '$(error) prod: network split');
     assert.equal(context?.lastKnown, 'stale');
-    assert.ok(banners.includes('prod network split'), banners.join());
+    assert.ok(banners.includes('prod: network split'), banners.join());
   });
 
   it('tells loss of a cluster that never answered whole, and of one that refuses another list', () => {
@@ -59,7 +59,7 @@ describe('the age of quorum', () => {
         quorum: lost,
         sections: { status: current, haStatus: { ...old, readAtMs: null }, resources: old },
       });
-      assert.match(bar.text, /^\$\(error\) prod no quorum 1\/3/);
+      assert.match(bar.text, /^\$\(error\) prod: no quorum 1\/3/);
     }
   });
 
@@ -69,7 +69,7 @@ describe('the age of quorum', () => {
       quorum: lost,
       sections: { status: old, haStatus: old },
     });
-    assert.match(bar.text, /prod no answer 3 min · state of 3 guests unknown$/);
+    assert.match(bar.text, /prod: no answer 3 min · state of 3 guests unknown$/);
   });
 
   it('never makes quorum good again: rows of a failing list stay a memory', () => {
@@ -77,7 +77,7 @@ describe('the age of quorum', () => {
       freshness: oneListFails,
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.match(bar.text, /prod no answer 3 min · state of 3 guests unknown$/);
+    assert.match(bar.text, /prod: no answer 3 min · state of 3 guests unknown$/);
     assert.equal(context?.lastKnown, 'stale');
   });
 
@@ -100,6 +100,6 @@ describe('the age of quorum', () => {
       kind: 'halted',
       error: buildError({ code: 'unauthorized' }),
     });
-    assert.match(summarizeQuorum(model, nowMs).text, /^\$\(error\) prod no quorum/);
+    assert.match(summarizeQuorum(model, nowMs).text, /^\$\(error\) prod: no quorum/);
   });
 });

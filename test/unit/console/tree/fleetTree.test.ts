@@ -292,7 +292,7 @@ describe('clusters tree', () => {
     assert.equal(cluster?.edge, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
     assert.match(bench.tree.message, /^prod: No new data arrives\./);
-    assert.deepEqual(bench.tree.badge, { count: 1, tooltip: 'prod no data · state of 3 guests unknown' });
+    assert.deepEqual(bench.tree.badge, { count: 1, tooltip: 'prod: no data · state of 3 guests unknown' });
   });
 
   it('says what a branch lacks and why', async () => {
@@ -424,7 +424,7 @@ describe('clusters tree', () => {
     assert.match(row?.contextValue ?? '', /^connection\b.*\+key/);
     assert.deepEqual(bench.tree.badge, {
       count: 1,
-      tooltip: 'dr-site key refused · its clusters are not watched',
+      tooltip: 'dr-site: key refused · its clusters are not watched',
     });
     assert.match(bench.tree.tooltip('connection:dr-site').markdown, /rejects this key/);
   });
