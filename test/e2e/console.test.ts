@@ -141,6 +141,12 @@ describe('the console in a workbench', function () {
     });
   }
 
+  it('shows in the status bar that the alarm about a rule is acknowledged', async () => {
+    await workbench.runCommand('Proxbox: Acknowledge');
+    await waitForStatus(/acknowledged · rule "lonely" infeasible/);
+    await workbench.screenshot('acknowledged');
+  });
+
   it('shows a pulled plug in tree, status bar and HA page, and its return, also of the node that was asked', async () => {
     await workbench.setTheme('dark');
     await workbench.runCommand('Proxbox: Pull the Plug…');

@@ -171,10 +171,10 @@ describe('everyday jobs from the row where the trouble shows', function () {
     );
     await waitUntil(
       'the error',
-      async () => (await offered('104 cad-licence')).includes('Recover from HA Error…'),
+      async () => (await offered('vm:104 cad-licence')).includes('Recover from HA Error…'),
       waitMs,
     );
-    await menu('104 cad-licence', 'Recover from HA Error…');
+    await menu('vm:104 cad-licence', 'Recover from HA Error…');
     await answer(/qmstart at \d\d:\d\d failed, no such dongle/, 'Recover');
     await says(/cad-licence: HA has it started/);
   });
@@ -208,8 +208,11 @@ describe('everyday jobs from the row where the trouble shows', function () {
 
   it('has everything off in the menu of a guest that a backup holds, and says so', async () => {
     guest(251).lock = 'backup';
-    await waitUntil('the lock', async () => (await offered('251 netbox')).includes('Unlock…'), waitMs);
-    await clusters().row('251 netbox').click({ button: 'right' });
+    // It has HA by now.
+    await clusters().expand('HA Resources');
+    await shows('ct:251 netbox', 'locked (backup)');
+    assert.ok((await offered('ct:251 netbox')).includes('Unlock…'));
+    await clusters().row('ct:251 netbox').click({ button: 'right' });
     const off = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
     await off.first().waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-locked');
