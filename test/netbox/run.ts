@@ -29,7 +29,7 @@ async function main(): Promise<number | null> {
       {
         cwd: rootDir,
         inherit: true,
-        ...(own === null ? {} : { env: { PROXBOX_TEST_NETBOX: `${own.url} ${own.token}` } }),
+        ...(own === null ? {} : { env: { PROXBOX_TEST_NETBOX: `${own.url} ${own.token} ${own.database}` } }),
       },
     );
     return await mocha.exited;

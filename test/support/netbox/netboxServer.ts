@@ -32,6 +32,8 @@ const sharedDump = path.join(
 export interface RealNetBox {
   readonly url: string;
   readonly token: string;
+  /** Connection string of its database. */
+  readonly database: string;
   /** Starts the worker that carries out the jobs of NetBox and its plugins. */
   startWorker(): void;
   stop(): Promise<void>;
@@ -85,7 +87,7 @@ export async function startNetBox(say: (text: string) => void): Promise<RealNetB
     const startWorker = (): void => {
       serve(path.join(programs, 'netbox'), ['rqworker', 'high', 'default', 'low'], { NETBOX_ROOT: home });
     };
-    return { url, token, startWorker, stop };
+    return { url, token, database: database.href, startWorker, stop };
   } catch (error) {
     await stop();
     throw error;

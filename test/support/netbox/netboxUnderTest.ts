@@ -1,4 +1,5 @@
 import { netboxFields, pluginPath, settingsPath, usualSettings } from './netboxFields.ts';
+import { resetNetBox } from './netboxReset.ts';
 import type { Row } from './netboxRow.ts';
 import { type NetBoxStandIn, type StandInOptions, startNetBoxStandIn } from './netboxStandIn.ts';
 
@@ -20,10 +21,17 @@ export interface NetBoxUnderTest {
   stop(): Promise<void>;
 }
 
-/** Address and token of a real NetBox, which tests empty: `PROXBOX_TEST_NETBOX="http://127.0.0.1:8000 nbt_…"`. */
-export function realNetBox(): { readonly url: string; readonly token: string } | null {
-  const [url, token] = (process.env.PROXBOX_TEST_NETBOX ?? '').split(/\s+/);
-  return url && token ? { url, token } : null;
+interface RealAddress {
+  readonly url: string;
+  readonly token: string;
+  /** Connection string of its database, where tests may use that. */
+  readonly database?: string | undefined;
+}
+
+/** Address and token of a real NetBox, which tests empty: `PROXBOX_TEST_NETBOX="http://127.0.0.1:8000 nbt_…"`. Its database may follow. */
+export function realNetBox(): RealAddress | null {
+  const [url, token, database] = (process.env.PROXBOX_TEST_NETBOX ?? '').split(/\s+/);
+  return url && token ? { url, token, database } : null;
 }
 
 export async function startStandIn(options: StandInOptions = {}): Promise<NetBoxUnderTest> {
@@ -31,8 +39,11 @@ export async function startStandIn(options: StandInOptions = {}): Promise<NetBox
   return { ...accessTo(standIn), standIn, stop: () => standIn.stop() };
 }
 
-export function useRealNetBox(address: { readonly url: string; readonly token: string }): NetBoxUnderTest {
-  return { ...accessTo(address), standIn: null, stop: async () => undefined };
+export function useRealNetBox(address: RealAddress): NetBoxUnderTest {
+  const access = accessTo(address);
+  const { database } = address;
+  const empty = database === undefined ? access.empty : () => resetNetBox(database, access.empty);
+  return { ...access, empty, standIn: null, stop: async () => undefined };
 }
 
 type Place = readonly [name: string, start: () => Promise<NetBoxUnderTest>];

@@ -1,0 +1,33 @@
+import pg from 'pg';
+
+/** Runs a statement for each of NetBox's tables, whose name stands for `%1$I`. */
+const forEachTable = (statement: string): string => `
+  do $$ declare name text; begin
+    for name in select tablename from pg_tables where schemaname = 'public' loop
+      execute format('${statement}', name);
+    end loop;
+  end $$;`;
+
+/**
+ * Empties a NetBox through its database, which takes a moment where its API takes many seconds. The first time it is emptied by
+ * `empty`, and the tables are copied; later they are put back. Numbers go on counting.
+ *
+ * @param database connection string of a superuser
+ */
+export async function resetNetBox(database: string, empty: () => Promise<void>): Promise<void> {
+  const client = new pg.Client({ connectionString: database });
+  await client.connect();
+  try {
+    const { rowCount } = await client.query("select from pg_namespace where nspname = 'emptied'");
+    if (rowCount === 0) await empty();
+    await client.query(
+      rowCount === 0
+        ? `create schema emptied; ${forEachTable('create table emptied.%1$I as table public.%1$I')}`
+        : // No triggers, so that the order of the tables does not matter.
+          `set session_replication_role = replica;
+          ${forEachTable('delete from public.%1$I; insert into public.%1$I table emptied.%1$I')}`,
+    );
+  } finally {
+    await client.end();
+  }
+}
