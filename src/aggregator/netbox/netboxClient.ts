@@ -109,7 +109,8 @@ export class NetBoxClient implements Disposable {
 
   /** Writes a list of objects, all or none. Resolves with the answer; `null` where there is none. */
   send(method: 'POST' | 'PATCH' | 'DELETE', path: string, objects: readonly unknown[]): Promise<unknown> {
-    return this.#call(method, path, JSON.stringify(objects));
+    // Only the numbers are used. Describing its interface is nearly half of what an address costs NetBox.
+    return this.#call(method, `${path}?omit=assigned_object`, JSON.stringify(objects));
   }
 
   /** Makes one object, for routes that take no lists. */
