@@ -135,7 +135,8 @@ export class NetBoxClient implements Disposable {
         headers: {
           authorization: authorizationOf(this.#options.token),
           ...(this.#branch === null ? {} : { 'x-netbox-branch': this.#branch }),
-          ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+          // A kept connection stays with one of NetBox's processes, and a new one mostly goes to one that is free.
+          ...(body === undefined ? {} : { 'content-type': 'application/json', connection: 'close' }),
         },
         ...(body === undefined ? {} : { body }),
         deadlineMs: this.#options.deadlineMs,

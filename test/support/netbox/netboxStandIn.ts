@@ -23,6 +23,8 @@ export interface LoggedRequest {
   readonly body: unknown;
   /** Schema of the branch that it is for. */
   readonly branch: string | null;
+  /** The same object for requests that came over one connection. */
+  readonly connection: object;
 }
 
 /** What a test answers in NetBox's place; `null` lets the request through. */
@@ -63,6 +65,7 @@ export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<
         query: url.search,
         body: text === '' ? null : JSON.parse(text),
         branch: request.headers['x-netbox-branch']?.toString() ?? null,
+        connection: request.socket,
       };
       standIn.requests.push(logged);
       const foreign = standIn.interfere(logged);

@@ -3,6 +3,8 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { inWritingOrder } from '../../../../src/aggregator/netbox/writingOrder.ts';
 import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
 import type { Change } from '../../../../src/netbox/plan.ts';
+import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
+import { startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
 
 function creation(kind: NetBoxKind, ...named: NetBoxKind[]): Change {
   return {
@@ -64,5 +66,17 @@ describe('the order of writing to NetBox', () => {
     await end('vm');
     assert.deepEqual([await end('snapshot', failure), told], [['vmInterface'], []]);
     assert.deepEqual([await end('vmInterface'), told], [[], [failure]]);
+  });
+
+  it('sends no two lists over one connection, so that the processes of NetBox share them', async () => {
+    const netbox = await startStandIn();
+    try {
+      await update(netbox, fleetOf({ guests: { 101: {} } }));
+      const writes = netbox.standIn?.requests.filter(({ method }) => method !== 'GET') ?? [];
+      assert.ok(writes.length > 10);
+      assert.equal(new Set(writes.map(({ connection }) => connection)).size, writes.length);
+    } finally {
+      await netbox.stop();
+    }
   });
 });
