@@ -298,9 +298,7 @@ for (const [place, start] of places())
       assert.deepEqual(refusalsOf(outcome), []);
       assert.deepEqual(
         plan.problems.map(({ label, text }) => `${label}: ${text}`),
-        [
-          '10.1.0.102/16 on guest-102: NetBox takes an address only once, and has it on guest-101 net0',
-        ],
+        ['10.1.0.102/16 on guest-102: NetBox takes an address only once, and has it on guest-101 net0'],
       );
       const taken = (await netbox.all(addresses)).filter(({ address }) => address === '10.1.0.102/16');
       assert.equal(taken.length, 1);
