@@ -151,7 +151,10 @@ function runGroups(input: PlanFacts, run: RunPicture): PlanGroup[] {
 }
 
 function planRow(verdict: PlanVerdict, { lineOf }: PlanFacts): PlanRow {
+  const isWarnedUpdate =
+    verdict.verdict === 'warning' && verdict.op === 'update' && verdict.changes.length > 0;
   const notes = [
+    ...(isWarnedUpdate ? [changesText(verdict)] : []),
     ...verdict.findings
       .filter(({ verdict: word, message }) => word !== 'permitted' && message !== verdict.message)
       .map(({ message }) => plainText(message)),
@@ -173,13 +176,16 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanFacts): PlanRow {
 
 /** A reason where there is one, else what changes. */
 function summaryOf(verdict: PlanVerdict): string {
-  const changes = verdict.changes.slice(0, 4).map(changeText).join(', ');
-  const more = verdict.changes.length > 4 ? `, ${verdict.changes.length - 4} more` : '';
   if (verdict.verdict !== 'permitted' && verdict.op !== 'delete')
     return plainText(verdict.message ?? 'no reason given');
   if (verdict.op === 'delete') return plainText(verdict.message ?? 'a second person decides');
   if (verdict.no_change) return 'live already';
-  return changes === '' ? plainText(verdict.message ?? '') : `${changes}${more}`;
+  return verdict.changes.length === 0 ? plainText(verdict.message ?? '') : changesText(verdict);
+}
+
+function changesText({ changes }: PlanVerdict): string {
+  const more = changes.length > 4 ? `, ${changes.length - 4} more` : '';
+  return `${changes.slice(0, 4).map(changeText).join(', ')}${more}`;
 }
 
 function emptyText({ plan, standing, run, fault }: PlanFacts): string | null {

@@ -70,6 +70,14 @@ describe('an intent document from plan to run', () => {
     assert.deepEqual(short(), [], 'a comment changes no guest');
   });
 
+  it('shows what an update changes beside the warning about it', async () => {
+    const warned = { verdict: 'warning', message: 'At its next start.' };
+    opened.port.planReply = buildPlan({ verdicts: [wireVerdict(1, 'update', 101, warned)] });
+    await opened.session.makePlan();
+    const row = page().groups[0]?.rows[0];
+    assert.deepEqual([row?.summary, row?.notes], ['At its next start.', ['memory 2048 → 4096']]);
+  });
+
   it('puts blocked changes first and takes Apply off with their number', async () => {
     opened.port.planReply = buildPlan({
       permitted: false,
