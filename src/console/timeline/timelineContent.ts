@@ -92,7 +92,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
 }
 
 /** Strips show so much at the least, milliseconds. */
-const shortestSpanMs = 5 * 60_000;
+const shortestSpanMs = 2 * 60_000;
 
 /** The chosen range, without the part before anything was recorded: it would squeeze a young record against the edge. */
 function drawnSpan(

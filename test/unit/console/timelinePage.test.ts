@@ -50,7 +50,7 @@ describe('the timeline page, open', () => {
   });
 
   for (const [recordedMinutes, drawnMinutes] of [
-    [1, 5],
+    [1, 2],
     [20, 20],
     [90, 60],
   ] as const)
