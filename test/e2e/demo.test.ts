@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findMarkedProcesses } from '../../scripts/lib/marked.mjs';
@@ -21,6 +21,13 @@ const remembersTab = (part: string): string => `(async () => {
   }
   return false;
 })()`;
+
+/** The editor writes the text of a document that is not saved down apart from its tab, a moment after it was changed. */
+function isBackedUp({ dataDir }: Workbench, text: string): boolean {
+  return globSync(path.join(dataDir, 'data/User/Backups/*/untitled/*')).some((file) =>
+    readFileSync(file, 'utf8').includes(text),
+  );
+}
 
 /** Which of the extension's programs run below this test. */
 function runningPrograms(): string[] {
@@ -109,6 +116,7 @@ describe('the demo in a workbench', function () {
       () => page.evaluate<boolean>(remembersTab('new.proxbox')),
       waitMs,
     );
+    await waitUntil('the editor to keep its text', () => isBackedUp(workbench, 'new-guest'), waitMs);
     await page.reload({ timeout: waitMs });
     await page.locator('.view-line', { hasText: 'new-guest' }).first().waitFor({ timeout: waitMs });
     await workbench.tree('Clusters').waitForRow('prod', hasLostNode);
