@@ -123,6 +123,14 @@ describe('the demo in a workbench', function () {
     assert.equal(await page.locator('.tab', { hasText: 'new.proxbox-intent' }).count(), 1);
   });
 
+  it('says why there is no Proxmox to open, and no certificate to review', async () => {
+    await workbench.runCommand('Proxbox: Open in Proxmox');
+    await workbench.choose(/pve1/, 'pve1');
+    await workbench.notice(/This cluster is simulated, so there is no Proxmox to open/);
+    await workbench.runCommand('Proxbox: Review Certificate…');
+    await workbench.notice(/This applies to none of your connections/);
+  });
+
   it('is the same one in a second tab', async () => {
     const second = await workbench.page.context().newPage();
     await second.goto(workbench.url, { timeout: waitMs });

@@ -2,7 +2,7 @@ import { parseConsoleId } from '../../../console/model/fleetModel.ts';
 import type { ConnectionRegistry } from '../../connections/connectionRegistry.ts';
 import { chooseOne } from '../../pick.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
-import { rowIdOf } from '../commandRegistry.ts';
+import { OperatorError, rowIdOf } from '../commandRegistry.ts';
 
 const kindWords: Readonly<Record<ConnectionSetting['kind'], string>> = {
   demo: 'demo',
@@ -21,6 +21,8 @@ export async function pickConnection(
   const named = rowId === null ? undefined : registry.find(connectionIdOf(rowId));
   if (named !== undefined && accepts(named)) return named;
   const candidates = registry.settings.filter(accepts);
+  if (candidates.length === 0 && registry.settings.length > 0)
+    throw new OperatorError('This applies to none of your connections. Nothing was changed.');
   if (candidates.length <= 1) return candidates[0];
   const chosen = await chooseOne(
     candidates.map((setting) => ({ label: setting.name, description: kindWords[setting.kind], setting })),

@@ -3,11 +3,14 @@ import { hasInterface, proxmoxUrl } from '../../../console/proxmoxUrl.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
+import { pickBySearch } from '../searchPick.ts';
 
 /** Opens an object in Proxmox's own interface, at the address the cluster is read from. */
 export async function openInProxmox(services: Services, argument: unknown): Promise<void> {
-  const id = knownRecordId(services.model, argument);
-  if (id === null) return;
+  const id =
+    knownRecordId(services.model, argument) ??
+    (await pickBySearch(services.model, 'is:console', 'Open which guest or node in Proxmox?'))?.id;
+  if (id === undefined) return;
   if (!hasInterface(services.model, id))
     throw new OperatorError('This cluster is simulated, so there is no Proxmox to open.');
   const url = proxmoxUrl(services.model, id);
