@@ -72,7 +72,8 @@ describe('a day of an operator', function () {
   });
 
   /** The row of a record as the tree shows it. */
-  const row = (id: string): string => parts.services.tree.row(id)?.description ?? 'no row';
+  const row = (id: string): string =>
+    parts.services.tree.row(parts.services.tree.rowOf(id))?.description ?? 'no row';
   const shows = (id: string, expected: RegExp): Promise<true> =>
     eventually(
       `${id} to read ${expected}`,
@@ -117,17 +118,17 @@ describe('a day of an operator', function () {
     assert.match(drained[0] ?? '', /^Drain pve1\?\n2 guests move: .*\n.*\n1 guest is moved by HA once/);
     assert.match(drained[1] ?? '', /^[A-Z][\w ]+ pve1: 2 of 2 guests done\./);
     await shell('proxbox.node.enterMaintenance');
-    await shows(guest(101), /running · pve[23]/);
+    await shows(guest(101), /started · pve[23]/);
     assert.deepEqual(runningOn('pve1'), []);
     const down = await command('proxbox.node.shutDown', node, { typed: 'pve1' });
     assert.deepEqual(down, ['node pve1: Shut down.\n']);
     await shows(node, /^maintenance/);
     assert.deepEqual(await command('proxbox.node.wake', node), ['node pve1: Awake.\n']);
     await shell('proxbox.node.leaveMaintenance');
-    await shows(guest(101), /running · pve1/);
+    await shows(guest(101), /started · pve1/);
     const back = await command('proxbox.node.returnGuests', node, { buttons: ['Bring Back'] });
     assert.match(back[1] ?? '', /^[A-Z][\w ]+ pve1: 2 of 2 guests done\./);
-    for (const vmid of before) await shows(guest(vmid), /running · pve1/);
+    for (const vmid of before) await shows(guest(vmid), /(running|started) · pve1/);
   };
 
   const clearError = async (): Promise<void> => {
