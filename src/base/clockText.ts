@@ -17,11 +17,6 @@ export function dayText(epochMs: number): string {
   return `${date.getDate()} ${months[date.getMonth()]}`;
 }
 
-/** "since 12:03", or "since 21 Nov" once that is a day ago. */
-export function sinceText(epochMs: number, nowMs: number): string {
-  return `since ${nowMs - epochMs < 24 * 3_600_000 ? clockText(epochMs) : dayText(epochMs)}`;
-}
-
 function two(value: number): string {
   return String(value).padStart(2, '0');
 }

@@ -1,5 +1,4 @@
-import { sinceText } from '../../base/clockText.ts';
-import { firstNames, formatDuration, plural } from '../../base/format.ts';
+import { firstNames, formatDuration, plural, roughDuration } from '../../base/format.ts';
 import type { Alarm } from './alarm.ts';
 
 const hourMs = 3_600_000;
@@ -12,11 +11,12 @@ export function newsText(alarm: Alarm, nowMs: number): string {
   return join(alarm, `${beforeAge(alarm)} ${formatDuration(nowMs - alarm.sinceMs)}`);
 }
 
-/** "px-04 lost · 11 guests down (since 21:55)": the same for a row, which is narrow and must not change every second. */
-export function datedNews(alarm: Alarm, nowMs: number): string {
+/** "px-04 lost 3 min · 11 guests down": the same for a row, which must not change every second. */
+export function rowNews(alarm: Alarm, nowMs: number): string {
   if (alarm.sinceMs === null) return steadyNews(alarm);
-  const what = alarm.what.replace(/ at least$/, '');
-  return `${join(alarm, what)} (${what === alarm.what ? '' : 'at least '}${sinceText(alarm.sinceMs, nowMs)})`;
+  // "At least less than a minute" says nothing.
+  const what = `${beforeAge(alarm)} ${roughDuration(nowMs - alarm.sinceMs)}`.replace(/ at least <1 min$/, '');
+  return join(alarm, what);
 }
 
 /** The same for a page, which puts the stopwatch behind the first fact itself. */

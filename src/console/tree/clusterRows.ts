@@ -1,8 +1,8 @@
-import { clockText, sinceText } from '../../base/clockText.ts';
-import { plural } from '../../base/format.ts';
+import { clockText } from '../../base/clockText.ts';
+import { plural, roughDuration } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { isStanding } from '../alarms/alarm.ts';
-import { datedNews, joinedNews } from '../alarms/alarmText.ts';
+import { joinedNews, rowNews } from '../alarms/alarmText.ts';
 import type { Survival } from '../foresight/survival.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../model/fleetModel.ts';
@@ -15,7 +15,7 @@ import type { TreeRow } from './treeRow.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 
 /**
- * A cluster: what is wrong, else its quorum. It tells times of day and never ages: when a row is drawn anew, the editor forgets all
+ * A cluster: what is wrong, else its quorum. It counts minutes and never seconds: when a row is drawn anew, the editor forgets all
  * rows below it for a moment, and a menu entry that is clicked then comes without its row.
  */
 export function clusterRow(
@@ -69,10 +69,10 @@ function clusterFacts(
   const news = alarms.filter((one) => !isStanding(one));
   const { alarm, count } = joinedNews(news) ?? {};
   const { label, sinceMs } = freshness;
-  const freshnessFact = sinceMs === null ? label : `${label} ${sinceText(sinceMs, nowMs)}`;
+  const freshnessFact = sinceMs === null ? label : `${label} ${roughDuration(nowMs - sinceMs)}`;
   if (alarm !== undefined && alarm.acknowledged === null)
     return [
-      datedNews(alarm, nowMs),
+      rowNews(alarm, nowMs),
       news.length > (count ?? 0) ? plural(news.length - (count ?? 0), 'more alarm') : null,
       alarm.kind === 'quorumLost' ? seenBy(cluster) : quorum.label,
     ];
@@ -84,13 +84,7 @@ function clusterFacts(
   const duplicate = cluster.duplicateOf === null ? null : `looks like ${nameText(cluster.duplicateOf)}`;
   const survival = lastKnown === null ? (model.survival(clusterId)?.badge ?? null) : null;
   const [standing] = alarms;
-  return [
-    quorum.label,
-    duplicate,
-    size,
-    late,
-    standing === undefined ? survival : datedNews(standing, nowMs),
-  ];
+  return [quorum.label, duplicate, size, late, standing === undefined ? survival : rowNews(standing, nowMs)];
 }
 
 /** "survives any one node: no, pve3: 2 guests stuck". */

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import { clockText } from '../../../../src/base/clockText.ts';
 import type { ModelConnection } from '../../../../src/console/model/fleetModel.ts';
 import { stateView } from '../../../../src/console/states/states.ts';
 import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
@@ -23,8 +22,6 @@ import {
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
 import { type ModelBench, only, openModel } from '../support.ts';
-
-const sinceBuilt = `since ${clockText(builtAtMs)}`;
 
 interface TreeBench extends ModelBench {
   readonly tree: FleetTree;
@@ -152,7 +149,7 @@ describe('clusters tree', () => {
     assert.deepEqual(bench.tree.children('cat:demo.prod/resources'), before);
     const rows = unfold(bench.tree);
     assert.deepEqual(lines(rows).slice(0, 4), [
-      `prod | pve2 lost · 1 guest down (since ${clockText(builtAtMs - 42_000)}) · quorate 3/3`,
+      'prod | pve2 lost <1 min · 1 guest down · quorate 3/3',
       'Needs attention | 2',
       'pve2 | check power and network',
       'vm:102 guest-102 | error · pve2 · requested: started',
@@ -201,7 +198,7 @@ describe('clusters tree', () => {
     assert.equal(row()?.description, 'quorate 3/3 · can lose 1 · 2 guests down if pve3 fails');
     only(bench).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
     await bench.clock.advance(300);
-    assert.equal(row()?.description, `guest-102 in error · HA gave up (${sinceBuilt}) · quorate 3/3`);
+    assert.equal(row()?.description, 'guest-102 in error <1 min · HA gave up · quorate 3/3');
     assert.match(row()?.accessibleLabel ?? '', /survives any one node: no, pve3: 2 guests stuck/);
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
     await bench.clock.advance(300);
@@ -285,10 +282,7 @@ describe('clusters tree', () => {
     const before = unfold(bench.tree).map(({ id }) => id);
     await bench.clock.advance(134_000);
     const [cluster, ...rows] = unfold(bench.tree);
-    assert.equal(
-      cluster?.description,
-      `no data · state of 3 guests unknown (${sinceBuilt}) · was quorate 3/3`,
-    );
+    assert.equal(cluster?.description, 'no data 2 min · state of 3 guests unknown · was quorate 3/3');
     assert.equal(cluster?.edge, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
     assert.match(bench.tree.message, /^prod: No new data arrives\./);
@@ -347,7 +341,7 @@ describe('clusters tree', () => {
       demo: { clusters: [buildCluster('prod', { freshness, quorum: { state: 'unknown' } })] },
     });
     const row = tree.row('cluster:demo.prod');
-    assert.deepEqual([row?.description, row?.edge], [`no answer (${sinceBuilt}) · quorum unknown`, 'E']);
+    assert.deepEqual([row?.description, row?.edge], ['no answer <1 min · quorum unknown', 'E']);
     assert.doesNotMatch(row?.accessibleLabel ?? '', /old data/);
   });
 
@@ -653,7 +647,7 @@ describe('refreshes of the tree', () => {
   };
   for (const [trouble, records] of Object.entries(troubles))
     for (const isAcknowledged of [false, true])
-      it(`leave rows that hold others alone, so that menus keep their row, while ${trouble} ${isAcknowledged ? 'is acknowledged' : 'lasts'}`, async () => {
+      it(`draw rows that hold others once a minute at the most, so that menus keep their row, while ${trouble} ${isAcknowledged ? 'is acknowledged' : 'lasts'}`, async () => {
         const bench = await openTree({ demo: buildFleet('prod', { freshness: { intervalMs: 600_000 } }) });
         const { tree, model, clock } = bench;
         unfold(tree);
@@ -663,25 +657,21 @@ describe('refreshes of the tree', () => {
         await clock.advance(300);
         unfold(tree);
         bench.announced();
+        const holders: (string | null)[] = [];
         for (let second = 0; second < 150; second += 1) {
           await clock.advance(1_000);
           tree.tick();
+          holders.push(...bench.announced().filter((id) => tree.children(id).length > 0));
         }
-        assert.deepEqual(
-          bench.announced().filter((id) => tree.children(id).length > 0),
-          [],
-        );
+        assert.ok(holders.length <= 2, holders.join());
       });
 
-  it('name the day of a loss that is more than a day old', async () => {
+  it('count the days of a loss that is more than a day old', async () => {
     const lostAtMs = builtAtMs - 25 * 3_600_000;
     const { tree } = await openTree({
       demo: { ...buildFleet('prod'), nodes: [buildLostNode('pve2', lostAtMs)] },
     });
-    assert.match(
-      tree.row('cluster:demo.prod')?.description ?? '',
-      /^pve2 lost · 1 guest down \(since \d+ [A-Z][a-z]{2}\)/,
-    );
+    assert.match(tree.row('cluster:demo.prod')?.description ?? '', /^pve2 lost 1 d · 1 guest down/);
   });
 
   it('reach every shown row of a cluster that lost quorum, which comes first now', async () => {
