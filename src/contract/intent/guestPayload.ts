@@ -133,13 +133,9 @@ export const guestPayloadSchema = z.strictObject({
     ),
   cores: cores
     .optional()
-    .describe('Cores of the guest. A running virtual machine takes a change at its next start.'),
+    .describe('Cores of the guest. A running virtual machine takes a change after it was stopped.'),
   cpu_total: cores.optional().describe('Processors of all sockets, as NetBox keeps them.'),
-  memory_mib: memoryMib
-    .optional()
-    .describe(
-      'Memory, MiB. A running virtual machine without memory hotplug takes a change at its next start.',
-    ),
+  memory_mib: memoryMib.optional().describe('Memory, MiB.'),
   memory: memoryMib.optional(),
   swap: z
     .number()

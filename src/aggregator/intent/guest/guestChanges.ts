@@ -75,9 +75,7 @@ export function guestChanges(
 }
 
 /** What Proxmox takes for a setting that is not there. A container without `cores` has all of its node. */
-export const defaults: Readonly<
-  Record<ReadDiff['kind'], Readonly<Record<string, string> & { memory: string }>>
-> = {
+const defaults: Readonly<Record<ReadDiff['kind'], Readonly<Record<string, string>>>> = {
   qemu: { cores: '1', memory: '512', onboot: '0' },
   lxc: { memory: '512', swap: '512', onboot: '0' },
 };

@@ -1,6 +1,9 @@
-/** Configuration keys that are changed only while their guest is off (contract, dispatcher behaviour: offline keys): its disks. */
+/**
+ * Configuration keys that only a stopped guest takes at once (contract, dispatcher behaviour: offline keys). A running container
+ * takes cores, memory and swap: Proxmox changes its control group.
+ */
 const offline = {
-  qemu: /^(scsi|virtio|ide|sata|efidisk|tpmstate)/,
+  qemu: /^(cores|memory)$|^(scsi|virtio|ide|sata|efidisk|tpmstate)/,
   lxc: /^(mp|rootfs)/,
 } as const;
 
@@ -18,22 +21,10 @@ export function needsGuestOff(
   config: Readonly<Record<string, string>>,
 ): boolean {
   if (!offline[kind].test(key)) return false;
-  return config[key] !== undefined || !plugged[kind].test(key) || (kind === 'qemu' && !plugs('disk', config));
+  return config[key] !== undefined || !plugged[kind].test(key) || (kind === 'qemu' && !plugsDisks(config));
 }
 
-/**
- * Whether a running guest takes this key only at its next start; Proxmox keeps it as a pending change until then. A container
- * takes cores and memory at once, in its control group.
- */
-export function waitsForStart(
-  kind: 'qemu' | 'lxc',
-  key: string,
-  config: Readonly<Record<string, string>>,
-): boolean {
-  return kind === 'qemu' && (key === 'cores' || (key === 'memory' && !plugs('memory', config)));
-}
-
-/** `hotplug` lists what a running virtual machine takes; without it, and as `1`, disks are among them and memory is not. */
-function plugs(what: 'disk' | 'memory', { hotplug = '1' }: Readonly<Record<string, string>>): boolean {
-  return hotplug === '1' ? what === 'disk' : hotplug.split(/[,; ]+/).includes(what);
+/** `hotplug` lists what a running virtual machine takes; without it, and as `1`, disks are among them. */
+function plugsDisks({ hotplug = '1' }: Readonly<Record<string, string>>): boolean {
+  return hotplug === '1' || hotplug.split(/[,; ]+/).includes('disk');
 }

@@ -6,10 +6,10 @@ import type { PveParams } from '../../../pve/pveClient.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { gib } from '../guest/devices.ts';
 import { growCalls } from '../guest/growDisks.ts';
-import { defaults, guestChanges, memoryOf, readable } from '../guest/guestChanges.ts';
+import { guestChanges, readable } from '../guest/guestChanges.ts';
 import { wantedDisks } from '../guest/guestParams.ts';
 import { inGuestTerms } from '../guest/netBoxFields.ts';
-import { needsGuestOff, waitsForStart } from '../guest/offlineKeys.ts';
+import { needsGuestOff } from '../guest/offlineKeys.ts';
 import { guestPath } from '../intentCluster.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -137,21 +137,16 @@ export async function prepareUpdate(
         'disks',
       ),
     );
-  const keys = [...Object.keys(params), ...cleared];
-  const offlineKeys = keys.filter((key) => needsGuestOff(kind, key, state.live));
-  // What only takes a pending change back is in force already.
-  const unlikeLive = new Set(guestChanges(settled, state.live).changes.map(({ key }) => key));
-  const laterKeys = keys.filter((key) => unlikeLive.has(key) && waitsForStart(kind, key, state.live));
+  const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
+    needsGuestOff(kind, key, state.live),
+  );
   // The list of guests is up to 10 s old, so a guest that was just started is asked itself.
-  const needsStatus = offlineKeys.length + laterKeys.length > 0 || keys.includes('memory');
+  const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');
   const status = needsStatus ? await statusNow(probe, node, kind, payload.vmid) : null;
   const isOff = status === 'stopped';
-  // The memory of a container that runs is only a limit, and a virtual machine that runs has its present amount already.
-  if (params.memory !== undefined && (isOff || kind === 'qemu')) {
-    const moreMib =
-      Number(params.memory) - (isOff ? 0 : memoryOf(state.live.memory ?? defaults[kind].memory));
-    if (moreMib > 0) findings.push(...ledgers.memory.add(facts, node, moreMib));
-  }
+  // A guest that runs has its memory already, and takes another amount only when it is off.
+  const memory = changes.find(({ key }) => key === 'memory')?.after ?? null;
+  if (isOff && memory !== null) findings.push(...ledgers.memory.add(facts, node, Number(memory)));
   findings.push(
     ...driveFindings(settled, { ...state.next, ...params }),
     ...(kind === 'qemu' && params.cores !== undefined
@@ -166,7 +161,6 @@ export async function prepareUpdate(
         `${offlineKeys.join(', ')} can be changed only while the guest is off, and it is ${status ?? 'in an unknown state'}. Nothing is stopped here: shut it down, then plan again.`,
       ),
     );
-  else if (!isOff && laterKeys.length > 0) findings.push(atNextStart(laterKeys, status));
   if (waiting.length > 0)
     findings.push(
       warning(
@@ -206,14 +200,6 @@ export async function prepareUpdate(
       node,
     }),
   };
-}
-
-function atNextStart(keys: readonly string[], status: string | null): PlanFinding {
-  const why = status === null ? 'If the guest is running,' : `The guest is ${status}, so`;
-  return warning(
-    'applies_at_next_start',
-    `${why} ${keys.join(' and ')} will change at its next start. Nothing is restarted here; a reboot from inside the guest is not enough.`,
-  );
 }
 
 /** Wanted settings that the guest has only after its next start. */

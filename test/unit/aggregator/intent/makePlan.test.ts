@@ -261,29 +261,10 @@ describe('a plan', () => {
       assert.deepEqual(verdict.calls, []);
     });
 
-    it('leaves cores and memory of a running virtual machine to its next start, and never restarts it', async () => {
-      const verdict = await verdictOf(update({ vmid: 106, cores: 4, memory_mib: 1024 }));
-      assert.deepEqual([verdict.verdict, codes(verdict)], ['warning', ['applies_at_next_start']]);
-      assert.match(
-        verdict.message ?? '',
-        /^The guest is running, so cores and memory will change at its next start/,
-      );
-      assert.deepEqual(
-        verdict.calls.map(({ method }) => method),
-        ['PUT'],
-      );
-    });
-
-    it('gives memory at once to a running virtual machine with memory hotplug', async () => {
-      cluster.setConfig('pve1', 'qemu', 106, { memory: 2048, hotplug: 'disk,memory', digest: 'd' });
-      assert.deepEqual(codes(await verdictOf(update({ vmid: 106, memory_mib: 3072 }))), []);
-    });
-
-    it('counts only the memory that a running guest does not have yet', async () => {
-      cluster.setConfig('pve1', 'qemu', 106, { memory: 1024 * 1024, digest: 'd' });
-      const isShort = async (memory_mib: number): Promise<boolean> =>
-        codes(await verdictOf(update({ vmid: 106, memory_mib }))).includes('memory_short');
-      assert.deepEqual([await isShort(1025 * 1024), await isShort(2048 * 1024)], [false, true]);
+    it('is blocked for keys that need a running guest off, and never stops it', async () => {
+      const verdict = await verdictOf(update({ vmid: 106, cores: 4 }));
+      assert.equal(verdict.reason, 'update_requires_vm_stop');
+      assert.match(verdict.message ?? '', /Nothing is stopped here/);
     });
 
     it('may change other keys of a running guest', async () => {
@@ -302,10 +283,7 @@ describe('a plan', () => {
 
     it('treats a guest whose state was not reported as running', async () => {
       cluster.change(105, { status: undefined });
-      assert.match(
-        (await verdictOf(update({ cores: 4 }))).message ?? '',
-        /^If the guest is running, cores will/,
-      );
+      assert.equal((await verdictOf(update({ cores: 4 }))).reason, 'update_requires_vm_stop');
     });
 
     const refusals: readonly (readonly [string, IntentDiff, string])[] = [

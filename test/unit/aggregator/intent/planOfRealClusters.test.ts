@@ -574,7 +574,7 @@ describe('a plan', () => {
     cluster.change(105, { status: 'running' });
     const [same] = await plan(update({ cores: 1, memory_mib: 512, onboot: false }));
     assert.equal(same?.no_change, true);
-    assert.deepEqual(await codesOf(update({ cores: 2 })), ['applies_at_next_start']);
+    assert.deepEqual(await codesOf(update({ cores: 2 })), ['update_requires_vm_stop']);
   });
 
   describe('of a guest whose earlier change waits for the next start', () => {
@@ -592,15 +592,13 @@ describe('a plan', () => {
     });
 
     it('shows what is in force beside what waits when that is taken back', async () => {
-      cluster.change(105, { status: 'running' });
       const [change] = await plan(update({ cores: 2 }));
-      assert.equal(change?.verdict, 'permitted');
       assert.deepEqual(change?.changes, [{ key: 'cores', before: '2 (4 from the next start)', after: '2' }]);
     });
   });
 
   it('asks the guest itself whether it runs', async () => {
     cluster.set('/nodes/pve1/qemu/105/status/current', { status: 'running' });
-    assert.deepEqual(await codesOf(update({ cores: 8 })), ['applies_at_next_start']);
+    assert.deepEqual(await codesOf(update({ cores: 8 })), ['update_requires_vm_stop']);
   });
 });
