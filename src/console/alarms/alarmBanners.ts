@@ -53,7 +53,20 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
 
 function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alarm[] {
   const shown = new Set(clusters.map(({ id }) => id));
-  return model.alarms.all().filter(({ clusterId }) => clusterId !== null && shown.has(clusterId));
+  const alarms = model.alarms.all().filter(({ clusterId }) => clusterId !== null && shown.has(clusterId));
+  // A split that knows its sides tells of the nodes that answer behind it, whose guests still run.
+  const split = new Set(
+    alarms
+      .filter(
+        ({ kind, cost, acknowledged }) => kind === 'splitView' && cost !== null && acknowledged === null,
+      )
+      .map(({ clusterId }) => clusterId),
+  );
+  const isCutOff = ({ kind, clusterId, subject }: Alarm): boolean =>
+    kind === 'nodeLost' &&
+    split.has(clusterId) &&
+    model.clusterEntry(clusterId ?? '')?.record.quorum.views.some(({ node }) => node === subject) === true;
+  return alarms.filter((alarm) => !isCutOff(alarm));
 }
 
 /** Why buttons are off is said in the first banner that has such a one. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { alarmBanners } from '../../../../src/console/alarms/alarmBanners.ts';
 import { alarmBrief } from '../../../../src/console/alarms/alarmBrief.ts';
 import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
 import {
@@ -104,6 +105,23 @@ describe('alarms in the side bar', () => {
       alarmBrief(bench.model),
       /resets pve2, which stops 1 guest\. 3 guests restart from about .*; 1 guest without HA stays down/,
     );
+  });
+
+  it('leave a node that answers behind a split to the split on a page, until that is acknowledged', async () => {
+    const view = (node: string, quorate: boolean) => buildView(node, quorate, bench.clock.now());
+    await bench.change(
+      { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
+      { nodes: lost('pve2', 'pve3') },
+    );
+    const { model } = bench;
+    const lostOnPage = () =>
+      alarmBanners(model, model.clusters())
+        .flatMap(({ what }) => /^\w+(?= lost)/.exec(what) ?? [])
+        .sort();
+    assert.deepEqual(lostOnPage(), ['pve3']);
+    model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', bench.clock.now());
+    await bench.clock.advance(300);
+    assert.deepEqual(lostOnPage(), ['pve2', 'pve3']);
   });
 
   it('say what was failing when a cluster went out of sight', async () => {
