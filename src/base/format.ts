@@ -30,7 +30,7 @@ export function formatDuration(durationMs: number): string {
 
 /** A duration in its largest unit, for what must not change every second: "<1 min", "3 min", "2 h". */
 export function roughDuration(durationMs: number): string {
-  return durationMs < 60_000 ? '<1 min' : formatDuration(durationMs).split(' ', 2).join(' ');
+  return durationMs < 60_000 ? '<1 min' : formatAge(durationMs);
 }
 
 /** A memory or disk size in binary units: "16 GiB", "1.5 TiB", "512 MiB". */

@@ -1,4 +1,4 @@
-import { formatAge } from '../../base/format.ts';
+import { formatAge, roughDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { ClusterNamer } from '../model/clusterNames.ts';
@@ -178,7 +178,7 @@ function requestRow({ picture, request }: Placed, nowMs: number, nameCluster: Cl
   const state = deletionState(request);
   const guest = `${request.vmid} ${plainText(request.name ?? '', 60)}`.trim();
   const cluster = plainText(nameCluster(picture.connectionId, request.cluster ?? ''), 60);
-  const age = request.created_at === null ? null : formatAge(nowMs - request.created_at * 1000);
+  const age = request.created_at === null ? null : roughDuration(nowMs - request.created_at * 1000);
   const left = timeLeft(request, nowMs);
   const address: DeletionAddress = { connectionId: picture.connectionId, requestId: request.id };
   const { noun, verb } = wordsOf(request);

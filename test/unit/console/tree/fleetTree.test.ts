@@ -666,12 +666,12 @@ describe('refreshes of the tree', () => {
         assert.ok(holders.length <= 2, holders.join());
       });
 
-  it('count the days of a loss that is more than a day old', async () => {
+  it('count the hours of a loss that is more than a day old', async () => {
     const lostAtMs = builtAtMs - 25 * 3_600_000;
     const { tree } = await openTree({
       demo: { ...buildFleet('prod'), nodes: [buildLostNode('pve2', lostAtMs)] },
     });
-    assert.match(tree.row('cluster:demo.prod')?.description ?? '', /^pve2 lost 1 d · 1 guest down/);
+    assert.match(tree.row('cluster:demo.prod')?.description ?? '', /^pve2 lost 25 h · 1 guest down/);
   });
 
   it('reach every shown row of a cluster that lost quorum, which comes first now', async () => {
