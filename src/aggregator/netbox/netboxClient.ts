@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
@@ -39,6 +40,9 @@ const maxBodyBytes = 64 * 1_048_576;
 /** NetBox's own server (gunicorn) closes idle connections after 2 s, and a write must not meet that moment. */
 const idleMs = 1_000;
 
+/** Writes begin so far apart, milliseconds: of connections that come at once, one of NetBox's processes takes all. */
+const writesApartMs = 30;
+
 type Query = readonly (readonly [name: string, value: string | number])[];
 
 /** NetBox's REST API. Rejects with {@link NetBoxRefusal}, or {@link HttpFailure} when there was no usable answer. */
@@ -48,6 +52,8 @@ export class NetBoxClient implements Disposable {
   readonly #base: string;
   readonly #waiting: (() => void)[] = [];
   #underWay = 0;
+  /** Resolves when the next write may begin. */
+  #mayWrite: Promise<unknown> = Promise.resolve();
   #branch: string | null = null;
   #apiVersion: string | null = null;
   /** Requests that only read, and those that may have changed something. */
@@ -110,7 +116,11 @@ export class NetBoxClient implements Disposable {
   /** Writes a list of objects, all or none. Resolves with the answer; `null` where there is none. */
   send(method: 'POST' | 'PATCH' | 'DELETE', path: string, objects: readonly unknown[]): Promise<unknown> {
     // Only the numbers are used. Describing its interface is nearly half of what an address costs NetBox.
-    return this.#call(method, `${path}?omit=assigned_object`, JSON.stringify(objects));
+    const call = () => this.#call(method, `${path}?omit=assigned_object`, JSON.stringify(objects));
+    const turn = this.#mayWrite;
+    const answer = turn.then(call);
+    this.#mayWrite = turn.then(() => Promise.race([answer.catch(() => undefined), pause(writesApartMs)]));
+    return answer;
   }
 
   /** Makes one object, for routes that take no lists. */
