@@ -4,11 +4,25 @@ import { isRef } from '../../netbox/wanted.ts';
 import { settled } from './settled.ts';
 
 /**
- * Whether a kind is written while no other is. So it is up to the machines, as NetBox checks each against those before, and counts
- * parts on the row of their machine.
+ * Kinds that are written one step after the other, since NetBox checks each against those before whether it names them or not. All
+ * later ones follow the last step.
  */
+const steps: readonly (readonly NetBoxKind[])[] = [
+  ['tag', 'customField'],
+  ['manufacturer', 'deviceType', 'role', 'site', 'platform', 'clusterType', 'vmType'],
+  ['cluster'],
+  ['device'],
+  ['vlanGroup', 'vlan', 'deviceInterface', 'vm'],
+];
+
+/** Whether little else is written beside a kind, so that its lists are to keep NetBox busy. */
 export function isWrittenAlone(kind: NetBoxKind): boolean {
   return rankOf(kind) <= rankOf('vm');
+}
+
+function stepBefore(kind: NetBoxKind): readonly NetBoxKind[] {
+  const own = steps.findIndex((step) => step.includes(kind));
+  return steps[(own < 0 ? steps.length : own) - 1] ?? [];
 }
 
 /**
@@ -21,7 +35,6 @@ export async function inWritingOrder(
 ): Promise<void> {
   const kindsOfKeys = new Map(changes.map(({ key, kind }) => [key, kind]));
   const ends = new Map<NetBoxKind | undefined, Promise<void>>();
-  let lastAlone: NetBoxKind | undefined;
   let isFailed = false;
   for (const kind of netBoxKinds) {
     const named = changes
@@ -30,7 +43,11 @@ export async function inWritingOrder(
         fields.flatMap(({ after }) => (isRef(after) ? kindsOfKeys.get(after.ref) : [])),
       );
     // Both lock the rows of their machines, and one would only wait for the other.
-    const before = new Set([lastAlone, ...named, ...(kind === 'disk' ? (['vmInterface'] as const) : [])]);
+    const before = new Set([
+      ...stepBefore(kind),
+      ...named,
+      ...(kind === 'disk' ? (['vmInterface'] as const) : []),
+    ]);
     const end = Promise.all([...before].map((other) => ends.get(other)))
       .then(() => (isFailed ? undefined : work(kind)))
       .catch((error: unknown) => {
@@ -38,7 +55,6 @@ export async function inWritingOrder(
         throw error;
       });
     ends.set(kind, end);
-    if (isWrittenAlone(kind)) lastAlone = kind;
   }
   await settled([...ends.values()]);
 }

@@ -20,7 +20,7 @@ function creation(kind: NetBoxKind, ...named: NetBoxKind[]): Change {
   };
 }
 
-const changes = [
+const usual = [
   creation('device'),
   creation('vm'),
   creation('vmInterface', 'vm'),
@@ -30,7 +30,7 @@ const changes = [
 ];
 
 /** Writes the changes, each kind until the test ends it. */
-function write() {
+function write(changes = usual) {
   const underWay = new Map<NetBoxKind, { resolve(): void; reject(error: Error): void }>();
   const whole = inWritingOrder(changes, async (kind) => {
     if (!changes.some((change) => change.kind === kind)) return;
@@ -50,11 +50,28 @@ function write() {
 }
 
 describe('the order of writing to NetBox', () => {
-  it('takes one kind at a time up to the machines, and then each as soon as what it names is there', async () => {
+  it('takes devices before machines, and then each kind as soon as what it names is there', async () => {
     const { end } = write();
     assert.deepEqual(await end('device'), ['vm']);
     assert.deepEqual(await end('vm'), ['snapshot', 'vmInterface']);
     assert.deepEqual(await end('vmInterface'), ['disk', 'ipAddress', 'snapshot']);
+  });
+
+  it('takes tags before all that may carry them, and at once what does not name each other', async () => {
+    const { end } = write([
+      ...[creation('tag'), creation('customField'), creation('manufacturer'), creation('site')],
+      ...[creation('deviceType', 'manufacturer'), creation('cluster'), creation('device')],
+      ...[creation('deviceInterface'), creation('vm'), creation('ipAddress')],
+    ]);
+    assert.deepEqual(await end('customField'), ['tag']);
+    assert.deepEqual(await end('tag'), ['manufacturer', 'site']);
+    assert.deepEqual(await end('manufacturer'), ['deviceType', 'site']);
+    assert.deepEqual(await end('deviceType'), ['site']);
+    assert.deepEqual(await end('site'), ['cluster']);
+    assert.deepEqual(await end('cluster'), ['device']);
+    assert.deepEqual(await end('device'), ['deviceInterface', 'vm']);
+    assert.deepEqual(await end('vm'), ['deviceInterface']);
+    assert.deepEqual(await end('deviceInterface'), ['ipAddress']);
   });
 
   it('starts nothing after a failure, and tells of it when nothing is under way any more', async () => {
