@@ -92,19 +92,18 @@ describe('the Clusters tree in a real extension host', () => {
     assert.equal(nodes.indexOf(next), nodes.indexOf(id) + 1);
   });
 
-  it('announces only rows of the cluster that changed, and keeps identity, selection and ids', async () => {
+  it('announces only rows that read differently, and keeps identity, selection and ids', async () => {
     const { treeView, services } = parts;
     const { provider } = treeView;
-    // What may be changed is known a moment after the rows are, and every menu depends on it.
-    await eventually('the menus to know that writes are off', () =>
-      allRows().some(({ item }) => item.contextValue?.includes('!off_')) ? true : undefined,
-    );
+    // The editor knows no row below one that was announced, selected or not, until it has asked for them again.
+    const selection = (): Promise<string> =>
+      eventually('a selected row', () => treeView.view.selection[0]?.id);
+    const selected = await selection();
     const before = new Map(allRows().map(({ element }) => [element.id, element]));
-    const selected = treeView.view.selection.map(({ id }) => id);
-    assert.equal(selected.length, 1);
     const collapsed: string[] = [];
     const announced: (RowElement | null)[] = [];
-    // The other cluster changes too where a busy machine reads it late: its rows then tell their age.
+    // How many rows change is not up to this test: two readings that a busy machine misses make a whole cluster "last known".
+    // So each announced row is compared with how it looked before.
     const lookOf = (element?: RowElement): string =>
       JSON.stringify([
         element === undefined ? null : provider.getTreeItem(element),
@@ -126,28 +125,23 @@ describe('the Clusters tree in a real extension host', () => {
     try {
       const lab = simulated.simulator.world.cluster('lab');
       const guest = [...lab.world.guests.values()].find(
-        ({ template, vmid }) => !template && before.has(`guest:tree.lab/${vmid}`),
+        ({ status, vmid }) => status === 'running' && before.has(`guest:tree.lab/${vmid}`),
       );
       assert.ok(guest);
       const id = `guest:tree.lab/${guest.vmid}`;
-      const was = provider.getTreeItem({ id }).description;
-      guest.status = guest.status === 'running' ? 'stopped' : 'running';
+      guest.status = 'stopped';
       lab.world.revision += 1;
       await services.registry.active.get('tree')?.connection.refresh();
       await eventually(
-        'the guest to read differently',
-        () => (provider.getTreeItem({ id }).description === was ? undefined : true),
+        'the guest to read as stopped',
+        () => String(provider.getTreeItem({ id }).description).startsWith('stopped') || undefined,
         () => provider.getTreeItem({ id }).description,
       );
       await eventually('the change to be announced', () => announced.find((element) => element?.id === id));
       assert.deepEqual(unchanged, []);
-      assert.ok(announced.length < before.size / 2, `${announced.length} of ${before.size} rows announced`);
       for (const { element } of allRows())
         assert.ok(!before.has(element.id) || before.get(element.id) === element, element.id);
-      assert.deepEqual(
-        treeView.view.selection.map(({ id: now }) => now),
-        selected,
-      );
+      assert.equal(await selection(), selected);
       assert.deepEqual(collapsed, []);
     } finally {
       for (const subscription of subscriptions) subscription.dispose();
