@@ -56,6 +56,12 @@ export class ClusterChronicle implements Disposable {
 
   /** Takes up changed records of this cluster, as the collector reports them. */
   note(changed: FleetRecords, removed: readonly string[]): void {
+    const { guests, resources } = this.#records;
+    const goneNames = new Map<number, string>();
+    for (const id of removed) {
+      const gone = guests.get(id) ?? resources.get(id);
+      if (gone?.vmid != null && gone.name !== null) goneNames.set(gone.vmid, gone.name);
+    }
     for (const name of fleetListNames) {
       const known: Map<string, { readonly id: string }> = this.#records[name];
       for (const record of changed[name]) known.set(record.id, record);
@@ -68,7 +74,7 @@ export class ClusterChronicle implements Disposable {
       this.#startLoading();
       return;
     }
-    this.#compare(this.#cluster, this.#lanes, changed, removed);
+    this.#compare(this.#cluster, this.#lanes, changed, removed, goneNames);
   }
 
   /** Resolves when the changes noted so far are written, or could not be. */
@@ -106,6 +112,7 @@ export class ClusterChronicle implements Disposable {
     lanes: Map<string, Lane>,
     changed: FleetRecords,
     removed: readonly string[],
+    goneNames: ReadonlyMap<number, string> = new Map(),
   ): void {
     const { freshness } = cluster;
     // The moment of the round, not of the comparison, which may come late.
@@ -125,6 +132,7 @@ export class ClusterChronicle implements Disposable {
         records: isWhole ? this.#all() : changed,
         isWhole,
         removed,
+        goneNames,
         atMs,
         afterMs: this.#lastGoodMs,
       }),

@@ -36,6 +36,8 @@ export interface Comparison {
   readonly isWhole: boolean;
   /** Ids of records that are gone. */
   readonly removed: readonly string[];
+  /** Names that the guests among them had, by VMID. */
+  readonly goneNames: ReadonlyMap<number, string>;
   readonly atMs: number;
   /** When the cluster was read well before; `null`: never. */
   readonly afterMs: number | null;
@@ -130,7 +132,7 @@ function listsOf(known: KnownLanes, { records, lostNodes }: Comparison, sight: S
 
 /** What left a list that was read as a whole by somebody whom a majority stands behind. */
 function departures(known: KnownLanes, comparison: Comparison, sight: Sight, list: WatchedList): LaneMove[] {
-  const { records, isWhole, removed, atMs, afterMs } = comparison;
+  const { records, isWhole, removed, goneNames, atMs, afterMs } = comparison;
   if (sight.isQuorate !== true || sight[list] !== 'whole') return [];
   const present = isWhole
     ? new Set(records[recordLists[list]].flatMap(({ id }) => laneOfRecord(id) ?? []))
@@ -152,7 +154,7 @@ function departures(known: KnownLanes, comparison: Comparison, sight: Sight, lis
         atMs,
         afterMs,
         vmid: vmid === undefined ? null : Number(vmid),
-        name: null,
+        name: goneNames.get(Number(vmid)) ?? null,
         detail: null,
         isSilent: false,
       },

@@ -27,7 +27,7 @@ export interface RowContext {
   readonly id: string;
   readonly clusterName: string;
   readonly nowMs: number;
-  /** Name of a guest now, for events that carry none. */
+  /** Name of a guest, for events that carry none. */
   readonly nameOf: (vmid: number) => string | null;
   readonly open: PageAction | null;
   /** Console id of the record that the row's menu is for; `null` when it is not known any more. */

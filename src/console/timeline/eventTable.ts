@@ -51,6 +51,7 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
     fed.event.from !== null &&
     (entry === undefined || missingRightFor(entry.record, 'tasks') === null) &&
     !hasAsker(fed);
+  const formerName = formerNames(picture.events);
   const menus = new Map<string, string>();
   /** Many events are about one record. */
   const unfitOf = (about: string): string => {
@@ -68,7 +69,8 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
       clusterName: entry === undefined ? event.cluster : clusterDisplayName(model, entry),
       nowMs,
       nameOf: (vmid) =>
-        entry === undefined ? null : (model.guest(model.guestId(entry.id, vmid))?.name ?? null),
+        formerName(fed) ??
+        (entry === undefined ? null : (model.guest(model.guestId(entry.id, vmid))?.name ?? null)),
       open: entry === undefined ? null : openActionOf(model, entry, fed),
       about,
       unfit: about === null ? '' : unfitOf(about),
@@ -90,6 +92,25 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
       { key: 'kind', label: 'kind' },
       ...(isAlone ? [] : [{ key: 'cluster', label: 'cluster' }]),
     ],
+  };
+}
+
+/** Name of the guest of an event where that was destroyed since: its VMID is free, or another guest's. */
+function formerNames(events: readonly FeedEvent[]): (fed: FeedEvent) => string | null {
+  const keyOf = ({ connectionId, event }: FeedEvent): string =>
+    `${connectionId}.${event.cluster}/${event.vmid}`;
+  const lives = new Map<string, FeedEvent['event'][]>();
+  for (const fed of events.toSorted((a, b) => a.event.atMs - b.event.atMs)) {
+    if (fed.event.kind !== 'guest') continue;
+    const known = lives.get(keyOf(fed));
+    if (known === undefined) lives.set(keyOf(fed), [fed.event]);
+    else known.push(fed.event);
+  }
+  return (fed) => {
+    const own = lives.get(keyOf(fed)) ?? [];
+    const end = own.findIndex(({ to, atMs }) => to === 'removed' && atMs >= fed.event.atMs);
+    // An end that was seen after a restart of the server has no name.
+    return end === -1 ? null : (own[end]?.name ?? own[end - 1]?.name ?? null);
   };
 }
 

@@ -104,7 +104,9 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
     const run = piecesOf(`guest:${number}`);
     const name =
       model.guest(model.guestId(entry.id, number))?.name ??
-      [...eventsOf(`guest:${number}`), ...(sid === null ? [] : eventsOf(sid))].at(-1)?.name ??
+      [...eventsOf(`guest:${number}`), ...(sid === null ? [] : eventsOf(sid))].findLast(
+        (event) => event.name !== null,
+      )?.name ??
       null;
     return toStrip(
       `guest:${number}`,

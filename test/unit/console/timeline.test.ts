@@ -79,6 +79,31 @@ const brief = (segments: readonly StripSegment[]): string[] =>
     ({ label, fromMs, toMs }) => `${label} ${(builtAtMs - fromMs) / minute}-${(builtAtMs - toMs) / minute}`,
   );
 
+describe('a guest that was destroyed', () => {
+  const ofGuest = (vmid: number, minutes: number, over: Partial<FleetEvent>): FleetEvent =>
+    buildEvent({
+      ...{ id: `${vmid}/${minutes}`, kind: 'guest', subject: `guest:${vmid}`, vmid, name: null },
+      ...{ atMs: ago(minutes), from: 'stopped', to: 'removed', ...over },
+    });
+
+  it('keeps its name in rows and strips, also where another guest has its VMID now', async () => {
+    const task = { kind: 'task', subject: 'task:x', from: null, to: 'ok', detail: 'qmdestroy' } as const;
+    const { table, strips } = await pageOf(
+      benchWith([
+        ofGuest(900, 5, {}),
+        ofGuest(900, 15, { from: 'running', to: 'stopped', name: 'old-db' }),
+        ofGuest(103, 30, { name: 'old-web' }),
+        ofGuest(103, 40, task),
+      ]),
+    );
+    assert.deepEqual([...new Set(table.rows.map(({ groups }) => groups?.subject))].sort(), [
+      '103 old-web',
+      '900 old-db',
+    ]);
+    assert.ok(strips.some(({ label }) => label === '900 old-db'));
+  });
+});
+
 describe('words of events', () => {
   const word = (over: Partial<FleetEvent>): string => changeText(buildEvent(over));
 

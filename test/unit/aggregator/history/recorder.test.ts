@@ -138,6 +138,17 @@ describe('timeline of a cluster', () => {
     );
   });
 
+  it('keeps the name of a guest that is gone, also where it leaves HA', async () => {
+    await fleet.see(
+      fleetWith({ guests: [buildGuest(101), buildGuest(103)], resources: [buildResource(101)] }),
+    );
+    const gone = (await fleet.events()).filter(({ to }) => to === 'removed');
+    assert.deepEqual(gone.map(({ subject, name }) => `${subject} ${name}`).sort(), [
+      'guest:102 guest-102',
+      'vm:102 guest-102',
+    ]);
+  });
+
   it('tells nodes that go, are fenced, come back, and are put in maintenance', async () => {
     const lost = buildLostNode('pve3', 0);
     assert.deepEqual(
