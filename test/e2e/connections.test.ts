@@ -69,7 +69,12 @@ describe('connecting to Proxmox nodes by hand', function () {
     await title(/Proxmox nodes speak HTTPS only/);
     await workbench.quickInput().locator('input').first().fill(address);
     await page.keyboard.press('Enter');
-    await answer(/Token id/, token.slice(0, token.indexOf('=')));
+    await title(/Token id/);
+    const box = workbench.quickInput().locator('input').first();
+    await box.fill(token.slice(token.indexOf('=') + 1));
+    await title(/That was a secret/);
+    assert.equal(await box.inputValue(), '');
+    await answer(/That was a secret/, token.slice(0, token.indexOf('=')));
     await answer(/Secret of/, token.slice(0, token.indexOf('=')));
     await title(/That is a token id/);
     await workbench.quickInput().locator('input').first().fill('wrong');

@@ -55,6 +55,8 @@ export interface TextQuestion {
   readonly check: (value: string) => string | null;
   /** A value that is taken as soon as it stands there, so that a pasted secret does not stay readable. */
   readonly takesAtOnce?: (value: string) => boolean;
+  /** Why a value that is not taken must not stay readable either; the box is emptied then. `null` for any other. */
+  readonly clears?: (value: string) => string | null;
 }
 
 /** One question with a text answer. */
@@ -74,9 +76,14 @@ export function askText(position: StepPosition, question: TextQuestion): Promise
       box.dispose();
     };
     box.onDidTriggerButton(() => answer('back'));
+    let whyCleared: string | null = null;
     box.onDidChangeValue((text) => {
-      putWords(box, { validationMessage: '' });
-      if (question.takesAtOnce?.(text.trim()) === true) answer({ value: text.trim() });
+      if (question.takesAtOnce?.(text.trim()) === true) return answer({ value: text.trim() });
+      // Emptying the box is a change too, after which the reason has to stay.
+      if (text === '' && whyCleared !== null) return;
+      whyCleared = question.clears?.(text.trim()) ?? null;
+      if (whyCleared !== null) box.value = '';
+      putWords(box, { validationMessage: whyCleared ?? '' });
     });
     box.onDidAccept(() => {
       const value = box.value.trim();

@@ -2,7 +2,7 @@ import { isPveTokenId, type PveToken, parsePveToken } from '../../contract/pveTo
 import { askText, type StepAnswer, type StepPosition } from './quickSteps.ts';
 
 /** Secrets are UUIDs; one that is typed letter by letter is whole with its last letter only. */
-const endsWithSecret = /=[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}["']?$/i;
+const endsWithSecret = /(?:^["']?|=)[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}["']?$/i;
 
 /** Asks for the id of a token. Where people paste the whole token, both parts are taken and nothing stays readable. */
 export async function askTokenId(
@@ -16,6 +16,8 @@ export async function askTokenId(
     check: (text) =>
       isPveTokenId(text) || parsePveToken(text) !== null ? null : 'A token id looks like ops@pve!console.',
     takesAtOnce: (text) => endsWithSecret.test(text) && parsePveToken(text) !== null,
+    clears: (text) =>
+      endsWithSecret.test(text) ? 'That was a secret. Enter the token id first, like ops@pve!console.' : null,
   });
   return typeof answer === 'object' ? { value: parsePveToken(answer.value) ?? answer.value } : answer;
 }
