@@ -33,13 +33,14 @@ export function drawBanners(
 
 function drawBanner({ tone, icon, what, sinceMs, why, guests, next, buttons }: Banner): TemplateResult {
   const links = (guests?.named ?? []).map(
-    ({ label, action }, at) => html`${at === 0 ? '' : ', '}${actionLink(label, () => act(action))}`,
+    ({ label, action }, at, { length }) =>
+      html`<span class="guest">${actionLink(label, () => act(action))}${at + 1 < length ? ',' : ''}</span> `,
   );
   return html`<div class="banner edge-${tone}">
     ${toneIcon(icon, tone)}
     <p><strong>${sinceMs === null ? what : withAge(what, stopwatch(sinceMs))}</strong>
       ${why === null ? nothing : html`<span>${why}</span>`}
-      ${links.length === 0 ? nothing : html`<span>Guests: ${links}${guests?.more ? ` and ${guests.more} more` : ''}</span>`}
+      ${links.length === 0 ? nothing : html`<span>Guests: ${links}${guests?.more ? `and ${guests.more} more` : ''}</span>`}
       ${next === null ? nothing : html`<span class="next">${next}</span>`}</p>
     <div class="actions">${drawButtons(buttons)}</div>
   </div>`;

@@ -20,6 +20,39 @@ describe('buttons of a page', function () {
     blocks: [{ id: 'buttons', kind: 'buttons', buttons }],
   });
 
+  it('that name guests in a banner keep their commas on their line, however wide it is', async () => {
+    const named = Array.from({ length: 12 }, (_, n) => button(`${100 + n} web-${n}`));
+    const banner = {
+      id: 'b',
+      tone: 'fail',
+      icon: 'error',
+      what: 'pve1 lost',
+      why: null,
+      next: null,
+    } as const;
+    const guests = { named, more: 3 };
+    await shown.show({ ...page([]), banners: [{ ...banner, guests, buttons: [], sinceMs: null }] }, 0);
+    const line = shown.page.locator('.banner p > span');
+    assert.match(await line.innerText(), /^Guests: 100 web-0, 101 web-1, .* 111 web-11 and 3 more$/);
+    const widths = await line.evaluate((element) => {
+      const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
+      const commas: Range[] = [];
+      while (texts.nextNode() !== null) {
+        if (!texts.currentNode.textContent?.startsWith(',')) continue;
+        const range = new Range();
+        range.setStart(texts.currentNode, 0);
+        range.setEnd(texts.currentNode, 1);
+        commas.push(range);
+      }
+      return Array.from({ length: 300 }, (_, n) => 120 + n).filter((width) => {
+        element.style.width = `${width}px`;
+        const { left } = element.getBoundingClientRect();
+        return commas.some((comma) => comma.getBoundingClientRect().left < left + 1);
+      });
+    });
+    assert.deepEqual(widths, []);
+  });
+
   it('that are off say why: once for neighbours, and to whoever points at one or listens', async () => {
     await shown.show(
       page([
