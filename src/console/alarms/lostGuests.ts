@@ -129,7 +129,7 @@ function guestsOn(
     if (guest === undefined || guest.template || placeOf(source, id) !== node.name) continue;
     const isManaged = managed.has(guest.vmid);
     if (loss.ran.has(id) || isManaged) down.push({ id, ...namesOf(guest), isManaged });
-    else if (guest.status === 'unknown') unsure += 1;
+    else if (guest.status === 'unknown' && !loss.stopped.has(id)) unsure += 1;
   }
   for (const resource of resources) {
     const id = resource.vmid === null ? resource.id : source.guestId(clusterId, resource.vmid);

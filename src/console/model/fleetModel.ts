@@ -491,11 +491,12 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
       const clusterId = this.#clusterOf.get(id);
       const node = this.node(id);
       if (clusterId === undefined || node === undefined) continue;
-      if (this.index(clusterId).judge(id, verdictOnNode(this, id, clusterId, node))) change.changed.add(id);
       const isNews = this.#losses.look(id, node, () => ({
         seenMs: this.#clock.now(),
         ...leftOn(this, clusterId, node.name),
       }));
+      const verdict = verdictOnNode(this, id, clusterId, node, this.#losses.get(id));
+      if (this.index(clusterId).judge(id, verdict)) change.changed.add(id);
       if (!isNews) continue;
       if (this.#losses.has(id)) this.#notes.withdrawPromise(clusterId);
       else this.#notes.noteSurvival(clusterId, null);

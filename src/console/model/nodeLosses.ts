@@ -15,6 +15,8 @@ export interface NodeLoss {
   readonly isPlanned: boolean;
   /** Console ids of the guests that ran on it. Proxmox calls them unknown after some minutes. */
   readonly ran: ReadonlySet<string>;
+  /** The same of those that were stopped, and so lost nothing. */
+  readonly stopped: ReadonlySet<string>;
 }
 
 interface Remembered extends NodeLoss {
@@ -66,14 +68,17 @@ export function leftOn(
   model: JoinedRecords,
   clusterId: string,
   node: string,
-): Pick<Remembered, 'wasMaster' | 'wasDrained' | 'ran'> {
+): Pick<Remembered, 'wasMaster' | 'wasDrained' | 'ran' | 'stopped'> {
   const index = model.index(clusterId);
+  const guestsThatAre = (status: string): Set<string> =>
+    new Set([...index.guestsOn(node)].filter((id) => model.guest(id)?.status === status));
   return {
     wasMaster: model.cluster(clusterId)?.master.node === node,
     wasDrained: ![...index.resourcesOn(node)].some((id) => {
       const resource = model.resource(id);
       return resource !== undefined && restartsElsewhere(resource);
     }),
-    ran: new Set([...index.guestsOn(node)].filter((id) => model.guest(id)?.status === 'running')),
+    ran: guestsThatAre('running'),
+    stopped: guestsThatAre('stopped'),
   };
 }

@@ -4,7 +4,6 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
 import { standstillOf, whyItShouldRun } from '../states/guestStates.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
 import { parseConsoleId } from './fleetIds.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import {
@@ -16,6 +15,7 @@ import {
   judgeRule,
   judgeStorage,
 } from './judgement.ts';
+import type { NodeLoss } from './nodeLosses.ts';
 
 /** Judges a node by itself and by what its cluster places on it. */
 export function verdictOnNode(
@@ -23,14 +23,18 @@ export function verdictOnNode(
   id: string,
   clusterId: string,
   node: ClusterNode,
+  loss: NodeLoss | undefined,
 ): Judgement {
+  const wentWithIt = (guestId: string): boolean =>
+    loss?.ran.has(guestId) === true || loss?.stopped.has(guestId) === false;
   const cluster = model.cluster(clusterId);
   return judgeNode(node, {
     resources: model.index(clusterId).resourcesOn(node.name).size,
     // Counted only where it is asked for: a node in use has many.
     busy: isInMaintenance(node) === true ? model.index(clusterId).busyOn(node.name) : null,
     drain: model.drain(id) ?? null,
-    unmanaged: isNodeLost(node) === true ? model.index(clusterId).unmanagedOn(node.name).length : 0,
+    unmanaged:
+      loss === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wentWithIt).length,
     clockOffsetMs: offsetOf(model, id),
     newestReportS: newestReportS(model, clusterId, node),
     haUsed: cluster?.master.state !== 'never',

@@ -17,7 +17,7 @@ export interface NodeFacts {
   readonly busy?: number | null;
   /** What was worked out of its drain a moment ago. */
   readonly drain?: DrainProgress | null;
-  /** Guests without HA on it, which nobody starts elsewhere. Asked for once it is lost only. */
+  /** Guests without HA on it that were not stopped, which nobody starts elsewhere. Asked for once it is lost only. */
   readonly unmanaged?: number;
   readonly clockOffsetMs: number;
 }

@@ -8,6 +8,7 @@ import {
   toConsoleId,
 } from '../../../../src/console/model/fleetModel.ts';
 import { stateView } from '../../../../src/console/states/states.ts';
+import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildCluster,
@@ -128,6 +129,22 @@ describe('fleet model', () => {
     assert.equal(bench.model.state('node:demo.prod/pve2')?.tone, 'fail');
     only(bench).change({ guests: [buildGuest(300, { node: 'pve2', haManaged: 'notManaged' })] });
     assert.match(bench.model.state('node:demo.prod/pve2')?.label ?? '', /1 guest without HA on it/);
+  });
+
+  it('counts no guest against a lost node that was stopped before, also once Proxmox calls it unknown', () => {
+    const on = (vmid: number, status: Guest['status']) =>
+      buildGuest(vmid, { node: 'pve3', haManaged: 'notManaged', status });
+    const bench = openModel({ demo: buildFleet('prod') });
+    const words = () => [
+      bench.model.state('node:demo.prod/pve3')?.label,
+      bench.model.alarms.all().find(({ kind }) => kind === 'nodeLost')?.cost,
+    ];
+    only(bench).change({ guests: [on(300, 'running'), on(301, 'stopped')] });
+    only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
+    const atFirst = words();
+    assert.match(atFirst.join(), / · 1 guest without HA on it,1 guest down$/);
+    only(bench).change({ guests: [on(300, 'unknown'), on(301, 'unknown')] });
+    assert.deepEqual(words(), atFirst);
   });
 
   it('finds that a keep-apart rule is broken once its members meet', () => {
