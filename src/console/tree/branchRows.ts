@@ -39,14 +39,18 @@ export function branchRow(
     return categoryRow(id, label, [plural(count, 'guest')], 'calm', null, 'collapsed', isMemory, clusterName);
   }
   const rows = members.listed(clusterId, name);
+  const index = model.index(clusterId);
   const tally =
     kind === 'guest' || kind === 'ha'
       ? tallyOfRows(model, clusterId, rows)
-      : (minority ?? model.index(clusterId).tallies[kind]);
-  const { label, extra } = titleOf(model.index(clusterId), categories[name].label, kind, rows);
-  const { facts, tone, icon } = rollUp(entry, name, tally, isMemory);
+      : (minority ?? index.tallies[kind]);
+  const { label, extra } = titleOf(index, categories[name].label, kind, rows);
+  // Templates never run, so they are not among the guests that HA leaves alone.
+  const templates = kind === 'guest' ? rows.filter(({ rowId }) => index.link(rowId)?.template).length : 0;
+  const { facts, tone, icon } = rollUp(entry, name, tally, templates, isMemory);
+  const apart = templates === 0 ? null : plural(templates, 'template');
   const collapsible = name === 'nodes' ? 'expanded' : 'collapsed';
-  return categoryRow(id, label, [...facts, ...extra], tone, icon, collapsible, isMemory, clusterName);
+  return categoryRow(id, label, [...facts, ...extra, apart], tone, icon, collapsible, isMemory, clusterName);
 }
 
 /** Counts each row as it reads. */
@@ -89,13 +93,14 @@ function rollUp(
   { record }: ClusterEntry,
   name: CategoryName,
   tally: Tally,
+  templates: number,
   isMemory: boolean,
 ): Pick<TreeRow, 'tone' | 'icon'> & { readonly facts: readonly string[] } {
   const { state, droppedRows } = record.sections[categories[name].section];
   const isOld = isMemory || state === 'failed';
   const hidden = hiddenIn(record, name);
   const isWhole = state === 'read' && droppedRows === 0 && hidden === null;
-  const total = tally.total === 0 && !isWhole ? [] : [String(tally.total)];
+  const total = tally.total === 0 && !isWhole ? [] : [String(tally.total - templates)];
   const withheld = hidden === null ? [] : [tally.total === 0 ? 'not reported' : 'others not reported'];
   const offered = state === 'notOffered' && tally.total === 0 ? ['not offered'] : [];
   const memory = offered.length === 0 ? ['last known'] : [];

@@ -84,6 +84,11 @@ class ModelTree implements FleetTree {
     return this.#lists.parent(id);
   }
 
+  include(id: string): void {
+    this.#lists.included = id;
+    this.#announce([this.parent(id)], []);
+  }
+
   tooltip(id: string): RowTooltip {
     return rowTooltip(this.#model, id, this.row(id), this.#clock.now());
   }

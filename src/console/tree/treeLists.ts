@@ -40,6 +40,8 @@ export class TreeLists {
   readonly #clock: Clock;
   readonly #matches: TreeMatches;
   readonly #members: TreeMembers;
+  /** A row that its list holds even where it lies beyond the limit. */
+  included: string | null = null;
 
   constructor(model: FleetModel, clock: Clock, matches: TreeMatches, members: TreeMembers) {
     this.#model = model;
@@ -140,14 +142,20 @@ export class TreeLists {
     const branch = this.branch(id);
     if (branch === undefined) return [];
     const { clusterId, name, group } = branch;
-    if (name === 'attention') return cut(this.#members.attention(clusterId).map(attentionId), moreId(id));
-    if (group !== null) return cut(this.#members.groups.guests(clusterId, group.kind, group.key), moreId(id));
+    if (name === 'attention') return this.#cut(this.#members.attention(clusterId).map(attentionId), id);
+    if (group !== null) return this.#cut(this.#members.groups.guests(clusterId, group.kind, group.key), id);
     const members = this.#members.members(clusterId, name);
     const note = this.#note(clusterId, name);
     const notes = note === null ? [] : [noteId(clusterId, name, note)];
     const kind = name === 'guests' ? this.#members.groups.kind(clusterId) : null;
     if (kind !== null) return [...notes, ...this.#members.groups.groups(clusterId, kind)];
-    return [...notes, ...cut(members, moreId(id))];
+    return [...notes, ...this.#cut(members, id)];
+  }
+
+  #cut(ids: readonly string[], branchId: string): readonly string[] {
+    if (ids.length <= branchLimit) return ids;
+    const wanted = this.included !== null && ids.includes(this.included, branchLimit) ? [this.included] : [];
+    return [...ids.slice(0, branchLimit - wanted.length), ...wanted, moreId(branchId)];
   }
 
   /** The row that a row stands under; `null` for roots. */
@@ -197,10 +205,6 @@ export class TreeLists {
     }
     return undefined;
   }
-}
-
-function cut(ids: readonly string[], moreRowId: string): readonly string[] {
-  return ids.length <= branchLimit ? ids : [...ids.slice(0, branchLimit), moreRowId];
 }
 
 function some(ids: Iterable<string>, test: (id: string) => boolean): boolean {

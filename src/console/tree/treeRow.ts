@@ -56,6 +56,8 @@ export interface FleetTree extends Disposable {
   /** Id of the row that shows a record: a guest with HA shares that of its resource. */
   rowOf(recordId: string): string;
   parent(id: string): string | null;
+  /** Takes a row into its list where that is cut before it, so that it can be revealed; one row at a time. */
+  include(id: string): void;
   tooltip(id: string): RowTooltip;
   /** One event per batch, holding only rows whose shown content or children differ. */
   readonly onDidChange: Event<TreeChange>;

@@ -62,6 +62,7 @@ export class FleetTreeView implements Disposable {
    */
   async reveal(recordId: string): Promise<void> {
     const id = this.#tree.rowOf(recordId);
+    this.#tree.include(id);
     for (let attempt = 1; attempt <= revealAttempts && this.#tree.row(id) !== undefined; attempt += 1) {
       await this.#view.reveal(this.#provider.element(id), { select: true, focus: true, expand: true });
       if (await this.#becomesSelected(id)) return;

@@ -47,6 +47,35 @@ describe('a guest with HA in the tree', () => {
     assert.equal(tree.row(withHa)?.contextValue, menu);
   });
 
+  it('leaves the others, of which templates are counted apart', () => {
+    const template = buildGuest(900, { template: true, status: 'stopped', haManaged: 'notManaged' });
+    const { tree } = openTree({ guests: [...buildFleet('prod').guests, template] });
+    assert.ok(outline(tree).includes('Guests without HA | 1 · 1 template'), outline(tree).join('\n'));
+    tree.guestGrouping = 'none';
+    assert.equal(outline(tree)[0], 'Guests | 3 · 1 not in HA · 1 template');
+  });
+
+  it('is shown beyond the end of a long list when somebody asks for it, and the rest is one click away', () => {
+    const vmids = Array.from({ length: 1_200 }, (_, n) => 1_000 + n);
+    const { tree } = openTree({
+      guests: vmids.map((vmid) => buildGuest(vmid)),
+      resources: vmids.map((vmid) => buildResource(vmid)),
+    });
+    const [branch, last] = ['cat:demo.prod/resources', 'ha:demo.prod/vm:2199'];
+    const more = () => tree.row(tree.children(branch).at(-1) ?? '');
+    assert.equal(more()?.label, '… 200 more: narrow the filter');
+    assert.deepEqual(more()?.open, { kind: 'command', command: 'proxbox.view.filter', argument: '' });
+    assert.ok(!tree.children(branch).includes(last));
+    const announced: (string | null)[] = [];
+    tree.onDidChange(({ rows }) => announced.push(...rows));
+    tree.include(last);
+    assert.deepEqual(announced, [branch]);
+    assert.equal(tree.children(branch).indexOf(last), 999);
+    assert.equal(more()?.label, '… 200 more: narrow the filter');
+    tree.filter = { ...emptyFilter, text: 'guest-2150' };
+    assert.deepEqual(tree.children(branch), ['ha:demo.prod/vm:2150']);
+  });
+
   it('is found by the id of its guest, and tells of both in its hover and its details', () => {
     const { tree, model } = openTree({ guests: [buildGuest(101, { pool: 'web' })] });
     assert.equal(tree.rowOf('guest:demo.prod/101'), withHa);
