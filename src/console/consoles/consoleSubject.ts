@@ -50,7 +50,7 @@ export function consoleSubject(model: FleetModel, recordId: string): ConsoleSubj
 export function consoleRefusal(
   model: FleetModel,
   { id, cluster }: ConsoleSubject,
-  picture: Pick<DeskPicture, 'me' | 'isOffered' | 'connectionName'> | undefined,
+  picture: Pick<DeskPicture, 'me' | 'isOffered' | 'connectionName' | 'nameCluster'> | undefined,
 ): ConsoleRefusal | null {
   const guest = model.guest(id);
   if (guest?.template === true) return { sentence: 'A template never runs.', remedy: null };

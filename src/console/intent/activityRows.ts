@@ -2,7 +2,6 @@ import { formatAge, formatDuration, plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
-import type { ClusterNamer } from '../model/clusterNames.ts';
 import { itemLabel, operateTitle, opWord } from '../operate/operateWords.ts';
 import { stateView } from '../states/states.ts';
 import { nameOf } from './actorName.ts';
@@ -21,7 +20,6 @@ import type { DeskPicture } from './writeDesk.ts';
 export function activityRows(
   pictures: readonly DeskPicture[],
   serverNowMs: (connectionId: string) => number,
-  nameCluster: ClusterNamer = (_connectionId, key) => key,
 ): ListRow[] {
   const offered = pictures.filter(({ isOffered }) => isOffered !== false);
   const runs = offered
@@ -46,15 +44,15 @@ export function activityRows(
     return failures.length > 0 ? failures : [wordRow('activity/none', 'Runs and long tasks appear here.')];
   return [
     ...failures,
-    ...runs.map(({ picture, run }) => runRow(picture, run, serverNowMs(picture.connectionId), nameCluster)),
-    ...(entries.length === 0 ? [] : [journalRow(entries, serverNowMs, nameCluster)]),
+    ...runs.map(({ picture, run }) => runRow(picture, run, serverNowMs(picture.connectionId))),
+    ...(entries.length === 0 ? [] : [journalRow(entries, serverNowMs)]),
   ];
 }
 
-function runRow(picture: DeskPicture, run: IntentRun, nowMs: number, nameCluster: ClusterNamer): ListRow {
+function runRow(picture: DeskPicture, run: IntentRun, nowMs: number): ListRow {
   const { connectionId } = picture;
   const state = runState(run);
-  const cluster = plainText(nameCluster(connectionId, run.cluster ?? ''), 60);
+  const cluster = plainText(picture.nameCluster(run.cluster ?? ''), 60);
   const count = run.results.length;
   const verb = operateTitle(run);
   const label =
@@ -113,7 +111,6 @@ function runRow(picture: DeskPicture, run: IntentRun, nowMs: number, nameCluster
 function journalRow(
   entries: readonly { readonly picture: DeskPicture; readonly entry: AuditEntry }[],
   serverNowMs: (connectionId: string) => number,
-  nameCluster: ClusterNamer,
 ): ListRow {
   return {
     id: 'journal',
@@ -125,13 +122,13 @@ function journalRow(
     contextValue: 'journal',
     isOpen: false,
     open: null,
-    children: entries.map(({ picture: { connectionId }, entry }): ListRow => {
+    children: entries.map(({ picture: { connectionId, nameCluster }, entry }): ListRow => {
       const state = journalState(entry);
       const task = taskOfEntry(connectionId, entry);
       const age = entry.at === null ? '' : `${formatAge(serverNowMs(connectionId) - entry.at * 1000)} ago`;
       const label = journalDeed({
         ...entry,
-        cluster: entry.cluster && nameCluster(connectionId, entry.cluster),
+        cluster: entry.cluster && nameCluster(entry.cluster),
       });
       const description = [state.label, `by ${nameOf(entry.actor)}`, age]
         .filter((part) => part !== '')

@@ -1,7 +1,6 @@
 import { formatAge, roughDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import type { ClusterNamer } from '../model/clusterNames.ts';
 import { stateView } from '../states/states.ts';
 import { nameOf } from './actorName.ts';
 import { allowanceOf, deletionState, needsMyDecision } from './deletionStates.ts';
@@ -28,7 +27,6 @@ export interface DeletionAddress {
 export function deletionRows(
   pictures: readonly DeskPicture[],
   serverNowMs: (connectionId: string) => number,
-  nameCluster: ClusterNamer = (_connectionId, key) => key,
 ): ListRow[] {
   const offered = pictures.filter(({ isOffered }) => isOffered !== false);
   const all = offered.flatMap((picture) =>
@@ -44,7 +42,7 @@ export function deletionRows(
     ...groups.flatMap(({ id, title, isOpen }) => {
       const rows = shown
         .filter(({ group }) => group === id)
-        .map((placed) => requestRow(placed, serverNowMs(placed.picture.connectionId), nameCluster));
+        .map((placed) => requestRow(placed, serverNowMs(placed.picture.connectionId)));
       return rows.length === 0 ? [] : [heading(id, title, isOpen, rows)];
     }),
     ...(shown.length === 0 && offered.some(({ readAtMs }) => readAtMs !== null)
@@ -174,10 +172,10 @@ function heading(id: GroupId, title: string, isOpen: boolean, children: readonly
   };
 }
 
-function requestRow({ picture, request }: Placed, nowMs: number, nameCluster: ClusterNamer): ListRow {
+function requestRow({ picture, request }: Placed, nowMs: number): ListRow {
   const state = deletionState(request);
   const guest = `${request.vmid} ${plainText(request.name ?? '', 60)}`.trim();
-  const cluster = plainText(nameCluster(picture.connectionId, request.cluster ?? ''), 60);
+  const cluster = plainText(picture.nameCluster(request.cluster ?? ''), 60);
   const age = request.created_at === null ? null : roughDuration(nowMs - request.created_at * 1000);
   const left = timeLeft(request, nowMs);
   const address: DeletionAddress = { connectionId: picture.connectionId, requestId: request.id };

@@ -33,7 +33,7 @@ export class RequestNews {
     return this.#settings.isOn('deletion') ? news : [];
   }
 
-  #newsOf({ connectionId, me, requests, readAtMs }: DeskPicture): Notice[] {
+  #newsOf({ connectionId, nameCluster, me, requests, readAtMs }: DeskPicture): Notice[] {
     if (me === null || readAtMs === null) return [];
     const before = this.#seen.get(connectionId);
     this.#seen.set(connectionId, {
@@ -54,6 +54,10 @@ export class RequestNews {
       ],
       holds: () => this.#seen.get(connectionId)?.states.get(request.id) === request.state,
     });
+    const shown = (request: DeletionRequest): DeletionRequest => ({
+      ...request,
+      cluster: request.cluster && nameCluster(request.cluster),
+    });
     const [first, ...others] = requests.filter(
       (request) => needsMyDecision(request) && !before.states.has(request.id),
     );
@@ -68,8 +72,8 @@ export class RequestNews {
       );
     });
     return [
-      ...(first === undefined ? [] : [tell(`${askedText(first)}${moreText(others.length)}`, first)]),
-      ...decided.map((request) => tell(decidedText(request), request)),
+      ...(first === undefined ? [] : [tell(`${askedText(shown(first))}${moreText(others.length)}`, first)]),
+      ...decided.map((request) => tell(decidedText(shown(request)), request)),
     ];
   }
 }

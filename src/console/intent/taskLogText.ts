@@ -54,14 +54,18 @@ export function taskOfRun(connectionId: string, run: IntentRun | null): TaskAddr
 /** Tasks of runs and requests, newest first. */
 export function knownTasks(picture: {
   readonly connectionId: string;
+  readonly nameCluster: (key: string) => string;
   readonly runs: readonly IntentRun[];
   readonly requests: readonly DeletionRequest[];
 }): KnownTask[] {
-  const { connectionId } = picture;
+  const { connectionId, nameCluster } = picture;
   const asked = picture.requests.flatMap((request) => {
     const address = taskOfRequest(connectionId, request);
     const verb = wordsOf(request).command.toLowerCase();
-    return address === null ? [] : [{ label: `${verb} ${guestLabel(request)}`, address }];
+    if (address === null) return [];
+    return [
+      { label: `${verb} ${guestLabel({ ...request, cluster: nameCluster(address.cluster) })}`, address },
+    ];
   });
   const applied = picture.runs.flatMap(({ cluster, results }) =>
     results.flatMap((item): KnownTask[] =>
@@ -69,7 +73,7 @@ export function knownTasks(picture: {
         ? []
         : [
             {
-              label: `${opWord(item.op)} ${changeLabel(item)} on ${plainText(cluster, 60)}`,
+              label: `${opWord(item.op)} ${changeLabel(item)} on ${plainText(nameCluster(cluster), 60)}`,
               address: { connectionId, cluster, upid: item.proxmox_upid },
             },
           ],
@@ -86,11 +90,11 @@ export function taskTitle(upid: string): string {
 }
 
 /** A task's log as a text: what it is and how it stands, then what it wrote. */
-export function taskLogText(log: TaskLog, connectionName: string): string {
+export function taskLogText(log: TaskLog, connectionName: string, clusterName: string): string {
   const at =
     log.read_at === null ? '' : `, read ${new Date(log.read_at * 1000).toISOString().slice(11, 19)} UTC`;
   const lines = [
-    `# Task ${plainText(log.upid ?? '', 255)} of ${plainText(log.cluster ?? 'an unknown cluster', 63)}, through ${plainText(connectionName, 60)}${at}.`,
+    `# Task ${plainText(log.upid ?? '', 255)} of ${plainText(clusterName, 80)}, through ${plainText(connectionName, 60)}${at}.`,
     `# ${standing(log)}`,
     '',
   ];

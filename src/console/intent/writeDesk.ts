@@ -10,12 +10,15 @@ import { intentSentence } from './intentErrors.ts';
 /** A connection that may have a write side. */
 export interface DeskConnection extends DeskServer {
   readonly intent: IntentClient;
+  readonly nameCluster: DeskPicture['nameCluster'];
 }
 
 /** What is known of one server's write side. Last known stays, with the reason why it is old. */
 export interface DeskPicture {
   readonly connectionId: string;
   readonly connectionName: string;
+  /** What a cluster of this server is called on screen, by its key. */
+  readonly nameCluster: (key: string) => string;
   readonly me: Me | null;
   readonly requests: readonly DeletionRequest[];
   readonly runs: readonly IntentRun[];
@@ -69,9 +72,9 @@ export class WriteDesk extends ServerDesk<DeskConnection, DeskPicture> {
     );
   }
 
-  protected override async read({ id, name, intent }: DeskConnection): Promise<void> {
+  protected override async read({ id, name, intent, nameCluster }: DeskConnection): Promise<void> {
     const before = this.known.get(id);
-    const start = { connectionId: id, connectionName: name };
+    const start = { connectionId: id, connectionName: name, nameCluster };
     try {
       const me = await intent.me();
       if (!me.intent_available) {

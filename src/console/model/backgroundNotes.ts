@@ -110,9 +110,10 @@ export class BackgroundNotes {
   }
 
   /** Returns whether this says something else than before. */
-  noteRights(connectionId: string, { connectionName, isOffered, me }: Rights): boolean {
+  noteRights(connectionId: string, { connectionName, nameCluster, isOffered, me }: Rights): boolean {
     const rights = {
       connectionName,
+      nameCluster,
       isOffered,
       me:
         me === null

@@ -18,9 +18,6 @@ export function clusterNameByKey(model: FleetModel, connectionId: string, key: s
   return entry === undefined ? key : clusterDisplayName(model, entry);
 }
 
-/** {@link clusterNameByKey} for those who have no model. */
-export type ClusterNamer = (connectionId: string, key: string) => string;
-
 function placeOf(model: FleetModel, entry: ClusterEntry): string[] {
   const isNamesake = ({ record, connection }: ClusterEntry): boolean =>
     record.name === entry.record.name && (connection.kind === 'demo') === (entry.connection.kind === 'demo');

@@ -36,14 +36,18 @@ export function operateRefusal(
       'notPermitted',
       `${rights.connectionName} only reads. Connect to an aggregator with a store.`,
     );
-  if (me === null) return null;
+  if (rights === undefined || me === null) return null;
   if (!me.permissions.includes(permission))
     return refusal(
       'notPermitted',
-      `Your key for ${rights?.connectionName} lacks the permission ${permission}. An administrator can give it.`,
+      `Your key for ${rights.connectionName} lacks the permission ${permission}. An administrator can give it.`,
     );
   if (me.writes_enabled === false || !me.writable_clusters.includes(cluster))
-    return { reason: 'writesOff', sentence: `Writes to ${cluster} are off.`, remedy: 'turnOnWrites' };
+    return {
+      reason: 'writesOff',
+      sentence: `Writes to ${rights.nameCluster(cluster)} are off.`,
+      remedy: 'turnOnWrites',
+    };
   return null;
 }
 

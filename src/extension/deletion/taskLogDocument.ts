@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import * as z from 'zod';
 import { intentSentence } from '../../console/intent/intentErrors.ts';
 import { type TaskAddress, taskLogText, taskTitle } from '../../console/intent/taskLogText.ts';
+import { clusterNameByKey } from '../../console/model/clusterNames.ts';
 import { taskLogScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 
@@ -31,7 +32,8 @@ export async function readTaskLog(services: Services, { query }: vscode.Uri): Pr
     return 'This connection is switched off. Switch it on, then open the log again.\n';
   const { intent, setting } = active;
   try {
-    return taskLogText(await intent.taskLog(address.cluster, address.upid), setting.name);
+    const log = await intent.taskLog(address.cluster, address.upid);
+    return taskLogText(log, setting.name, clusterNameByKey(services.model, setting.id, address.cluster));
   } catch (error) {
     return `${intentSentence(error, setting.name)}\n`;
   }

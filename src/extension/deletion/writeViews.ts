@@ -6,7 +6,7 @@ import { activityRows } from '../../console/intent/activityRows.ts';
 import { badgeText, decisionsWaiting, deletionRows } from '../../console/intent/deletionRows.ts';
 import { RequestNews } from '../../console/intent/requestNews.ts';
 import { WriteDesk } from '../../console/intent/writeDesk.ts';
-import { type ClusterNamer, clusterNameByKey } from '../../console/model/clusterNames.ts';
+import { clusterNameByKey } from '../../console/model/clusterNames.ts';
 import { noticeSettings } from '../notices/noticeSettings.ts';
 import { showNotice } from '../notices/showNotice.ts';
 import type { Services } from '../services.ts';
@@ -34,6 +34,7 @@ export class WriteViews implements Disposable {
             id: setting.id,
             name: setting.name,
             intent,
+            nameCluster: (key) => clusterNameByKey(services.model, setting.id, key),
             isLive: connection.state.kind === 'live' && connection.capabilities?.fleet === true,
           })),
       }),
@@ -41,8 +42,6 @@ export class WriteViews implements Disposable {
     this.comparisons = new ComparedRequests(this.desk);
     const serverNowMs = (connectionId: string): number =>
       systemClock.now() - services.model.clockOffsetMs(connectionId);
-    const nameCluster: ClusterNamer = (connectionId, key) =>
-      clusterNameByKey(services.model, connectionId, key);
     // With another key we are somebody else, and may see and do other things.
     this.#owned.add(
       services.secrets.onDidChange((connectionId) => void this.desk.identityChanged(connectionId)),
@@ -59,7 +58,7 @@ export class WriteViews implements Disposable {
     this.deletions = this.#owned.add(
       new ListView({
         viewId: 'proxbox.deletions',
-        rows: () => deletionRows(this.desk.pictures, serverNowMs, nameCluster),
+        rows: () => deletionRows(this.desk.pictures, serverNowMs),
         canSelectMany: true,
         onDidChangeVisibility: watching(),
       }),
@@ -67,7 +66,7 @@ export class WriteViews implements Disposable {
     this.activity = this.#owned.add(
       new ListView({
         viewId: 'proxbox.activity',
-        rows: () => activityRows(this.desk.pictures, serverNowMs, nameCluster),
+        rows: () => activityRows(this.desk.pictures, serverNowMs),
         canSelectMany: false,
         onDidChangeVisibility: watching(),
       }),

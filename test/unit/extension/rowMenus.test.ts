@@ -119,7 +119,12 @@ describe('the menu of a row shows what cannot be done now, and lets nobody press
   const off = (records: Partial<FleetRecords>, id: string, rights: object = {}): string => {
     const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
     const person = { ...me, permissions: [...me.permissions], ...rights };
-    model.setRights('demo', { connectionName: 'Office', isOffered: true, me: person });
+    model.setRights('demo', {
+      connectionName: 'Office',
+      nameCluster: (key: string) => key,
+      isOffered: true,
+      me: person,
+    });
     const values = [createFleetTree(model, clock).row(id)?.contextValue ?? '', menuWords(model, id)];
     const [inTree, onPage] = values.map((value, side) => {
       const verbs = Object.entries(verbWords).flatMap(([verb, { command }]) => {

@@ -51,7 +51,12 @@ describe('what an alarm offers beside what it tells', () => {
     const buttons = () =>
       alarmBanners(bench.model, bench.model.clusters())[0]?.buttons.map(({ label, off }) => [label, off]);
     const me = { permissions: [], writes_enabled: true, writable_clusters: [] };
-    bench.model.setRights('c0', { connectionName: 'Office', isOffered: true, me });
+    bench.model.setRights('c0', {
+      connectionName: 'Office',
+      nameCluster: (key: string) => key,
+      isOffered: true,
+      me,
+    });
     const why = 'Your key for Office lacks the permission operate_guests. An administrator can give it.';
     assert.deepEqual(buttons(), [
       ['Acknowledge', undefined],

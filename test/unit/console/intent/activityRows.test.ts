@@ -66,11 +66,7 @@ describe('rows of the Activity view', () => {
 
   it('name clusters as the tree does, in runs and in the journal', () => {
     const picture = pictureWith({ runs: [run()], entries: [{ ...entry(1, 1), cluster: 'prod' }] });
-    const [row, journal] = activityRows(
-      [picture],
-      () => nowMs,
-      (_id, key) => `${key} (demo)`,
-    );
+    const [row, journal] = activityRows([{ ...picture, nameCluster: (key) => `${key} (demo)` }], () => nowMs);
     assert.match(row?.label ?? '', / \(demo\), /);
     assert.match(journal?.children[0]?.label ?? '', /prod \(demo\)$/);
   });

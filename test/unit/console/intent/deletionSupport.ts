@@ -72,6 +72,7 @@ export function pictureWith(fields: Partial<DeskPicture> = {}): DeskPicture {
   return {
     connectionId: 'api',
     connectionName: 'prod-api',
+    nameCluster: (key: string) => key,
     me: meWith(),
     requests: [],
     runs: [],

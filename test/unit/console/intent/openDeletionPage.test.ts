@@ -42,7 +42,10 @@ describe('the page of a deletion request, open', () => {
         return Promise.resolve(deletionComparisonSchema.parse({ live: 'same', message: '', changes: [] }));
       },
     } as unknown as IntentClient;
-    desk = new WriteDesk({ clock, connections: () => [{ id: 'api', name: 'api', intent, isLive: true }] });
+    desk = new WriteDesk({
+      clock,
+      connections: () => [{ nameCluster: (key) => key, id: 'api', name: 'api', intent, isLive: true }],
+    });
     const opened = openDeletionPage(
       aboutDeletion(address),
       {

@@ -30,6 +30,18 @@ describe('news of deletion requests', () => {
     assert.deepEqual(look([requestWith()]), []);
   });
 
+  it('names the cluster as the tree does, so that a simulated one has its mark', () => {
+    const marked = (requests: readonly DeletionRequest[], me: Me) =>
+      news.look([pictureWith({ requests, me, nameCluster: (key) => `${key} (demo)` })])[0]?.text ?? '';
+    marked([], meWith());
+    assert.match(marked([requestWith()], meWith()), /delete prod \(demo\)\/vm 105/);
+    marked([ownRequest()], asMira);
+    assert.match(
+      marked([ownRequest({ state: 'approved', authorizer: 'tom' })], asMira),
+      /prod \(demo\)\/vm 105/,
+    );
+  });
+
   it('merges several that come at once', () => {
     look([]);
     const notices = look([requestWith(), requestWith({ id: 43 }), requestWith({ id: 44 })]);

@@ -41,27 +41,31 @@ const log = (fields: object) =>
 describe('the log of a task', () => {
   it('is a text with how the task stands first', () => {
     assert.equal(
-      taskLogText(log({}), 'prod-api'),
-      `# Task ${upid('69200000')} of lab, through prod-api, read 12:30:05 UTC.\n# It has ended: OK.\n\ncreate full clone of drive scsi0\nTASK OK\n`,
+      taskLogText(log({}), 'prod-api', 'lab (demo)'),
+      `# Task ${upid('69200000')} of lab (demo), through prod-api, read 12:30:05 UTC.\n# It has ended: OK.\n\ncreate full clone of drive scsi0\nTASK OK\n`,
     );
   });
 
   it('claims no end that was not reported', () => {
     for (const state of ['running', 'odd', undefined])
-      assert.doesNotMatch(taskLogText(log({ state, exit_status: null }), 'x'), /It has ended/, String(state));
-    assert.match(taskLogText(log({ exit_status: null }), 'x'), /ended without a status/);
-    assert.match(taskLogText({ ...log({}), state: 'unknown' }, 'x'), /not reported/);
+      assert.doesNotMatch(
+        taskLogText(log({ state, exit_status: null }), 'x', 'lab'),
+        /It has ended/,
+        String(state),
+      );
+    assert.match(taskLogText(log({ exit_status: null }), 'x', 'lab'), /ended without a status/);
+    assert.match(taskLogText({ ...log({}), state: 'unknown' }, 'x', 'lab'), /not reported/);
   });
 
   it('says which lines are missing', () => {
-    assert.match(taskLogText(log({ left_out: 'beginning' }), 'x'), /beginning is left out/);
-    assert.match(taskLogText(log({ left_out: 'end' }), 'x'), /more than could be read/);
-    assert.match(taskLogText(log({ left_out: 7 }), 'x'), /Whether lines are missing/);
-    assert.match(taskLogText(log({ lines: [] }), 'x'), /No output so far/);
+    assert.match(taskLogText(log({ left_out: 'beginning' }), 'x', 'lab'), /beginning is left out/);
+    assert.match(taskLogText(log({ left_out: 'end' }), 'x', 'lab'), /more than could be read/);
+    assert.match(taskLogText(log({ left_out: 7 }), 'x', 'lab'), /Whether lines are missing/);
+    assert.match(taskLogText(log({ lines: [] }), 'x', 'lab'), /No output so far/);
   });
 
   it('keeps control characters of a task out of the text', () => {
-    assert.ok(!taskLogText(log({ lines: ['a\u001b[31mb\u202ec'] }), 'x').includes('\u001b'));
+    assert.ok(!taskLogText(log({ lines: ['a\u001b[31mb\u202ec'] }), 'x', 'lab').includes('\u001b'));
   });
 
   it('is found by its cluster, whatever the key of that is', () => {
@@ -84,8 +88,10 @@ describe('the log of a task', () => {
   it('is offered newest first', () => {
     const runs = [run(['succeeded', upid('69200000')], ['succeeded', upid('69200010')])];
     assert.deepEqual(
-      knownTasks({ connectionId: 'c', runs, requests: [] }).map(({ label }) => label),
-      ['create vm 141 on lab', 'create vm 140 on lab'],
+      knownTasks({ nameCluster: (key) => `${key} (demo)`, connectionId: 'c', runs, requests: [] }).map(
+        ({ label }) => label,
+      ),
+      ['create vm 141 on lab (demo)', 'create vm 140 on lab (demo)'],
     );
   });
 
@@ -95,8 +101,10 @@ describe('the log of a task', () => {
       deletionRequestSchema.parse({ ...asked, id, action }),
     );
     assert.deepEqual(
-      knownTasks({ connectionId: 'c', runs: [], requests }).map(({ label }) => label),
-      ['roll back lab/vm 105', 'destroy lab/vm 105'],
+      knownTasks({ nameCluster: (key) => `${key} (demo)`, connectionId: 'c', runs: [], requests }).map(
+        ({ label }) => label,
+      ),
+      ['roll back lab (demo)/vm 105', 'destroy lab (demo)/vm 105'],
     );
   });
 

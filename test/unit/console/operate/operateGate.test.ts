@@ -12,6 +12,7 @@ const guest = guestSchema.parse({
 describe('whether guests can be operated', () => {
   const picture = (fields: object) => ({
     connectionName: 'Office',
+    nameCluster: (key: string) => key,
     isOffered: true,
     me: meSchema.parse({
       ...{ permissions: ['view', 'operate_guests'], writes_enabled: true, writable_clusters: ['lab'] },
@@ -31,6 +32,10 @@ describe('whether guests can be operated', () => {
       /lacks .* operate_guests/,
     );
     assert.match(operateRefusal({ ...picture({}), isOffered: false }, 'lab')?.sentence ?? '', /only reads/);
+    assert.equal(
+      operateRefusal({ ...picture({}), nameCluster: (key) => `${key} (demo)` }, 'prod')?.sentence,
+      'Writes to prod (demo) are off.',
+    );
     assert.equal(operateRefusal(undefined, 'lab'), null, 'the server knows');
   });
 

@@ -8,7 +8,14 @@ import { buildCluster, buildFleet, buildGuest } from '../../../support/fleetBuil
 import { openModel } from '../support.ts';
 
 const picture = (fields: object = {}): DeskPicture => ({
-  ...{ connectionId: 'demo', connectionName: 'Office', isOffered: true, readAtMs: 0, failure: null },
+  ...{
+    connectionId: 'demo',
+    connectionName: 'Office',
+    nameCluster: (key: string) => key,
+    isOffered: true,
+    readAtMs: 0,
+    failure: null,
+  },
   ...{ requests: [], runs: [], entries: [] },
   me: meSchema.parse({
     ...{
