@@ -15,7 +15,10 @@ function drawButton(
   isSaid: boolean,
 ): TemplateResult {
   return html`<span class="action" title=${off ?? nothing}><vscode-button class=${isDanger === true ? 'danger' : nothing} appearance=${isMain === true || isDanger === true ? 'primary' : 'secondary'} ?disabled=${off !== null}
-    aria-expanded=${isExpanded ?? nothing} aria-label=${off === null ? label : `${label} off: ${off}`} @click=${() => {
-      if (off === null) act(action);
+    aria-expanded=${isExpanded ?? nothing} aria-label=${off === null ? label : `${label} off: ${off}`} @click=${({
+      detail: clicks,
+    }: MouseEvent) => {
+      // A double click is one wish, and its second half may hit another button that has taken the place.
+      if (off === null && clicks < 2) act(action);
     }}>${label}</vscode-button>${off === null || isSaid ? nothing : html`<span class="reason">${off}</span>`}</span>`;
 }

@@ -30,17 +30,29 @@ export function showError<Button extends string>(
   return vscode.window.showErrorMessage(messageText(text), ...buttons);
 }
 
-/** Asks in a modal dialog; `undefined` when it was closed without a choice. */
-export function askModal<Button extends string>(
+const openQuestions = new Set<string>();
+
+/**
+ * Asks in a modal dialog; `undefined` when it was closed without a choice, or is open already: the editor runs a command twice on a
+ * double click, and would ask again right after the answer.
+ */
+export async function askModal<Button extends string>(
   text: string,
   detail: string,
   ...buttons: readonly Button[]
-): Thenable<Button | undefined> {
-  return vscode.window.showWarningMessage(
-    messageText(text),
-    { modal: true, detail: messageText(detail) },
-    ...buttons,
-  );
+): Promise<Button | undefined> {
+  const question = `${text}\n${detail}`;
+  if (openQuestions.has(question)) return undefined;
+  openQuestions.add(question);
+  try {
+    return await vscode.window.showWarningMessage(
+      messageText(text),
+      { modal: true, detail: messageText(detail) },
+      ...buttons,
+    );
+  } finally {
+    openQuestions.delete(question);
+  }
 }
 
 /** Runs a task under a progress notification. */

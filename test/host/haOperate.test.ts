@@ -90,4 +90,38 @@ describe('orders from rows and alarms in a real extension host', () => {
     assert.equal(said[1], 'vm 104 cad-licence: HA has it started.\n');
     assert.equal(world().guests.get(104)?.status, 'running');
   });
+
+  it('asks once on a double click, and leaves a guest alone that was recovered while it asked', async () => {
+    const id = 'ha:ha.lab/vm:101';
+    const force = async (crmState: 'error' | 'started'): Promise<void> => {
+      simulated.simulator.world.command('lab', (behaviour, nowMs) =>
+        behaviour.setHaResource('vm:101', { crmState }, nowMs),
+      );
+      await eventually(crmState, () => parts.services.model.resource(id)?.state === crmState || undefined);
+    };
+    await force('error');
+    const said: unknown[] = [];
+    let ended = 0;
+    const answer = async (text: unknown): Promise<string> => {
+      said.push(text);
+      await eventually('the second click to end or to ask', () => ended > 0 || said.length > 1 || undefined);
+      await force('started');
+      return 'Recover';
+    };
+    const click = async (): Promise<void> => {
+      await vscode.commands.executeCommand('proxbox.ha.recover', id);
+      ended += 1;
+    };
+    await answering('showWarningMessage', answer, () =>
+      answering(
+        'showErrorMessage',
+        (text) => void said.push(text),
+        () => Promise.all([click(), click()]),
+      ),
+    );
+    assert.deepEqual(said, [
+      'Recover vm 101 web-1?',
+      'vm 101 web-1: no longer in error, so nothing was done.',
+    ]);
+  });
 });

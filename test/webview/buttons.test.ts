@@ -53,6 +53,16 @@ describe('buttons of a page', function () {
     assert.deepEqual(widths, []);
   });
 
+  it('act once on a double click, and on each press of a key', async () => {
+    await shown.show(page([button('Reboot')]), 0);
+    const before = (await shown.sent()).length;
+    await shown.page.getByText('Reboot').dblclick();
+    assert.equal((await shown.sent()).length - before, 1);
+    await shown.page.keyboard.press('Enter');
+    await shown.page.keyboard.press('Enter');
+    assert.equal((await shown.sent()).length - before, 3);
+  });
+
   it('that are off say why: once for neighbours, and to whoever points at one or listens', async () => {
     await shown.show(
       page([

@@ -4,6 +4,7 @@ import { intentSentence } from '../../../console/intent/intentErrors.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
 import { taskAt } from '../../../console/intent/taskLogText.ts';
 import { clusterDisplayName } from '../../../console/model/clusterNames.ts';
+import type { FleetModel } from '../../../console/model/fleetModel.ts';
 import { operateConfirmation } from '../../../console/operate/operateConfirmation.ts';
 import {
   type FailedResource,
@@ -38,13 +39,9 @@ const atOnce = 4;
 export async function recoverResources(views: WriteViews, guestIds: readonly string[]): Promise<void> {
   const { model } = views.services;
   const [clusterId] = guestIds.flatMap((id) => model.clusterIdOf(id) ?? []);
-  const found = guestIds.flatMap((id): InError[] => {
-    const guest = model.guest(id);
-    const resource = model.resource(model.resourceIdOf(id) ?? '');
-    return guest === undefined || resource?.state !== 'error' || model.clusterIdOf(id) !== clusterId
-      ? []
-      : [{ guest, resource }];
-  });
+  const found = guestIds
+    .filter((id) => model.clusterIdOf(id) === clusterId)
+    .flatMap((id) => inError(model, id) ?? []);
   const [first] = found;
   if (first === undefined || clusterId === undefined)
     throw new OperatorError(nothingToRecover(guestIds.flatMap((id) => model.resource(id) ?? [])));
@@ -66,14 +63,23 @@ export async function recoverResources(views: WriteViews, guestIds: readonly str
   if (choice === openLog && task !== null)
     await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskAt(clusterId, task.upid));
   if (choice !== recover || !(await mayStop(views, clusterId, found))) return;
+  // The question may have been open for long, and recovering shuts down a guest that somebody has brought back meanwhile.
+  const left = found.filter(({ guest }) => inError(model, model.guestId(clusterId, guest.vmid)) !== null);
+  if (left.length === 0) throw new OperatorError(`${whom}: no longer in error, so nothing was done.`);
   await followOperation(views, {
     connection,
     cluster,
-    steps: found.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
+    steps: left.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
     doing: 'Recovering',
     whom,
     isCancellable: found.length > 1,
   });
+}
+
+function inError(model: FleetModel, guestId: string): InError | null {
+  const guest = model.guest(guestId);
+  const resource = model.resource(model.resourceIdOf(guestId) ?? '');
+  return guest === undefined || resource?.state !== 'error' ? null : { guest, resource };
 }
 
 /** On protected clusters, guests that run all the same are shut down only for somebody who says so. */
