@@ -27,6 +27,8 @@ export abstract class ServerDesk<
   protected readonly known = new Map<string, Picture>();
   protected readonly reading: RepeatedReading;
   readonly #connections: DeskOptions<Server>['connections'];
+  /** Ids of the servers that the last reading asked. */
+  #asked: ReadonlySet<string> = new Set();
   readonly #changed = new Emitter<void>();
   readonly onDidChange: Event<void> = this.#changed.event;
 
@@ -63,6 +65,11 @@ export abstract class ServerDesk<
     return this.reading.refresh();
   }
 
+  /** Reads at once when a server answers that did not at the last reading, instead of after the pause. */
+  connectionsChanged(): void {
+    if (this.#connections().some(({ id, isLive }) => isLive && !this.#asked.has(id))) void this.refresh();
+  }
+
   dispose(): void {
     this.reading.dispose();
     this.#changed.dispose();
@@ -91,7 +98,9 @@ export abstract class ServerDesk<
           failure: `${name} cannot be read now; this is the last known state.`,
         });
     }
-    await Promise.all(connections.filter(({ isLive }) => isLive).map((connection) => this.read(connection)));
+    const live = connections.filter(({ isLive }) => isLive);
+    this.#asked = new Set(live.map(({ id }) => id));
+    await Promise.all(live.map((connection) => this.read(connection)));
     this.announce();
   }
 }

@@ -72,6 +72,11 @@ export class WriteViews implements Disposable {
       }),
     );
     this.#owned.add(this.desk.onDidChange(() => this.#draw()));
+    this.#owned.add(
+      services.model.onDidChange(({ connections }) => {
+        if (connections.size > 0) this.desk.connectionsChanged();
+      }),
+    );
     void this.desk.refresh();
   }
 

@@ -74,6 +74,18 @@ describe('the desk that reads the write side', () => {
     assert.match(desk.picture('api')?.failure ?? '', /cannot be read now; this is the last known state/);
   });
 
+  it('reads a server as soon as it answers, as after a reload that restores a page first', async () => {
+    server.isLive = false;
+    await desk.refresh();
+    server.isLive = true;
+    desk.connectionsChanged();
+    await settle();
+    assert.equal(desk.picture('api')?.isOffered, true);
+    desk.connectionsChanged();
+    await settle();
+    assert.equal(server.asked, 1);
+  });
+
   it('keeps the last picture with the reason when a reading fails', async () => {
     server.requests = [requestWith()];
     await desk.refresh();
