@@ -96,14 +96,14 @@ export function runState(run: IntentRun, sinceMs: number | null = null): StateVi
   if (run.state === 'queued') return stateView('queued', 'busy', 'clock', 'It starts soon.');
   if (run.state === 'running' && run.is_paused)
     return stateView(
-      `${ended} of ${total} · paused`,
+      `paused · ${ended} of ${total}`,
       'held',
       'debug-pause',
       'No further change starts until somebody resumes it.',
       'Resume or cancel it.',
     );
   if (run.state === 'running')
-    return stateView(`${ended} of ${total} · running`, 'busy', 'sync', 'It is being applied.', null, sinceMs);
+    return stateView(`running · ${ended} of ${total}`, 'busy', 'sync', 'It is being applied.', null, sinceMs);
   if (run.state === 'unknown') return notReportedState('The server did not report the state of this run.');
   const good = run.results.filter(isItemGood).length;
   switch (run.overall) {

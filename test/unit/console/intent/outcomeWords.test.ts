@@ -3,6 +3,7 @@ import { deletionState, endSentence } from '../../../../src/console/intent/delet
 import { journalState } from '../../../../src/console/intent/journalStates.ts';
 import { runSentence } from '../../../../src/console/intent/runSection.ts';
 import { runItemState, runState } from '../../../../src/console/intent/runStates.ts';
+import { stateText } from '../../../../src/console/states/states.ts';
 import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
 import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
@@ -32,6 +33,11 @@ describe('words for the outcome of a change', () => {
       for (const result of picture.results) assert.equal(runItemState(result).label, item);
       assert.equal(runState(picture).label, whole);
     });
+
+  it('keep the time of a run apart from its count', () => {
+    const state = runState({ ...run('done'), state: 'running' });
+    assert.equal(stateText({ ...state, sinceMs: 0 }, 30_000), 'running 30 s · 1 of 1');
+  });
 
   it('are those of the journal as well', () => {
     const labelOf = (result: string, outcome?: unknown) =>
