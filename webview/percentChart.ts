@@ -1,11 +1,16 @@
 import { html, type TemplateResult } from 'lit';
 import uPlot from 'uplot';
+import { clockText, dayText } from '../src/base/clockText.ts';
 import type { ChartBlock } from '../src/contract/page.ts';
 import 'uplot/dist/uPlot.min.css';
 
 const heightPx = 130;
 
-const clock = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-digit', hour12: false });
+/** Midnight is marked by its day, or a week would read 00:00 seven times. */
+function markText(timeS: number): string {
+  const time = clockText(timeS * 1000);
+  return time === '00:00' ? dayText(timeS * 1000) : time;
+}
 
 /** Colours of the first and second figure; the second is dashed as well, to be told apart in grey. */
 const colors = ['--vscode-charts-blue', '--vscode-charts-purple'];
@@ -65,10 +70,7 @@ export class PercentChart extends HTMLElement {
       legend: { show: false },
       scales: { y: { range: [0, 100] } },
       axes: [
-        {
-          ...axis,
-          values: (_plot: uPlot, times: number[]) => times.map((timeS) => clock.format(timeS * 1000)),
-        },
+        { ...axis, values: (_plot, times) => times.map(markText) },
         { ...axis, size: 56, values: (_plot, values) => values.map((value) => `${value} %`) },
       ],
       series: [

@@ -135,6 +135,24 @@ describe('pages of what operators look for in a browser', function () {
         page.dispose();
       });
 
+  it('a chart over days names them', async () => {
+    await shown.page.evaluate(() => {
+      const { prototype } = CanvasRenderingContext2D;
+      const { fillText } = prototype;
+      prototype.fillText = function (text, ...place) {
+        this.canvas.title += `${text};`;
+        fillText.call(this, text, ...place);
+      };
+    });
+    const page = await open('storage');
+    await shown.page.setViewportSize({ width: 1100, height: 800 });
+    await shown.show(page.build(builtAtMs), builtAtMs);
+    const drawn = (await shown.page.locator('canvas[title]').getAttribute('title')) ?? '';
+    assert.match(drawn, /\b\d+ [A-Z][a-z]{2};/);
+    assert.doesNotMatch(drawn, /00:00/);
+    page.dispose();
+  });
+
   it('failed tasks hand over whose log is wanted', async () => {
     const page = await open('failedTasks');
     await shown.page.setViewportSize({ width: 1280, height: 800 });
