@@ -17,19 +17,22 @@ const wholeKinds: ReadonlySet<AlarmKind> = new Set(['quorumLost', 'splitView', '
 /**
  * What is wrong with these clusters, loudest first, as a page begins; one calm line when nothing is.
  *
- * @param guestId for the page of one guest: only what concerns it, and no line when nothing does.
+ * @param ownId for the page of one guest or storage: only what concerns it, and no line when nothing does.
  */
 export function alarmBanners(
   model: FleetModel,
   clusters: readonly ClusterEntry[],
-  guestId: string | null = null,
+  ownId: string | null = null,
 ): Banner[] {
   const alarms = shownAlarms(model, clusters);
-  if (guestId !== null)
+  if (ownId !== null)
     return reasonsOnce(
       alarms
-        .filter(({ kind, guests }) => wholeKinds.has(kind) || guests.some(({ id }) => id === guestId))
-        .map((alarm) => alarmBanner(model, alarm)),
+        .filter(
+          ({ kind, about, guests }) =>
+            wholeKinds.has(kind) || about === ownId || guests.some(({ id }) => id === ownId),
+        )
+        .map((alarm) => alarmBanner(model, withoutWayTo(alarm, ownId))),
     );
   const news = alarms.filter((alarm) => !isStanding(alarm));
   const standing = standingBanner(model, alarms.filter(isStanding), clusters.length > 1);
@@ -67,6 +70,14 @@ function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alar
     split.has(clusterId) &&
     model.clusterEntry(clusterId ?? '')?.record.quorum.views.some(({ node }) => node === subject) === true;
   return alarms.filter((alarm) => !isCutOff(alarm));
+}
+
+/** A button that opens the page on which it stands would do nothing. */
+function withoutWayTo(alarm: Alarm, id: string): Alarm {
+  return {
+    ...alarm,
+    actions: alarm.actions.filter(({ action }) => action.kind !== 'open' || action.id !== id),
+  };
 }
 
 /** Why buttons are off is said in the first banner that has such a one. */

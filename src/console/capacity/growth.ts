@@ -35,7 +35,7 @@ export function growthText(
   if (Math.abs(perDay) <= enough) return 'hardly changes';
   if (perDay < 0) return `shrinks by ${formatBytes(-perDay)} a day`;
   const leftDays = usedBytes === null || totalBytes === null ? null : (totalBytes - usedBytes) / perDay;
-  const full =
-    leftDays === null || leftDays > 365 ? '' : `, full in about ${plural(Math.round(leftDays), 'day')}`;
-  return `grows by ${formatBytes(perDay)} a day${full}`;
+  const grows = `grows by ${formatBytes(perDay)} a day`;
+  if (leftDays === null || leftDays <= 0 || leftDays > 365) return grows;
+  return `${grows}, full ${leftDays < 1 ? 'within a day' : `in about ${plural(Math.round(leftDays), 'day')}`}`;
 }

@@ -5,6 +5,7 @@ import type { StorageDetail } from '../../contract/model/storageDetail.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { routes } from '../../contract/routes.ts';
+import { alarmBanners } from '../alarms/alarmBanners.ts';
 import { ofProxmox } from '../guest/guestDetailParts.ts';
 import { clusterDisplayName } from '../model/clusterNames.ts';
 import type { ClusterEntry } from '../model/fleetModel.ts';
@@ -50,7 +51,8 @@ class StoragePage extends BasePage implements ConsolePage {
     );
     this.owned.add(
       model.onDidChange(({ changed, removed, ticked }) => {
-        if (ticked || changed.has(storageId) || removed.has(storageId)) this.changed.fire();
+        const isTouched = changed.has(storageId) || changed.has(this.#entry?.id ?? '');
+        if (ticked || isTouched || removed.has(storageId)) this.changed.fire();
       }),
     );
   }
@@ -63,12 +65,12 @@ class StoragePage extends BasePage implements ConsolePage {
     const entry = this.#entry;
     const { value: detail, error } = this.#reading;
     return {
-      tab: label,
+      tab: entry === undefined ? label : `${label} in ${clusterDisplayName(model, entry)}`,
       title: label,
       subtitle: entry === undefined ? 'storage' : `storage of ${clusterDisplayName(model, entry)}`,
       state: [{ state: model.state(this.about) ?? notReportedState('The cluster reports no such storage.') }],
       buttons: [ownButton('refresh', 'Refresh')],
-      banners: [],
+      banners: entry === undefined ? [] : alarmBanners(model, [entry], this.about),
       summary: '',
       blocks: [
         { id: 'facts', kind: 'facts', facts: this.#facts(detail) },

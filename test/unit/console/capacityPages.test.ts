@@ -118,8 +118,26 @@ describe('the page of a storage', () => {
     assert.equal(text(20 * gib), 'grows by 20 GiB a day, full in about 20 days');
     assert.equal(text(gib / 2), 'grows by 512 MiB a day');
     assert.equal(text(-30 * gib), 'shrinks by 30 GiB a day');
+    assert.equal(
+      growthText(points(20 * gib), 995 * gib, 1000 * gib),
+      'grows by 20 GiB a day, full within a day',
+    );
+    assert.equal(growthText(points(20 * gib), 1000 * gib, 1000 * gib), 'grows by 20 GiB a day');
     assert.equal(text(0), 'hardly changes');
     assert.equal(growthText([], 1, 2), 'not reported');
+  });
+
+  it('begins with its own alarm, without a button that leads to itself', () => {
+    const storages = ['local-lvm', 'local'].map((name) => buildStorage(name, { usedRatio: 1 }));
+    const bench = openModel({ demo: { ...buildFleet('prod'), storages } });
+    const page = open('storage:demo.prod/local-lvm@pve1', bench);
+    const { tab, banners } = page.build(builtAtMs);
+    assert.equal(tab, 'local-lvm on pve1 in prod');
+    assert.equal(banners.length, 1);
+    assert.match(banners[0]?.what ?? '', /^storage local-lvm on pve1 100 % full/);
+    assert.match(banners[0]?.next ?? '', /^Free space/);
+    assert.ok(!banners[0]?.buttons.some(({ action }) => action.kind === 'open'));
+    page.dispose();
   });
 
   it('shows use, thin pool, growth and the guests that lie there, and reads on until all were looked at', async () => {
