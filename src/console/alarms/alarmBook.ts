@@ -21,7 +21,6 @@ const countedKinds: ReadonlySet<AlarmKind> = new Set([
   'resourceStuck',
   'guestHalted',
   'guestOff',
-  'nodeExhausted',
 ]);
 
 /** Load that lasts shorter is a peak, and no alarm; milliseconds. */
@@ -119,7 +118,7 @@ export class AlarmBook {
     }
   }
 
-  /** Without load that may be over in a moment. */
+  /** Without load that may be over in a moment; load that lasts counts from when it began. */
   #lasting(clusterId: string, found: readonly Alarm[]): Alarm[] {
     const before = this.#peaks.get(clusterId);
     const nowMs = this.#clock.now();
@@ -129,7 +128,11 @@ export class AlarmBook {
         .map(({ id }) => [id, Math.min(before?.get(id) ?? nowMs, nowMs)]),
     );
     this.#peaks.set(clusterId, peaks);
-    return found.filter(({ id }) => nowMs - (peaks.get(id) ?? 0) >= peakMs);
+    return found.flatMap((alarm) => {
+      const sinceMs = peaks.get(alarm.id);
+      if (sinceMs === undefined) return [alarm];
+      return nowMs - sinceMs >= peakMs ? [{ ...alarm, sinceMs }] : [];
+    });
   }
 
   /** Losing sight of a cluster heals nothing, so that alarm says what was failing there. */

@@ -90,7 +90,11 @@ export function loadAlarms({ source, entry }: ClusterScene): Alarm[] {
     const memory = memoryBytes === null || !maxMemoryBytes ? null : memoryBytes / maxMemoryBytes;
     const isMemory = memory !== null && memory >= exhaustedRatio;
     if (!isMemory && (cpuRatio === null || cpuRatio < exhaustedRatio)) return [];
-    const guests = index.guestsOn(node.name).size;
+    const guests = [...index.guestsOn(node.name)].flatMap((guestId) => {
+      const guest = source.guest(guestId);
+      if (guest === undefined || guest.template || guest.status === 'stopped') return [];
+      return { id: guestId, label: namesOf(guest).label };
+    });
     return [
       clusterAlarm(entry, {
         kind: 'nodeExhausted',
@@ -100,7 +104,8 @@ export function loadAlarms({ source, entry }: ClusterScene): Alarm[] {
         subject: nameText(node.name),
         // Without its figure, which would be news with every reading.
         what: isMemory ? 'out of memory' : 'out of CPU',
-        cost: `${plural(guests, 'guest')} on it`,
+        cost: `${plural(guests.length, 'guest')} on it`,
+        guests: guests.sort(byNumber),
         meaning: isMemory
           ? 'The kernel ends guests when no memory is left.'
           : 'Guests there are slow, and HA may take the node for dead when its daemons get no time.',

@@ -108,11 +108,19 @@ describe('alarms of what runs full', () => {
     await pass(buildNode('pve2'), 1);
     await pass(full, 1);
     assert.doesNotMatch(bench.news().join(), /out of memory/);
+    await bench.change(
+      {},
+      { guests: [buildGuest(300, { node: 'pve2', status: 'stopped', haManaged: 'notManaged' })] },
+    );
     await pass(full, 2);
-    assert.match(bench.news()[0] ?? '', /^pve2 out of memory \d+ s · 1 guest on it$/);
+    assert.match(bench.news()[0] ?? '', /^pve2 out of memory 2 min \d+ s · 1 guest on it$/);
+    assert.deepEqual(
+      bench.alarms()[0]?.guests.map(({ label }) => label),
+      ['104 web-2'],
+    );
     bench.clock.set(-3_600_000);
     await pass(full, 3);
-    assert.match(bench.news()[0] ?? '', /^pve2 out of memory \d+ s · 1 guest on it$/);
+    assert.match(bench.news()[0] ?? '', /^pve2 out of memory 2 min \d+ s · 1 guest on it$/);
     bench.close();
   });
 });
