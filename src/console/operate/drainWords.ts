@@ -31,7 +31,7 @@ export function drainLines({ steps, stopped }: DrainPlan): string[] {
     ...(shut.length === 0
       ? []
       : [
-          `${plural(shut.length, 'guest')} cannot and ${shut.length === 1 ? 'is' : 'are'} shut down:`,
+          `${plural(shut.length, 'guest')} cannot move and ${shut.length === 1 ? 'is' : 'are'} shut down:`,
           ...withReasons(shut),
         ]),
     ...(unknown.length === 0

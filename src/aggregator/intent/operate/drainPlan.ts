@@ -146,14 +146,7 @@ class Places {
     const [best] = open;
     if (best === undefined)
       return {
-        reason:
-          targets.length === 0
-            ? 'there is no other node'
-            : targets
-                .map(
-                  ({ node, obstacle: against }) => `${node} ${against ?? 'has a guest that HA keeps apart'}`,
-                )
-                .join(', '),
+        reason: targets.length === 0 ? 'there is no other node' : obstaclesText(targets),
       };
     if (best.memoryFreeAfterBytes !== null && free(best.node, best.memoryFreeAfterBytes) < 0)
       return { reason: 'no node has enough memory left' };
@@ -175,4 +168,18 @@ class Places {
       .map((member) => this.#nodeOf.get(member))
       .filter((node) => node !== undefined);
   }
+}
+
+/** Why no node takes a guest; each reason is said once, however many nodes it holds for. */
+function obstaclesText(targets: Migration['targets']): string {
+  const nodes = new Map<string, string[]>();
+  for (const { node, obstacle } of targets) {
+    const why = obstacle ?? 'has a guest that HA keeps apart';
+    nodes.set(why, [...(nodes.get(why) ?? []), node]);
+  }
+  return [...nodes]
+    .map(([why, [first, ...others]]) =>
+      others.length === 0 ? `${first} ${why}` : `${first} ${why} (the same for ${others.join(', ')})`,
+    )
+    .join('; ');
 }

@@ -33,6 +33,22 @@ describe('the plan of a drain', () => {
     assert.equal(cluster.gets.length - asked.length, 3);
   });
 
+  it('says a reason once, however many nodes it holds for', async () => {
+    const cluster = three();
+    const nodes = ['pve1', 'pve2', 'pve3', 'pve4'];
+    cluster.set('/cluster/status', [
+      { type: 'cluster', name: 'lab', quorate: 1, nodes: 4 },
+      ...nodes.map((name) => ({ type: 'node', name, online: Number(name !== 'pve3') })),
+    ]);
+    const lacking = { unavailable_storages: ['fast'] };
+    cluster.set('/nodes/pve1/qemu/107/migrate', {
+      ...free,
+      not_allowed_nodes: { pve2: lacking, pve4: lacking },
+    });
+    const plan = await planDrain(cluster.api, 'pve1', new FakeClock());
+    assert.equal(plan?.steps.at(-1)?.reason, 'pve2 has no storage fast (the same for pve4); pve3 is offline');
+  });
+
   it('shuts nothing down because an answer was lost: it asks again, and then leaves the guest to a person', async () => {
     const cluster = three();
     const clock = new FakeClock();

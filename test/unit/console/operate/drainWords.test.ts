@@ -25,7 +25,7 @@ describe('draining a node', () => {
     assert.deepEqual(drainLines(plan), [
       '2 guests move: 1 to pve2, 1 to pve3.',
       '1 guest is moved by HA once the node is in maintenance, which Proxmox offers in its shell only.',
-      '1 guest cannot and is shut down:',
+      '1 guest cannot move and is shut down:',
       '    ct 201 dongle: Guest 201 uses usb0 of its node.',
       'Of 1 guest it is not known where it can go. You decide next:',
       '    ct 202 silent: pve1:8006: no answer',
