@@ -33,7 +33,7 @@ export function backupAlarms(scene: ClusterScene): Alarm[] {
       nextStep: 'Read the log of the task, then repeat the backup.',
       guests: hasFailed ? guests : [],
       actions: [
-        { label: 'Open Log', action: { kind: 'taskLog', id: entry.id, upid } },
+        { label: 'Open Task Log', action: { kind: 'taskLog', id: entry.id, upid } },
         { label: 'Timeline', action: { kind: 'timeline', id: entry.id } },
         ...((vmid === null && backup.guests === null) || guest === undefined
           ? []

@@ -32,7 +32,7 @@ describe('notices of what fails overnight', () => {
     assert.deepEqual(
       buttons.filter(([label]) => label !== 'Open HA Status'),
       [
-        ['Open Log', { connectionId: 'c0', cluster: 'prod', upid }],
+        ['Open Task Log', { connectionId: 'c0', cluster: 'prod', upid }],
         ['Open Storage', 'storage:c0.prod/local-lvm@pve1'],
       ],
     );
