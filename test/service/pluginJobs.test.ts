@@ -59,13 +59,56 @@ describe('a job of the plugin that NetBox lists', function () {
     return changes.map(({ kind, object }) => `${kind} ${object}`);
   };
 
-  it('takes at most 60 requests for three clusters, and one more than an update by hand when nothing has changed', async () => {
+  it('takes at most 60 requests for three clusters, and 25 each time when nothing has changed', async () => {
     await start(['prod', 'lab', 'edge']);
     listJob(netbox);
     const first = await methodsOf(runJob);
     assert.ok(first.length <= 60, `${first.length} requests`);
     assert.deepEqual(await leftToWrite(), []);
-    assert.deepEqual(await methodsOf(runJob), Array(26).fill('GET'));
+    assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
+    assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
+  });
+
+  describe('that begins as the full update before it', () => {
+    const coresOf = async (name: string): Promise<unknown> => (await netbox.named(vms, name)).vcpus;
+    /** A machine of the last cluster, changed in NetBox. */
+    let changed: string;
+    let first: string;
+
+    beforeEach(async () => {
+      await start();
+      listJob(netbox);
+      await runJob();
+      const [firstName = '', lastName] = Object.keys(ids);
+      first = firstName;
+      const machine = (await netbox.all(vms)).find((vm) =>
+        JSON.stringify(vm.custom_fields).includes(`"${lastName}/`),
+      );
+      changed = String(machine?.name);
+      await netbox.change(vms, Number(machine?.id), { vcpus: 99 });
+    });
+
+    it('is compared once and written', async () => {
+      const before = standIn.requests.length;
+      await runJob();
+      const lists = standIn.requests.slice(before).filter(({ path }) => path === '/virtualization/clusters/');
+      assert.equal(lists.length, 1);
+      assert.notEqual(await coresOf(changed), 99);
+    });
+
+    it('writes nothing of other clusters when it turns out to be for the first alone', async () => {
+      standIn.tables.jobs.length = 0;
+      listJob(netbox, { proxmox_endpoint_ids: [String(ids[first])] });
+      assert.ok([...(await runJob([first])).values()].every(({ ok }) => ok));
+      assert.equal(await coresOf(changed), 99);
+    });
+
+    it('writes nothing of other stages when it turns out to be for the first alone', async () => {
+      standIn.tables.jobs.length = 0;
+      listJob(netbox, { sync_types: ['devices'] });
+      await runJob(Object.keys(ids), ['devices']);
+      assert.equal(await coresOf(changed), 99);
+    });
   });
 
   it('tells each stage what was written of it, and what NetBox has refused', async () => {

@@ -11,6 +11,14 @@ export interface JobScope {
   readonly stages: readonly StageName[];
 }
 
+/** The scope of a job that leaves nothing out. */
+export function fullUpdateOf({ registered }: Pick<StageRequest, 'registered'>): JobScope {
+  return {
+    clusters: [...registered].flatMap(([key, id]) => (id === null ? [] : key)),
+    stages: stageOrder,
+  };
+}
+
 /** A job of the plugin in `/core/jobs/`. An empty list of endpoints means all. */
 const jobSchema = z.object({
   status: z.object({ value: z.literal('running') }),

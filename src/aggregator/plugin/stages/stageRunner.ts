@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
@@ -9,13 +10,13 @@ import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNe
 import { confirmGone } from '../../netbox/goneGuests.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
-import { UnreadChoices } from '../../netbox/pluginEndpoints.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
+import { type ComparedJob, compareJob } from './comparedJob.ts';
 import { GoneNotices, type GoneOfCluster, markedText, unmarkedOf } from './goneNotices.ts';
 import { type HeldNetBox, JobHold } from './jobHold.ts';
-import { type JobScope, readRunningJob } from './runningJob.ts';
+import { fullUpdateOf, type JobScope, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { ClusterFailure, type StageRequest } from './stageRequest.ts';
 import { resultOf, sumOf, warningsOf, whyMissing } from './stageResult.ts';
@@ -42,6 +43,8 @@ interface JobMemory {
   /** Left out until NetBox was asked; `null` when it does not tell. */
   scope?: JobScope | null;
   written: WrittenJob | null;
+  /** Key of its first cluster, where it is about all clusters and stages. */
+  fullUpdateBeganWith?: string;
   /** Of clusters that are written stage by stage, by what was compared, and how. */
   readonly comparisons: Map<string, Comparison>;
   /** By cluster, as its last comparison has found. */
@@ -66,6 +69,8 @@ export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
   readonly #hold: JobHold<JobMemory>;
   readonly #notices = new GoneNotices();
+  /** Of the last job, where that has run to its end. */
+  #fullUpdateBeganWith: string | null = null;
   #wroteAtMs: number | null = null;
   #toldAtMs: number | null = null;
 
@@ -111,6 +116,7 @@ export class StageRunner implements Disposable {
       const { scope, ended } = held.memory;
       if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
       const isOver = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
+      if (isOver) this.#fullUpdateBeganWith = held.memory.fullUpdateBeganWith ?? null;
       mayGoOn = !isOver && (choice?.object ?? null) === null;
       return sumOf([result, ...ofGone]);
     } catch (error) {
@@ -128,47 +134,31 @@ export class StageRunner implements Disposable {
 
   /** `null` when the stage is to be written by itself. */
   async #shareOfJob(turn: Turn): Promise<StageResult | null> {
-    const { client, memory, request } = turn;
-    if (memory.scope === undefined) {
-      memory.scope = await readRunningJob(client, request);
-      try {
-        if (memory.scope !== null) memory.written = await this.#writeJob(turn, memory.scope);
-      } catch (error) {
-        if (!(error instanceof UnreadChoices)) throw error;
-      }
-    }
+    const { memory, request } = turn;
+    if (memory.scope === undefined) await this.#writeJob(turn);
     return memory.written?.take(request.cluster, request.stage) ?? null;
   }
 
-  async #writeJob(turn: Turn, { clusters: asked, stages }: JobScope): Promise<WrittenJob> {
+  /**
+   * A job that begins as the last _Full Update_ did is compared as another one. NetBox is asked what it is about only when there is
+   * something to write.
+   */
+  async #writeJob(turn: Turn): Promise<void> {
     const { client, memory, request, onProgress } = turn;
-    const fleet = this.#options.openFleet(asked, onProgress);
-    const { plan, unread, endpoints } = await compareWithNetBox({
-      client,
-      // A request brings what may be written of its own cluster only.
-      config: { ...request.netbox, readsPluginChoices: true },
-      fleet,
-      changed: null,
-      adopts: () => false,
-      onProgress,
-    });
-    const clusters = asked.filter(
-      (key) =>
-        endpoints.get(key)?.id === request.registered.get(key) &&
-        !unread.some(({ cluster }) => cluster === key),
-    );
-    const gone = await confirmGone(plan.gone, fleet.paths);
-    for (const key of clusters)
-      memory.gone.set(key, {
-        gone: gone.filter(({ cluster }) => cluster === key),
-        isSweepOn: endpoints.get(key)?.isSweepOn === true,
-      });
-    const part = new StagedPlan(plan).take((change) => {
-      const stage = stageOf(change);
-      const isOfJob = change.cluster === null ? clusters.length > 0 : clusters.includes(change.cluster);
-      return isOfJob && stage !== null && stages.includes(stage);
-    });
-    return new WrittenJob({ clusters, stages }, plan, await this.#write(turn, part, newRun()));
+    const compare = (scope: JobScope): Promise<ComparedJob | null> =>
+      compareJob({ ...turn, scope, fleet: this.#options.openFleet(scope.clusters, onProgress) });
+    const isRepeated = request.cluster === this.#fullUpdateBeganWith && request.stage === stageOrder[0];
+    this.#fullUpdateBeganWith = null;
+    const full = fullUpdateOf(request);
+    const expected = isRepeated ? await compare(full) : null;
+    const scope = expected?.part.changes.length === 0 ? full : await readRunningJob(client, request);
+    memory.scope = scope;
+    if (scope === null) return;
+    const job = isRepeated && isDeepStrictEqual(scope, full) ? expected : await compare(scope);
+    if (job === null) return;
+    for (const [cluster, gone] of job.gone) memory.gone.set(cluster, gone);
+    memory.written = new WrittenJob(job.scope, job.plan, await this.#write(turn, job.part, newRun()));
+    if (isDeepStrictEqual(scope, full)) memory.fullUpdateBeganWith = request.cluster;
   }
 
   async #writeStage(turn: Turn): Promise<StageResult> {
