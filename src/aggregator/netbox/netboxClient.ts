@@ -114,9 +114,11 @@ export class NetBoxClient implements Disposable {
   }
 
   /** Writes a list of objects, all or none. Resolves with the answer; `null` where there is none. */
-  send(method: 'POST' | 'PATCH' | 'DELETE', path: string, objects: readonly unknown[]): Promise<unknown> {
-    // Only the numbers are used. Describing its interface is nearly half of what an address costs NetBox.
-    const call = () => this.#call(method, `${path}?omit=assigned_object`, JSON.stringify(objects));
+  send(method: 'POST' | 'PATCH' | 'DELETE', path: string, objects: readonly object[]): Promise<unknown> {
+    // Only the numbers are used, and describing objects takes NetBox long. But it ignores what is sent and not named here, and gives
+    // custom fields their defaults only when they are.
+    const fields = new Set(['id', 'custom_fields', ...objects.flatMap((object) => Object.keys(object))]);
+    const call = () => this.#call(method, `${path}?fields=${[...fields].join()}`, JSON.stringify(objects));
     const turn = this.#mayWrite;
     const answer = turn.then(call);
     this.#mayWrite = turn.then(() => Promise.race([answer.catch(() => undefined), pause(writesApartMs)]));

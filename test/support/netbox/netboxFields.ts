@@ -57,6 +57,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     label: text(50),
     description: text(200),
     required: flag,
+    default: json,
     ui_visible: choice('always', 'if-set', 'hidden'),
     ui_editable: choice('yes', 'no', 'hidden'),
     filter_logic: choice('disabled', 'loose', 'exact'),

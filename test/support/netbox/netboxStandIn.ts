@@ -133,14 +133,20 @@ function answerTo(
     (request.path.includes('machine-types') && release === '4.5') ||
     (request.path.startsWith(pluginPath) && !hasPlugin);
   if (fields === undefined || isMissing) return { status: 404, body: null };
+  // Of what is written NetBox takes only the fields that the answer is to have.
+  const isNamed = (name: string): boolean => query.get('fields')?.split(',').includes(name) ?? true;
+  const written = (): Row[] =>
+    (request.body as Row[]).map((row) =>
+      Object.fromEntries(Object.entries(row).filter(([name]) => isNamed(name))),
+    );
   try {
     switch (request.method) {
       case 'GET':
         return { status: 200, body: page(tables.list(request.path), query, fields) };
       case 'POST':
-        return { status: 201, body: tables.create(request.path, request.body as Row[]) };
+        return { status: 201, body: tables.create(request.path, written(), isNamed('custom_fields')) };
       case 'PATCH':
-        return { status: 200, body: tables.update(request.path, request.body as Row[]) };
+        return { status: 200, body: tables.update(request.path, written()) };
       case 'DELETE':
         tables.remove(request.path, request.body as Row[]);
         return { status: 204, body: null };

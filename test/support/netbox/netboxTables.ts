@@ -9,6 +9,7 @@ const objectTypes: Readonly<Record<string, string>> = {
   '/virtualization/clusters/': 'virtualization.cluster',
   '/virtualization/virtual-machines/': 'virtualization.virtualmachine',
   '/virtualization/interfaces/': 'virtualization.vminterface',
+  '/virtualization/virtual-disks/': 'virtualization.virtualdisk',
   '/dcim/devices/': 'dcim.device',
   '/dcim/interfaces/': 'dcim.interface',
 };
@@ -47,12 +48,13 @@ export class NetBoxTables implements TableView {
     return this.all(path).map((row) => this.#shown(path, row));
   }
 
-  create(path: string, bodies: readonly Row[]): Row[] {
+  create(path: string, bodies: readonly Row[], hasDefaults = true): Row[] {
     return this.#atOnce(path, () => {
       const errors: FieldErrors[] = [];
       const made = bodies.map((body) => {
         this.#lastId += 1;
         const row: Row = { ...blank(path), id: this.#lastId };
+        if (hasDefaults) row.custom_fields = this.#defaultsOf(path);
         errors.push(this.#write(path, row, body, true));
         return row;
       });
@@ -192,6 +194,15 @@ export class NetBoxTables implements TableView {
       default:
         return null;
     }
+  }
+
+  #defaultsOf(path: string): Row {
+    const names = this.#customFieldsOf(path);
+    return Object.fromEntries(
+      this.all('/extras/custom-fields/')
+        .filter((field) => names.includes(String(field.name)) && field.default != null)
+        .map((field) => [field.name, field.default]),
+    );
   }
 
   /** Names of the custom fields that objects of a route have. */

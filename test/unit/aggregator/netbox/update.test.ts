@@ -484,6 +484,22 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, renamed)).plan.changes, []);
     });
 
+    it('lets NetBox give new objects the default of a custom field of its own', async () => {
+      await netbox.put(customFields, {
+        name: 'tier',
+        type: 'text',
+        object_types: ['virtualization.virtualdisk'],
+        required: true,
+        default: 'silver',
+      });
+      const { outcome } = await update(netbox, fleetOf({ guests: { 101: {} } }));
+      assert.deepEqual(refusalsOf(outcome), []);
+      assert.deepEqual(
+        (await netbox.all(disks)).map((disk) => disk.custom_fields),
+        [{ tier: 'silver' }],
+      );
+    });
+
     it('says once that a custom field is not there for virtual machines, and writes the rest', async () => {
       await update(netbox, fleetOf({ guests: { 101: {} } }));
       const { id } = await netbox.named(customFields, 'proxmox_vm_id');
