@@ -15,12 +15,23 @@ const steps: readonly (readonly NetBoxKind[])[] = [
   ['vlanGroup', 'vlan', 'deviceInterface', 'vm'],
 ];
 
-/** Whether little else is written beside a kind, so that its lists are to keep NetBox busy. */
+/** Records of the plugin that have nothing to do with guests, each with the last kind that it follows. NetBox is half idle then. */
+const earlyRecords: Partial<Record<NetBoxKind, NetBoxKind>> = {
+  pluginCluster: 'cluster',
+  clusterState: 'cluster',
+  pluginStorage: 'cluster',
+  pluginNode: 'device',
+  deviceState: 'device',
+};
+
+/** Whether most of what follows waits for a kind, so that its lists are to keep NetBox busy. */
 export function isWrittenAlone(kind: NetBoxKind): boolean {
-  return rankOf(kind) <= rankOf('vm');
+  return rankOf(kind) <= rankOf('vmInterface');
 }
 
 function stepBefore(kind: NetBoxKind): readonly NetBoxKind[] {
+  const early = earlyRecords[kind];
+  if (early !== undefined) return [early];
   const own = steps.findIndex((step) => step.includes(kind));
   return steps[(own < 0 ? steps.length : own) - 1] ?? [];
 }

@@ -74,6 +74,17 @@ describe('the order of writing to NetBox', () => {
     assert.deepEqual(await end('deviceInterface'), ['ipAddress']);
   });
 
+  it('takes the records of clusters and nodes beside the machines, and those of guests after them', async () => {
+    const { end } = write(
+      (['cluster', 'device', 'vm', 'pluginStorage', 'pluginNode', 'vmState'] as const).map((kind) =>
+        creation(kind),
+      ),
+    );
+    assert.deepEqual(await end('cluster'), ['device', 'pluginStorage']);
+    assert.deepEqual(await end('device'), ['pluginNode', 'pluginStorage', 'vm']);
+    assert.deepEqual(await end('vm'), ['pluginNode', 'pluginStorage', 'vmState']);
+  });
+
   it('starts nothing after a failure, and tells of it when nothing is under way any more', async () => {
     const { whole, end } = write();
     const told: unknown[] = [];
