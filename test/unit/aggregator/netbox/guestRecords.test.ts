@@ -185,6 +185,14 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual((await update(netbox, changed)).plan.changes, []);
     });
 
+    it('cost one write for a migration that is followed', async () => {
+      const on = (node: string): FleetSource =>
+        registeredFleet({ 101: { name: 'web', node } }, { nodes: [{}, { name: 'pve2', ip: '192.0.2.99' }] });
+      await settle(on('pve1'));
+      assert.equal((await update(netbox, on('pve2'), { changed: ['vm:prod/101'] })).sent.writes, 1);
+      assert.equal(nameOf((await netbox.named('/virtualization/virtual-machines/', 'web')).device), 'pve2');
+    });
+
     it('cost three writes for another address that is followed first and compared later', async () => {
       await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
       const changed = web(reporting({ eth0: card(0, '10.1.0.6/24') }));
