@@ -66,6 +66,9 @@ describe('a job of the plugin that NetBox lists', function () {
     assert.ok(first.length <= 60, `${first.length} requests`);
     assert.deepEqual(await leftToWrite(), []);
     assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
+    standIn.tables.jobs.length = 0;
+    listJob(netbox, { sync_types: ['storage'] });
+    await runJob(Object.keys(ids), ['storage']);
     assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
   });
 

@@ -69,7 +69,7 @@ export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
   readonly #hold: JobHold<JobMemory>;
   readonly #notices = new GoneNotices();
-  /** Of the last job, where that has run to its end. */
+  /** Forgotten when a job begins alike, and known again once that has turned out to be one. */
   #fullUpdateBeganWith: string | null = null;
   #wroteAtMs: number | null = null;
   #toldAtMs: number | null = null;
@@ -116,7 +116,7 @@ export class StageRunner implements Disposable {
       const { scope, ended } = held.memory;
       if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
       const isOver = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
-      if (isOver) this.#fullUpdateBeganWith = held.memory.fullUpdateBeganWith ?? null;
+      if (isOver) this.#fullUpdateBeganWith = held.memory.fullUpdateBeganWith ?? this.#fullUpdateBeganWith;
       mayGoOn = !isOver && (choice?.object ?? null) === null;
       return sumOf([result, ...ofGone]);
     } catch (error) {
@@ -148,7 +148,7 @@ export class StageRunner implements Disposable {
     const compare = (scope: JobScope): Promise<ComparedJob | null> =>
       compareJob({ ...turn, scope, fleet: this.#options.openFleet(scope.clusters, onProgress) });
     const isRepeated = request.cluster === this.#fullUpdateBeganWith && request.stage === stageOrder[0];
-    this.#fullUpdateBeganWith = null;
+    if (isRepeated) this.#fullUpdateBeganWith = null;
     const full = fullUpdateOf(request);
     const expected = isRepeated ? await compare(full) : null;
     const scope = expected?.part.changes.length === 0 ? full : await readRunningJob(client, request);
