@@ -15,7 +15,7 @@ const nestingFields = {
 const nestingKinds = ['cluster', 'device', 'vm', 'deviceInterface', 'vmInterface', 'disk'] as const;
 
 /** Kinds that carry our custom fields, by NetBox's name of their type. */
-const kindsOfTypes: Readonly<Record<string, NetBoxKind>> = {
+export const kindsOfTypes: Readonly<Record<string, NetBoxKind>> = {
   'virtualization.cluster': 'cluster',
   'dcim.device': 'device',
   'virtualization.virtualmachine': 'vm',

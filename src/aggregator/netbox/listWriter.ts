@@ -23,7 +23,9 @@ const aimedShares = { alone: 20, beside: 50 } as const;
 const aimedDurationMs = 10_000;
 
 type Method = keyof typeof listSizes;
-type Body = Readonly<Record<string, unknown>>;
+
+/** An object as it is sent. */
+export type Body = Readonly<Record<string, unknown>>;
 
 /**
  * Writes objects in lists. NetBox takes a list whole or not at all; what it refuses is found out and left out, and the rest

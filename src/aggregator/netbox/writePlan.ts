@@ -4,8 +4,9 @@ import type { Change, FieldChange, NetBoxPlan, WrittenValue } from '../../netbox
 import { isRecord } from '../../netbox/present.ts';
 import { memoryField } from '../../netbox/sharedObjects.ts';
 import { isRef } from '../../netbox/wanted.ts';
-import { type ListFailure, ListWriter } from './listWriter.ts';
+import { type Body, type ListFailure, ListWriter } from './listWriter.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { RequiredDefaults } from './requiredDefaults.ts';
 import { settled } from './settled.ts';
 import { inWritingOrder, isWrittenAlone } from './writingOrder.ts';
 
@@ -49,6 +50,7 @@ export async function writePlan(
 class PlanWriter {
   readonly #plan: NetBoxPlan;
   readonly #lists: ListWriter;
+  readonly #defaults: RequiredDefaults;
   readonly #options: WriteOptions;
   readonly #ids: Map<string, number>;
   readonly #failed = new Map<Change, ListFailure>();
@@ -58,6 +60,7 @@ class PlanWriter {
     this.#plan = plan;
     this.#options = options;
     this.#lists = new ListWriter(client, options.clock);
+    this.#defaults = new RequiredDefaults(client);
     this.#ids = new Map(plan.ids);
   }
 
@@ -107,12 +110,11 @@ class PlanWriter {
       const body = this.#bodyOf(part, isCreation);
       return body === null ? [] : [{ part, body }];
     });
-    const outcome = await this.#lists.send(
-      isCreation ? 'POST' : 'PATCH',
-      kindFacts[first.change.kind].path,
-      sendable.map(({ body }) => body),
-      !isLate && isWrittenAlone(first.change.kind),
-    );
+    const { kind } = first.change;
+    const bodies = sendable.map(({ body }) => body);
+    const outcome = isCreation
+      ? await this.#create(kind, bodies)
+      : await this.#lists.send('PATCH', kindFacts[kind].path, bodies, !isLate && isWrittenAlone(kind));
     for (const [index, { part }] of sendable.entries()) {
       const answer = outcome[index];
       if (typeof answer === 'number') {
@@ -120,6 +122,25 @@ class PlanWriter {
         this.#done.add(part.change);
       } else this.#note(part.change, answer, isLate ? 'was written, but not whole: ' : '');
     }
+  }
+
+  /** What NetBox refuses is sent once more where it may have missed a custom field that has a default. */
+  async #create(kind: NetBoxKind, bodies: readonly Body[]): Promise<(number | ListFailure)[]> {
+    const send = (list: readonly Body[]) =>
+      this.#lists.send('POST', kindFacts[kind].path, list, isWrittenAlone(kind));
+    const outcome = await send(bodies);
+    const refused = bodies.flatMap((body, index) =>
+      typeof outcome[index] !== 'number' && isRecord(body.custom_fields)
+        ? { body, index, values: body.custom_fields }
+        : [],
+    );
+    const defaults = refused.length === 0 ? {} : await this.#defaults.of(kind);
+    if (Object.keys(defaults).length === 0) return outcome;
+    const again = await send(
+      refused.map(({ body, values }) => ({ ...body, custom_fields: { ...defaults, ...values } })),
+    );
+    const answers = new Map(refused.map(({ index }, place) => [index, again[place]]));
+    return outcome.map((answer, index) => answers.get(index) ?? answer);
   }
 
   async #remove(changes: readonly Change[]): Promise<void> {

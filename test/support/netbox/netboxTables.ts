@@ -54,7 +54,7 @@ export class NetBoxTables implements TableView {
       const made = bodies.map((body) => {
         this.#lastId += 1;
         const row: Row = { ...blank(path), id: this.#lastId };
-        if (hasDefaults) row.custom_fields = this.#defaultsOf(path);
+        if (hasDefaults && !('custom_fields' in body)) row.custom_fields = this.#defaultsOf(path);
         errors.push(this.#write(path, row, body, true));
         return row;
       });
@@ -158,6 +158,14 @@ export class NetBoxTables implements TableView {
       else row[name] = typeof body[name] === 'string' ? asKept(body[name]) : body[name];
     }
     if (!isEmpty(errors)) return errors;
+    const missing = this.all('/extras/custom-fields/').find(
+      ({ name, required }) =>
+        isNew &&
+        required === true &&
+        this.#customFieldsOf(path).includes(String(name)) &&
+        (row.custom_fields as Row)[String(name)] == null,
+    );
+    if (missing !== undefined) return { __all__: [`Missing required custom field '${missing.name}'.`] };
     const before = isNew ? null : (this.get(path, row.id) ?? null);
     const broken = checkRules(path, row, before, this);
     if (broken !== null) return broken;

@@ -484,20 +484,30 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, renamed)).plan.changes, []);
     });
 
-    it('lets NetBox give new objects the default of a custom field of its own', async () => {
+    it('gives new objects the default of a custom field that people made required', async () => {
       await netbox.put(customFields, {
         name: 'tier',
         type: 'text',
-        object_types: ['virtualization.virtualdisk'],
+        object_types: ['virtualization.virtualdisk', 'virtualization.virtualmachine'],
         required: true,
         default: 'silver',
       });
       const { outcome } = await update(netbox, fleetOf({ guests: { 101: {} } }));
       assert.deepEqual(refusalsOf(outcome), []);
+      const made = [...(await netbox.all(vms)), ...(await netbox.all(disks))];
       assert.deepEqual(
-        (await netbox.all(disks)).map((disk) => disk.custom_fields),
-        [{ tier: 'silver' }],
+        made.map((row) => (row.custom_fields as Record<string, unknown>).tier),
+        ['silver', 'silver'],
       );
+    });
+
+    it('names a required custom field that has no default, and writes the rest', async () => {
+      const field = { type: 'text', object_types: ['virtualization.virtualmachine'], required: true };
+      await netbox.put(customFields, { ...field, name: 'tier', default: 'silver' });
+      await netbox.put(customFields, { ...field, name: 'cost_centre' });
+      const { outcome } = await update(netbox, fleetOf({ guests: { 101: {} } }));
+      assert.equal(refusalsOf(outcome)[0], "guest-101: Missing required custom field 'cost_centre'.");
+      assert.notDeepEqual(await netbox.all(devices), []);
     });
 
     it('says once that a custom field is not there for virtual machines, and writes the rest', async () => {
