@@ -207,7 +207,7 @@ describe('page of a deletion request', () => {
 
   it('says how four eyes stand', () => {
     const standing = (me: Me | null) => /Four eyes:\n(.*)/.exec(pageText(page({ me })))?.[1] ?? '';
-    assert.match(standing(meWith()), /^four eyes enforced by the server You are tom/);
+    assert.match(standing(meWith()), /^four eyes enforced by the server · You are tom/);
     assert.match(standing(meWith({ four_eyes: false })), /^server does not enforce four eyes/);
     assert.match(standing(meWith({ self_approval_allowed: true })), /^own requests may be approved/);
     assert.match(standing(null), /^not reported/);
