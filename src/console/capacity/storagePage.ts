@@ -74,7 +74,10 @@ class StoragePage extends BasePage implements ConsolePage {
       summary: '',
       blocks: [
         { id: 'facts', kind: 'facts', facts: this.#facts(detail) },
-        ...(error === null ? [] : [{ id: 'error', ...text([{ quiet: unread(error) }]) }]),
+        // Of a storage that is not listed nothing was asked, and the title says so.
+        ...(error === null || storage === undefined
+          ? []
+          : [{ id: 'error', ...text([{ quiet: unread(error) }]) }]),
         ...(detail === null ? [] : [growthBlock(detail, this.#timeframe), this.#guestsBlock(detail)]),
       ],
     };

@@ -7,9 +7,11 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import { consoleRefusal, consoleSubject } from '../consoles/consoleSubject.ts';
 import type { WriteDesk } from '../intent/writeDesk.ts';
+import type { ModelConnection } from '../model/fleetModel.ts';
 import { menuWords } from '../operate/unfitVerbs.ts';
 import { guestButton, guestButtons, guestHaButtons } from '../operate/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
+import { text } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { PageReading } from '../pages/pageReading.ts';
 import { guestContent } from './guestContent.ts';
@@ -89,8 +91,11 @@ class GuestPage extends BasePage implements ConsolePage {
   build(nowMs: number): PageContent {
     const extras = { isExplained: this.#isExplained, more: { facts: this.#facts, backups: this.#backups } };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
+    const content = guestContent(view, this.#noConsole(), this.#verbs(), this.#haVerbs(), this.#revert());
+    const gone = { id: 'gone', ...text(['The connection of this guest is switched off or was removed.']) };
     return {
-      ...guestContent(view, this.#noConsole(), this.#verbs(), this.#haVerbs(), this.#revert()),
+      ...content,
+      blocks: this.#connection === undefined ? [gone] : content.blocks,
       unfit: menuWords(this.#surroundings.model, this.about),
     };
   }
@@ -124,10 +129,15 @@ class GuestPage extends BasePage implements ConsolePage {
     return connection.read(row, { cluster, vmid });
   }
 
+  get #connection(): ModelConnection | undefined {
+    const { address } = this.#view;
+    return address === null ? undefined : this.#surroundings.model.connection(address.connectionId);
+  }
+
   /** Where to ask about the guest. */
   #server() {
     const { address } = this.#view;
-    const entry = address === null ? undefined : this.#surroundings.model.connection(address.connectionId);
+    const entry = this.#connection;
     if (address === null || entry === undefined) throw new Error('The connection of this guest is gone.');
     return { ...address, connection: entry.connection };
   }

@@ -140,6 +140,14 @@ describe('the page of a storage', () => {
     page.dispose();
   });
 
+  it('blames no program for a storage that is not listed', async () => {
+    const page = open('storage:demo.prod/gone@pve1', openModel({ demo: buildFleet('prod') }));
+    page.setVisible?.(true);
+    await settle();
+    assert.doesNotMatch(pageText(page.build(builtAtMs)), /went wrong/);
+    page.dispose();
+  });
+
   it('shows use, thin pool, growth and the guests that lie there, and reads on until all were looked at', async () => {
     const storages = [buildStorage('local-lvm')];
     const bench = openModel({

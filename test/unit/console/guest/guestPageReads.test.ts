@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import { Emitter } from '../../../../src/base/event.ts';
 import { openGuestPage } from '../../../../src/console/guest/guestPage.ts';
+import { pageText } from '../../../../src/console/pages/pageText.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { buildDetail, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
 import { only, openModel } from '../support.ts';
@@ -34,5 +35,21 @@ describe('what the page of a guest reads', () => {
     await bench.clock.advance(250);
     assert.deepEqual(asked, ['detail', 'facts']);
     page?.dispose();
+  });
+
+  it('is nothing once its connection is gone, and the page says that', async () => {
+    const { model, clock } = openModel({ demo: buildFleet() });
+    const page = openGuestPage(
+      'guest:removed.prod/101',
+      { model, clock, run: async () => undefined, copy: async () => undefined },
+      { picture: () => undefined, onDidChange: new Emitter<void>().event },
+    );
+    assert.ok(page);
+    page.setVisible?.(true);
+    await settle();
+    const text = pageText(page.build(clock.now()));
+    assert.match(text, /The connection of this guest is switched off or was removed\./);
+    assert.doesNotMatch(text, /went wrong|Reading/);
+    page.dispose();
   });
 });
