@@ -21,7 +21,7 @@ export function text(line: Line): TextBlock {
 
 /** A state with what it means. */
 export function explained(state: StateView): TextBlock {
-  return text([{ state }, ' · ', { quiet: state.explanation }]);
+  return text(state.explanation === '' ? [{ state }] : [{ state }, ' · ', { quiet: state.explanation }]);
 }
 
 export function lines(list: readonly Line[], isNumbered = false): LinesBlock {

@@ -156,10 +156,10 @@ describe('page of a deletion request', () => {
 
   it('counts no keys as unchanged of a guest that is not there', () => {
     const text = (live: string) =>
-      pageText(page({ comparison: { kind: 'read', comparison: compared({ live }) } }));
-    assert.match(text('same'), /4 keys unchanged/);
+      pageText(page({ comparison: { kind: 'read', comparison: compared({ live, message: '' }) } }));
+    assert.match(text('same'), /same as when asked\n4 keys unchanged/);
     for (const live of ['gone', 'replaced', 'word of tomorrow'])
-      assert.doesNotMatch(text(live), /as they were/, live);
+      assert.doesNotMatch(text(live), /keys unchanged/, live);
   });
 
   it('adds up disks by their sizes, and says when one tells none', () => {
