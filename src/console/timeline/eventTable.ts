@@ -78,12 +78,14 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
     };
   };
   const rows = toStories(shown, choice.guest === null).flatMap((story) => storyRows(story, contextOf));
+  const none =
+    entries.length === 0 ? 'Nothing was read: no such cluster is connected.' : 'No events in this period.';
   return {
     id: 'events',
     title: 'Events',
     columns: isAlone ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    empty: picture.isReading ? 'Reading events…' : 'No events in this period.',
+    empty: picture.isReading ? 'Reading events…' : none,
     notice: picture.hasMore ? 'Older events of this period have not been loaded yet.' : null,
     sortedBy: 'time',
     groupings: [

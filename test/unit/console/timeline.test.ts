@@ -104,6 +104,14 @@ describe('a guest that was destroyed', () => {
   });
 });
 
+describe('the timeline of a cluster that is gone', () => {
+  it('does not say that nothing happened', async () => {
+    assert.equal((await pageOf(benchWith([]))).table.empty, 'No events in this period.');
+    const { table } = await pageOf(benchWith([]), { ...choice, cluster: 'cluster:removed.prod' });
+    assert.match(table.empty, /^Nothing was read/);
+  });
+});
+
 describe('words of events', () => {
   const word = (over: Partial<FleetEvent>): string => changeText(buildEvent(over));
 
