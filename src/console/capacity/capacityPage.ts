@@ -1,4 +1,5 @@
 import type { PageInput } from '../../contract/page.ts';
+import { leadingBanners } from '../banners/leadingBanners.ts';
 import { shownClusters } from '../haStatus/haStatusHeader.ts';
 import { everyCluster } from '../model/clusterNames.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -46,7 +47,7 @@ class CapacityPage extends BasePage implements ConsolePage {
       state: '',
       choices: [clusterChoice(model, this.#selected)],
       buttons: [{ label: 'Refresh', action: { kind: 'refresh' } }],
-      banners: [],
+      banners: leadingBanners(model, this.#selected),
       summary: '',
       blocks: [
         liveTable('clusters', this.#selected, this.#clusters),
@@ -59,9 +60,5 @@ class CapacityPage extends BasePage implements ConsolePage {
     if (name !== 'cluster') return;
     this.#selected = value;
     this.changed.fire();
-  }
-
-  override dispose(): void {
-    super.dispose();
   }
 }

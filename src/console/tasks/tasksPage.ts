@@ -1,7 +1,9 @@
 import * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import type { PageInput } from '../../contract/page.ts';
+import type { Banner } from '../../contract/panels.ts';
 import { routes } from '../../contract/routes.ts';
+import { leadingBanners, watchBanners } from '../banners/leadingBanners.ts';
 import { clusterDisplayName, everyCluster } from '../model/clusterNames.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { listChoice, liveTable, ownButton } from '../pages/blocks.ts';
@@ -58,6 +60,7 @@ class TasksPage extends BasePage implements ConsolePage {
       model
         .clusters()
         .map(({ id }) => id)
+        .sort()
         .join();
     let known = clusters();
     this.owned.add(
@@ -68,6 +71,13 @@ class TasksPage extends BasePage implements ConsolePage {
         this.#reading.renew();
         this.changed.fire();
       }),
+    );
+    this.owned.add(
+      watchBanners(
+        model,
+        () => this.#banners(),
+        () => this.changed.fire(),
+      ),
     );
     this.#table = new ListedTable(() =>
       failedTaskTable(model, this.#place, this.#reading.value, clock.now()),
@@ -110,7 +120,7 @@ class TasksPage extends BasePage implements ConsolePage {
         ),
       ],
       buttons: [ownButton('refresh', 'Refresh')],
-      banners: [],
+      banners: this.#banners(),
       summary: count === undefined ? '' : `${count} failed tasks`,
       blocks: [liveTable('tasks', this.about, this.#table)],
     };
@@ -124,6 +134,11 @@ class TasksPage extends BasePage implements ConsolePage {
 
   setVisible(isVisible: boolean): void {
     this.#reading.setVisible(isVisible);
+  }
+
+  #banners(): Banner[] {
+    const { model } = this.#surroundings;
+    return leadingBanners(model, model.clusterIdOf(this.#place) ?? this.#place);
   }
 
   #renew(isOther = true): void {

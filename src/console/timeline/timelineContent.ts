@@ -4,8 +4,9 @@ import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
 import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { leadingBanners } from '../banners/leadingBanners.ts';
 import { clusterDisplayName, everyCluster } from '../model/clusterNames.ts';
-import type { ClusterEntry } from '../model/fleetModel.ts';
+import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
 import { buttons, listChoice, liveTable, ownButton, section, text } from '../pages/blocks.ts';
 import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { PageContent, TableSource } from '../pages/consolePage.ts';
@@ -54,7 +55,7 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
     state: [{ state: freshnessOf(facts, entries) }],
     choices: [clusterChoice(model, choice.cluster), guestChoice(facts, entries), rangeChoice(choice)],
     buttons: [ownButton('export', 'Export…'), ownButton('refresh', 'Refresh')],
-    banners: bannersOf(facts, entries),
+    banners: [...timelineAlarms(model, choice), ...bannersOf(facts, entries)],
     summary: picture.isReading && count === 0 ? subtitle : `${subtitle}: ${plural(count, 'event')}`,
     blocks: [
       {
@@ -155,6 +156,14 @@ function guestsOf(
         name ?? (only === undefined ? null : (model.guest(model.guestId(only.id, vmid))?.name ?? null));
       return { value: String(vmid), label: known === null ? String(vmid) : `${vmid} ${nameText(known)}` };
     });
+}
+
+/** What is wrong now, without the buttons that lead to this page. */
+export function timelineAlarms(model: FleetModel, { cluster, guest }: TimelineChoice): Banner[] {
+  return leadingBanners(model, cluster, guest).map((banner) => ({
+    ...banner,
+    buttons: banner.buttons.filter(({ action }) => action.kind !== 'timeline'),
+  }));
 }
 
 function bannersOf({ model, picture }: TimelineFacts, entries: readonly ClusterEntry[]): readonly Banner[] {

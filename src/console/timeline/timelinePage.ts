@@ -1,6 +1,7 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type FleetEventKind, fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { PageInput } from '../../contract/page.ts';
+import { watchBanners } from '../banners/leadingBanners.ts';
 import { everyCluster } from '../model/clusterNames.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
@@ -9,7 +10,7 @@ import { ListedTable } from '../table/listedTable.ts';
 import { eventTable, type TimelineFacts } from './eventTable.ts';
 import { feedSources } from './feedSources.ts';
 import { rangeMs, type TimelineChoice, timelineChoiceSchema, timelineRanges } from './timelineChoice.ts';
-import { timelineContent } from './timelineContent.ts';
+import { timelineAlarms, timelineContent } from './timelineContent.ts';
 import { TimelineFeed } from './timelineFeed.ts';
 
 /** How often new events are read while the page is seen, milliseconds. */
@@ -53,6 +54,8 @@ class TimelinePage extends BasePage implements ConsolePage {
         if (this.#isVisible && this.#sources() !== this.#asked) this.#startOver();
       }),
     );
+    const alarms = () => timelineAlarms(surroundings.model, this.#choice);
+    this.owned.add(watchBanners(surroundings.model, alarms, () => this.changed.fire()));
   }
 
   get about(): string {

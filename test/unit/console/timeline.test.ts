@@ -508,20 +508,20 @@ describe('timeline page', () => {
       nowMs: builtAtMs,
     });
     assert.equal(page.table.rows.length, 1);
-    assert.match(page.banners[0]?.what ?? '', /demo: the timeline is not read/);
+    assert.match(page.banners.at(-1)?.what ?? '', /demo: the timeline is not read/);
   });
 
   it('says of a server without a timeline that it has none, and shows nothing as known', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     only(bench).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
     const page = await pageOf(bench);
-    assert.match(page.banners[0]?.what ?? '', /keeps no timeline/);
+    assert.match(page.banners.at(-1)?.what ?? '', /keeps no timeline/);
     for (const { segments } of page.strips) assert.ok(segments.every(({ tone }) => tone === 'unknown'));
   });
 
   it('tells what the server says about its record', async () => {
     const bench = benchWith([], { kept: 'memory', notice: 'This server has no store.' });
-    assert.match((await pageOf(bench)).banners[0]?.what ?? '', /demo: This server has no store\./);
+    assert.match((await pageOf(bench)).banners.at(-1)?.what ?? '', /demo: This server has no store\./);
   });
 
   it('knows nothing of the time after the console lost its server', async () => {

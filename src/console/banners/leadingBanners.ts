@@ -1,0 +1,32 @@
+import { deepEqual } from '../../base/deepEqual.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { Banner } from '../../contract/panels.ts';
+import { alarmBanners } from '../alarms/alarmBanners.ts';
+import { everyCluster } from '../model/clusterNames.ts';
+import type { FleetModel } from '../model/fleetModel.ts';
+import { silentBanners } from './pageBanners.ts';
+
+/**
+ * What is wrong, for a page that is about something else of a cluster.
+ *
+ * @param chosen console id of the cluster, or {@link everyCluster}
+ * @param vmid the guest that the page is narrowed to: other guests' trouble is not shown then
+ */
+export function leadingBanners(model: FleetModel, chosen: string, vmid: number | null = null): Banner[] {
+  const clusters = model.clusters().filter(({ id }) => chosen === everyCluster || id === chosen);
+  const alarms =
+    vmid === null
+      ? alarmBanners(model, clusters)
+      : clusters.flatMap((entry) => alarmBanners(model, [entry], model.guestId(entry.id, vmid)));
+  return chosen === everyCluster ? [...alarms, ...silentBanners(model)] : alarms;
+}
+
+/** Calls back when banners read differently, for a page that costs too much to be built with every change. */
+export function watchBanners(model: FleetModel, banners: () => Banner[], changed: () => void): Disposable {
+  let shown = banners();
+  return model.onDidChange(() => {
+    const before = shown;
+    shown = banners();
+    if (!deepEqual(before, shown)) changed();
+  });
+}
