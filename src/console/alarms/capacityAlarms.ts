@@ -59,7 +59,7 @@ function usersText(count: number, unread: number): string {
     ...(count === 0 ? [] : [`${plural(count, 'running guest has', 'running guests have')} disks on it.`]),
     ...(unread === 0
       ? []
-      : [`The disks of ${plural(unread, count === 0 ? 'guest' : 'more guest')} were not read yet.`]),
+      : [`${plural(unread, count === 0 ? 'guest' : 'more guest')} may use it; that is not known yet.`]),
   ].join(' ');
 }
 

@@ -57,7 +57,7 @@ function haParts({ fates, managed, recoveryAtMs, failingStorages }: LossFacts, n
     recovering.map(({ sid }) => managed.get(sid)?.name ?? sid),
     namedAtMost,
   );
-  const doubt = failingStorages === null ? '' : `, unless the fault of storage ${failingStorages} stops them`;
+  const doubt = failingStorages === null ? '' : `, unless storage ${failingStorages} prevents it`;
   return [
     ...(recovering.length === 0
       ? []

@@ -110,7 +110,7 @@ export function withoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateVie
   if (online === null) return null;
   return online
     ? stateView(
-        'online, in the minority',
+        'in the minority, online',
         'fail',
         'error',
         'It runs, in a part of the cluster that has no quorum.',

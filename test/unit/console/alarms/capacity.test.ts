@@ -42,7 +42,7 @@ describe('alarms of what runs full', () => {
     assert.equal(bench.news()[0], 'storage local-zfs on pve3 91 % full · up to 2 guests at risk');
     assert.match(
       bench.alarms()[0]?.meaning ?? '',
-      / 1 running guest has disks on it\. The disks of 1 more guest were not read yet\./,
+      / 1 running guest has disks on it\. 1 more guest may use it; that is not known yet\./,
     );
     await bench.change({}, { guests: [guest(105, {})] });
     assert.equal(bench.news()[0], 'storage local-zfs on pve3 91 % full · 2 guests at risk');

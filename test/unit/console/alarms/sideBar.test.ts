@@ -57,10 +57,7 @@ describe('alarms in the side bar', () => {
       {},
       { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },
     );
-    assert.match(
-      alarmBrief(bench.model),
-      /from about \S+ \(.*\), unless the fault of storage ceph stops them/,
-    );
+    assert.match(alarmBrief(bench.model), /from about \S+ \(.*\), unless storage ceph prevents it/);
   });
 
   it('are quiet once acknowledged, until a storage that was filling up is full', async () => {
@@ -86,7 +83,7 @@ describe('alarms in the side bar', () => {
     const nodes = tree.children('cat:c0.prod/nodes').map((id) => tree.row(id));
     assert.deepEqual(
       nodes.map((row) => `${row?.edge} ${row?.description.split(' · ')[0]}`),
-      ['E online, in the minority', 'E out of sight', 'E out of sight'],
+      ['E in the minority, online', 'E out of sight', 'E out of sight'],
     );
     const branch = tree.row('cat:c0.prod/nodes');
     assert.deepEqual([branch?.description, branch?.edge], ['3 · 2 out of sight', 'E']);

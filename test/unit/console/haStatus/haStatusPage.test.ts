@@ -196,7 +196,7 @@ describe('HA status page', () => {
       assert.match(model.tables[table].notice ?? '', /prod: no quorum, so these rows are last known/);
       for (const { tone, cells } of model.tables[table].rows) {
         assert.equal(tone, table === 'nodes' ? 'fail' : 'unknown');
-        assert.match(cells.state?.text ?? '', table === 'nodes' ? /^online, in the minority$/ : /^was /);
+        assert.match(cells.state?.text ?? '', table === 'nodes' ? /^in the minority, online$/ : /^was /);
       }
     }
     assert.match(words(banner(model, 'quorumLost')), /no quorum 1\/3.*Restore network or power/);
