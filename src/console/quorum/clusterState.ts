@@ -1,5 +1,6 @@
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
+import { steadyNews } from '../alarms/alarmText.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
 import { unreadParts } from '../model/unreadParts.ts';
@@ -16,7 +17,7 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
       ...own,
       tone: alarm.tone,
       icon: rollUpIcon(alarm.tone) ?? alarm.icon,
-      explanation: unread === undefined ? alarm.meaning : `${alarm.meaning} ${unread}`,
+      explanation: `${steadyNews(alarm)}. ${alarm.meaning}${unread === undefined ? '' : ` ${unread}`}`,
       nextStep: alarm.nextStep,
     };
   if (unread === undefined || toneRank.unknown <= toneRank[own.tone]) return own;
