@@ -59,12 +59,18 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm,
   const news = newsText(first, nowMs);
   const rest = alarms.filter(({ acknowledged }) => acknowledged === null).length - count;
   const place = isAlone && first.subject !== null ? news : placedNews(model, first, news);
-  const text = `${place}${isAlone ? firstGuests(first) : ''}${rest > 0 ? ` · ${plural(rest, 'more alarm')}` : ''}`;
   const isSeen = first.acknowledged !== null;
+  // A lost node that a colleague has acknowledged must not vanish behind a trifle.
+  const seen = isSeen ? 0 : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
+  const text = [
+    `${place}${isAlone ? firstGuests(first) : ''}`,
+    ...(rest > 0 ? [plural(rest, 'more alarm')] : []),
+    ...(seen > 0 ? [`${seen} acknowledged`] : []),
+  ].join(' · ');
   return {
     text: `${isSeen ? '$(bell-slash) acknowledged ·' : `$(${first.icon})`} ${iconFreeText(text)}${isAllSimulated(model) ? ' · demo' : ''}`,
     background: backgroundOf(first),
-    accessibleLabel: `Proxbox: ${isSeen ? 'acknowledged, ' : ''}${placedNews(model, first, steadyNews(first)).replaceAll(' · ', ', ')}. ${first.meaning}${rest > 0 ? ` ${plural(rest, 'other alarm')}.` : ''}`,
+    accessibleLabel: `Proxbox: ${isSeen ? 'acknowledged, ' : ''}${placedNews(model, first, steadyNews(first)).replaceAll(' · ', ', ')}. ${first.meaning}${rest > 0 ? ` ${plural(rest, 'other alarm')}.` : ''}${seen > 0 ? ` ${seen} acknowledged.` : ''}`,
     target:
       first.clusterId === null
         ? { command: 'proxbox.connection.test', argument: first.connectionId }

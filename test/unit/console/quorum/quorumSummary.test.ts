@@ -300,6 +300,15 @@ describe('quorum in the status bar', () => {
     );
   });
 
+  it('counts what is acknowledged behind a lesser alarm that is not', () => {
+    const expiring = fleets(['lab', { certificateEndMs: builtAtMs + 3_600_000 }]);
+    const { model, clock } = openModel({ server: lost, other: expiring });
+    model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', clock.now());
+    const { text, accessibleLabel } = summarizeQuorum(model, clock.now());
+    assert.match(text, /certificate .* · 1 acknowledged$/);
+    assert.match(accessibleLabel, / 1 acknowledged\.$/);
+  });
+
   it('shows that an alarm is acknowledged, also one without a background or without a cluster', () => {
     const expiring = fleets(['prod', { certificateEndMs: builtAtMs + 3_600_000 }]);
     for (const [records, background] of [
