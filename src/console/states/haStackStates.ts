@@ -279,7 +279,7 @@ export function watchdogState(watchdog: Lrm['watchdog'] | undefined): StateView 
     case null:
     case undefined:
       return notReportedState(
-        'Whether this node would reset itself is not reported; HA manager 5.1.3 and newer tell.',
+        'Whether this node would reset itself is not reported; that needs HA manager 5.1.3 or newer.',
       );
   }
 }
