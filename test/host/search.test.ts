@@ -116,8 +116,8 @@ describe('pages and searching in a real extension host', () => {
     await vscode.commands.executeCommand('proxbox.cluster.capacity');
     await vscode.commands.executeCommand('proxbox.cluster.failedTasks', 'node:pages.lab/pve1');
     const { name, node } = parts.services.model.storage(storage ?? '') ?? assert.fail();
-    for (const label of [node === null ? name : `${name} on ${node}`, 'Capacity', 'Failed tasks'])
-      await waitForTab(label);
+    const tab = `${node === null ? name : `${name} on ${node}`} in lab`;
+    for (const label of [tab, 'Capacity', 'Failed tasks']) await waitForTab(label);
     await closePages();
   });
 
