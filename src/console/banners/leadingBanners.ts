@@ -2,7 +2,7 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { alarmBanners } from '../alarms/alarmBanners.ts';
-import { everyCluster } from '../model/clusterNames.ts';
+import { everyCluster, shownClusters } from '../model/clusterNames.ts';
 import type { FleetModel } from '../model/fleetModel.ts';
 import { silentBanners } from './pageBanners.ts';
 
@@ -13,7 +13,7 @@ import { silentBanners } from './pageBanners.ts';
  * @param vmid the guest that the page is narrowed to: other guests' trouble is not shown then
  */
 export function leadingBanners(model: FleetModel, chosen: string, vmid: number | null = null): Banner[] {
-  const clusters = model.clusters().filter(({ id }) => chosen === everyCluster || id === chosen);
+  const clusters = shownClusters(model, chosen);
   const alarms =
     vmid === null
       ? alarmBanners(model, clusters)

@@ -2,7 +2,7 @@ import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { alarmAnnouncement } from '../alarms/alarmBanners.ts';
 import { pageBanners, silentBanners } from '../banners/pageBanners.ts';
-import { clusterDisplayName, everyCluster } from '../model/clusterNames.ts';
+import { clusterDisplayName, everyCluster, shownClusters } from '../model/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
 import { type CardGroup, cardGroup, cardRow, worstFreshness } from './haCards.ts';
 
@@ -14,12 +14,6 @@ export interface HaStatusHeader {
   readonly cardGroups: readonly CardGroup[];
   /** Summary for those who do not see the page; empty when nothing is wrong. */
   readonly announcement: string;
-}
-
-/** @param selected `cluster:<connection>.<key>`, or {@link everyCluster}. */
-export function shownClusters(model: FleetModel, selected: string): readonly ClusterEntry[] {
-  const clusters = model.clusters();
-  return selected === everyCluster ? clusters : clusters.filter(({ id }) => id === selected);
 }
 
 /** Everything of the page but its tables. */

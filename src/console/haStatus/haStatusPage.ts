@@ -1,7 +1,7 @@
 import type { PageBlock, PageInput, SectionBlock } from '../../contract/page.ts';
 import { FindingsTable } from '../findings/findingsTable.ts';
 import type { WriteDesk } from '../intent/writeDesk.ts';
-import { everyCluster } from '../model/clusterNames.ts';
+import { everyCluster, shownClusters } from '../model/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../model/fleetModel.ts';
 import { menuWords } from '../operate/unfitVerbs.ts';
 import { haStackButtons } from '../operate/verbButtons.ts';
@@ -11,7 +11,7 @@ import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { ConsolePage, LiveTable, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import type { CardGroup } from './haCards.ts';
 import { HaRecordTable } from './haRecordTable.ts';
-import { haStatusHeader, shownClusters } from './haStatusHeader.ts';
+import { haStatusHeader } from './haStatusHeader.ts';
 import { haRecordTableIds } from './haTableIds.ts';
 import { tableKinds } from './haTables.ts';
 

@@ -18,6 +18,12 @@ export function clusterNameByKey(model: FleetModel, connectionId: string, key: s
   return entry === undefined ? key : clusterDisplayName(model, entry);
 }
 
+/** The clusters that a choice stands for: the one with this console id, or all for {@link everyCluster}. */
+export function shownClusters(model: FleetModel, selected: string): readonly ClusterEntry[] {
+  const clusters = model.clusters();
+  return selected === everyCluster ? clusters : clusters.filter(({ id }) => id === selected);
+}
+
 function placeOf(model: FleetModel, entry: ClusterEntry): string[] {
   const isNamesake = ({ record, connection }: ClusterEntry): boolean =>
     record.name === entry.record.name && (connection.kind === 'demo') === (entry.connection.kind === 'demo');
