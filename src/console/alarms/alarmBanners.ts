@@ -18,11 +18,13 @@ const wholeKinds: ReadonlySet<AlarmKind> = new Set(['quorumLost', 'splitView', '
  * What is wrong with these clusters, loudest first, as a page begins; one calm line when nothing is.
  *
  * @param ownId for the page of one guest or storage: only what concerns it, and no line when nothing does.
+ * @param isFleet for a page of all clusters, which is calm only while every server answers: one that does not may have more.
  */
 export function alarmBanners(
   model: FleetModel,
   clusters: readonly ClusterEntry[],
   ownId: string | null = null,
+  isFleet = false,
 ): Banner[] {
   const alarms = shownAlarms(model, clusters);
   if (ownId !== null)
@@ -42,7 +44,8 @@ export function alarmBanners(
     model.lastKnown(id) === null &&
     connection.connection.state.kind === 'live' &&
     unreadParts(record).length === 0;
-  return clusters.length > 0 && clusters.every(isKnown) ? [calmBanner(standing[0])] : standing;
+  const isWhole = !isFleet || model.connections.every(({ connection }) => connection.state.kind === 'live');
+  return isWhole && clusters.length > 0 && clusters.every(isKnown) ? [calmBanner(standing[0])] : standing;
 }
 
 /** The loudest alarms in a sentence each, without ticking numbers, for those who do not see the page. */

@@ -16,7 +16,7 @@ export function leadingBanners(model: FleetModel, chosen: string, vmid: number |
   const clusters = shownClusters(model, chosen);
   const alarms =
     vmid === null
-      ? alarmBanners(model, clusters)
+      ? alarmBanners(model, clusters, null, chosen === everyCluster)
       : clusters.flatMap((entry) => alarmBanners(model, [entry], model.guestId(entry.id, vmid)));
   return chosen === everyCluster ? [...alarms, ...silentBanners(model)] : alarms;
 }

@@ -11,16 +11,18 @@ import { migrationBanners } from './haBanners.ts';
  * What stands above a page: first what is wrong, then what keeps its picture from being whole.
  *
  * @param guestId the guest that the page is about: other guests' trouble is not shown there.
+ * @param isFleet whether the page is about all clusters
  */
 export function pageBanners(
   model: FleetModel,
   clusters: readonly ClusterEntry[],
   nowMs: number,
   guestId: string | null = null,
+  isFleet = false,
 ): Banner[] {
   const connections = new Map(clusters.map(({ connection }) => [connection.id, connection]));
   return [
-    ...alarmBanners(model, clusters, guestId).filter(
+    ...alarmBanners(model, clusters, guestId, isFleet).filter(
       ({ id }) => !clusters.some((entry) => isByRights(entry, id)),
     ),
     ...orderBanners([

@@ -67,5 +67,5 @@ function bannersOf(
 ): readonly Banner[] {
   if (selected !== everyCluster) return pageBanners(model, clusters, nowMs);
   // Servers that have reported no cluster would otherwise be missing from the page that shows everything.
-  return [...pageBanners(model, clusters, nowMs), ...silentBanners(model)];
+  return [...pageBanners(model, clusters, nowMs, null, true), ...silentBanners(model)];
 }

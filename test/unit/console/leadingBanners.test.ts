@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { openCapacityPage } from '../../../src/console/capacity/capacityPage.ts';
+import { haStatusHeader } from '../../../src/console/haStatus/haStatusHeader.ts';
 import type { ConsolePage, PageSurroundings } from '../../../src/console/pages/consolePage.ts';
 import { aboutFailedTasks, openTasksPage } from '../../../src/console/tasks/tasksPage.ts';
 import { aboutTimeline, openTimelinePage } from '../../../src/console/timeline/timelinePage.ts';
@@ -44,14 +45,25 @@ for (const [name, open] of Object.entries(pages))
       lab.dispose();
     });
 
-    it('names a server that has reported no cluster, where all are chosen', () => {
+    it('names a server that has reported no cluster, where all are chosen, and does not call that well', () => {
       const bench = openModel({ demo: buildFleet('prod'), berlin: null });
       bench.connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
       const page = open(null, surroundingsOf(bench)) ?? assert.fail();
-      assert.match(firstLines(page).join('\n'), /berlin/);
+      assert.match(firstLines(page)[0] ?? '', /^berlin: key refused/);
+      assert.ok(!firstLines(page).includes('Nothing is failing now.'));
       page.dispose();
     });
   });
+
+describe('what is wrong on the HA page beside a server that does not answer', () => {
+  it('is nothing for one cluster, but not for all', () => {
+    const { model, connections } = openModel({ demo: buildFleet('prod'), berlin: null });
+    connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
+    const isCalm = (selected: string): boolean =>
+      haStatusHeader(model, selected, builtAtMs).banners.some(({ tone }) => tone === 'ok');
+    assert.deepEqual([isCalm('cluster:demo.prod'), isCalm('all')], [true, false]);
+  });
+});
 
 describe('what is wrong on the timeline of one guest', () => {
   it('leaves out the trouble of others', () => {
