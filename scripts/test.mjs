@@ -4,19 +4,21 @@ import '../bin/nodeVersion.cjs';
 const { announce, runMain } = await import('./lib/base.mjs');
 const { handOver } = await import('./lib/handOver.mjs');
 const { setUp } = await import('./lib/setUp.mjs');
-const { suiteNames, suiteNeeds, usualSuiteNames } = await import('./lib/suites.mjs');
+const { allSuiteNames, suiteNames, suiteNeeds, usualSuiteNames } = await import('./lib/suites.mjs');
 
 const usage = `Usage: npm test -- [suites…] [mocha options or test files]
-Runs every suite but \`oldest\` and \`netbox\`, or the named ones: ${suiteNames.join(', ')}.
+Runs every suite but \`oldest\`, \`netbox\` and \`pve\`, or the named ones: ${suiteNames.join(', ')}.
 \`oldest\` is the host suite in the oldest supported editor, \`netbox\` tries what is kept in NetBox on a real one. Both are
 installed for it, which takes minutes the first time. \`all\` has them as well.
+\`pve\` is the acceptance suite for a disposable Proxmox VE cluster and runs only when it is named; see CONTRIBUTING.md.
+\`pve-simulated\` runs the same tests against the simulator.
 Ends with one line: N passed, N failed, N skipped.
 
   npm test -- unit --grep quorum
   npm test -- unit test/unit/ha/quorum.test.ts`;
 
 const given = process.argv.slice(2);
-const args = given[0] === 'all' ? [...suiteNames, ...given.slice(1)] : given;
+const args = given[0] === 'all' ? [...allSuiteNames, ...given.slice(1)] : given;
 const firstOther = args.findIndex((arg) => !suiteNames.includes(arg));
 const named = firstOther === -1 ? args : args.slice(0, firstOther);
 const rest = firstOther === -1 ? [] : args.slice(firstOther);

@@ -27,6 +27,8 @@ interface Suite {
   readonly deadlineMs: number;
   /** Lists each test while it runs: for suites that take long. */
   readonly listsTests?: boolean;
+  /** Time to clean up after an interruption, before the suite is killed. */
+  readonly stopGraceMs?: number;
 }
 
 const minuteMs = 60_000;
@@ -42,6 +44,7 @@ const suites: Readonly<Record<string, Suite>> = {
   contract: { run: { files: 'test/contract' }, deadlineMs: 15 * minuteMs },
   webview: { run: { files: 'test/webview', timeoutMs: 60_000 }, deadlineMs: 15 * minuteMs },
   service: { run: { files: 'test/service', timeoutMs: 60_000 }, deadlineMs: 20 * minuteMs, listsTests: true },
+  'pve-simulated': { run: { program: 'test/pve/run.ts', args: ['simulator'] }, deadlineMs: 15 * minuteMs },
   host: { run: { program: 'test/host/run.ts' }, deadlineMs: 20 * minuteMs, listsTests: true },
   oldest: {
     run: { program: 'test/host/run.ts', args: ['--oldest'] },
@@ -54,6 +57,12 @@ const suites: Readonly<Record<string, Suite>> = {
     listsTests: true,
   },
   netbox: { run: { program: 'test/netbox/run.ts' }, deadlineMs: 45 * minuteMs, listsTests: true },
+  pve: {
+    run: { program: 'test/pve/run.ts', args: ['cluster'] },
+    deadlineMs: 90 * minuteMs,
+    listsTests: true,
+    stopGraceMs: 10 * minuteMs,
+  },
 };
 
 export interface SuiteOptions {
@@ -268,7 +277,7 @@ async function runCommand(
     }
     await delay(100);
   }
-  await owned.stop();
+  await owned.stop(suite.stopGraceMs);
   output.stdout.end();
   output.stderr.end();
   takeIn();

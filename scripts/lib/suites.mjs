@@ -7,13 +7,18 @@ export const suiteNeeds = {
   contract: [],
   webview: ['browser'],
   service: ['proxies'],
+  'pve-simulated': [],
   host: ['editor-host', 'browser'],
   oldest: ['editor-host-oldest', 'browser'],
   e2e: ['editor-host', 'browser'],
   netbox: process.env.PROXBOX_TEST_NETBOX ? [] : ['postgres', 'netbox'],
+  pve: [],
 };
 
 export const suiteNames = Object.keys(suiteNeeds);
 
+/** Suites that `all` stands for. `pve` changes a real cluster, so it runs only when it is named. */
+export const allSuiteNames = suiteNames.filter((name) => name !== 'pve');
+
 /** Suites that run when none is named: the oldest editor host and a real NetBox take minutes to set up. */
-export const usualSuiteNames = suiteNames.filter((name) => name !== 'oldest' && name !== 'netbox');
+export const usualSuiteNames = allSuiteNames.filter((name) => name !== 'oldest' && name !== 'netbox');
