@@ -1,5 +1,5 @@
 import http from 'node:http';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { FleetCollector } from '../../src/aggregator/collector.ts';
 import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
@@ -138,9 +138,12 @@ export async function startService(options: ServiceOptions = {}): Promise<Servic
   };
 }
 
+/** Pause between two checks, so that a waiting test leaves the processor to the code it waits for. */
+const pollIntervalMs = 10;
+
 /** Waits for something that will happen by itself; the runner's deadline ends it when it does not. */
 export async function until(isMet: () => boolean): Promise<void> {
-  while (!isMet()) await nextTurn();
+  while (!isMet()) await delay(pollIntervalMs);
 }
 
 /** Asks until the answer is as wanted; the runner's deadline ends it when it never is. */
@@ -148,5 +151,6 @@ export async function eventually<T>(ask: () => Promise<T>, isWanted: (answer: T)
   for (;;) {
     const answer = await ask();
     if (isWanted(answer)) return answer;
+    await delay(pollIntervalMs);
   }
 }
