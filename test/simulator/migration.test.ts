@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { putGuest } from '../support/putGuest.ts';
 import { WritingClient } from './support/writingClient.ts';
 
 describe('simulated migrations', () => {
@@ -42,6 +43,47 @@ describe('simulated migrations', () => {
     assert.equal(await pve.endOf(upid), 'migration problems');
     const { status, lock } = await pve.row('/nodes/pve2/qemu/110/status/current');
     assert.deepEqual([status, lock], ['running', undefined]);
+  });
+
+  it('a container that moves to a node without its bridge ends up there, stopped', async () => {
+    pve.simulator.world.cluster('lab').world.bridgeNodes.set('vmbr0', ['pve2', 'pve3']);
+    const upid = String(
+      await pve.accepted('POST', '/nodes/pve3/lxc/250/migrate', { target: 'pve1', restart: 1 }),
+    );
+    assert.equal(await pve.endOf(upid), 'migration problems');
+    const log = await pve.taskLog(upid);
+    assert.equal(
+      log[log.findIndex((line) => line.includes(' ERROR: ')) - 1],
+      "bridge 'vmbr0' does not exist",
+    );
+    const { status, lock } = await pve.row('/nodes/pve1/lxc/250/status/current');
+    assert.deepEqual([status, lock], ['stopped', undefined]);
+    assert.deepEqual(await pve.rows('/nodes/pve1/network?type=any_bridge'), []);
+  });
+
+  it('a live migration to a node without the bridge leaves the VM running on the source', async () => {
+    pve.simulator.world.cluster('lab').world.bridgeNodes.set('vmbr0', ['pve2']);
+    const wish = { target: 'pve1', online: 1, 'with-local-disks': 1 };
+    assert.equal(await pve.ends('POST', '/nodes/pve2/qemu/110/migrate', wish), 'migration problems');
+    const { status, lock } = await pve.row('/nodes/pve2/qemu/110/status/current');
+    assert.deepEqual([status, lock], ['running', undefined]);
+  });
+
+  it('HA relocates a container that cannot start without its bridge, then gives up', async () => {
+    const { world } = pve.simulator.world.cluster('lab');
+    putGuest(world, { vmid: 400, type: 'lxc', node: 'pve1', ha: {} }).config.set(
+      'net0',
+      'name=eth0,bridge=vmbr1',
+    );
+    await pve.seconds(30);
+    world.bridgeNodes.set('vmbr1', []);
+    await pve.ends('POST', '/nodes/pve1/lxc/400/migrate', { target: 'pve3', restart: 1 });
+    const state = async (): Promise<unknown> => (await pve.guest(400))?.hastate;
+    for (let round = 0; round < 60 && (await state()) !== 'error'; round += 1) await pve.seconds(10);
+    assert.equal(await state(), 'error');
+    const starts = [...world.tasks.all].filter(({ type, id }) => type === 'vzstart' && id === '400');
+    assert.equal(new Set(starts.map(({ node }) => node)).size, 2);
+    assert.ok(starts.every(({ log }) => log.includes("bridge 'vmbr1' does not exist")));
   });
 
   it('a container is stopped, moved and started again', async () => {

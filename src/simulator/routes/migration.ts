@@ -2,7 +2,7 @@ import { PveError } from '../pveError.ts';
 import { isCloudInit } from '../world/guestDisks.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import { dependentResources, moveEffects } from '../world/ha/moveEffects.ts';
-import { localDevices, localVolumes, missingStorages } from '../world/migration.ts';
+import { localDevices, localVolumes, mappedDevices, missingStorages } from '../world/migration.ts';
 import { type GuestWorld, sidOf } from '../world/model.ts';
 import { get, pathGuest, type Route, type RouteContext, reply } from './route.ts';
 
@@ -24,13 +24,16 @@ function checkMachine(context: RouteContext): Row {
   const guest = pathGuest(context);
   if (guest.lock !== null) throw new PveError(500, `VM is locked (${guest.lock})\n`);
   const runs = guest.startedAtMs !== null;
-  const { haRules: isNew } = view.cluster.release;
+  const { haRules: isNew, name: release } = view.cluster.release;
+  const mapped = mappedDevices(view.cluster, guest);
   const others = otherNodes(context, guest).map((node): [node: string, against: Row] => {
     const missing = missingStorages(view.cluster, guest, node);
+    const unmapped = mapped.filter(({ nodes }) => !nodes.includes(node)).map(({ key }) => key);
     return [
       node,
       {
         ...(missing.length === 0 ? {} : { unavailable_storages: missing }),
+        ...(unmapped.length === 0 ? {} : { 'unavailable-resources': unmapped }),
         ...blocking(context, guest, node),
       },
     ];
@@ -41,7 +44,7 @@ function checkMachine(context: RouteContext): Row {
       volid,
       drivename: key,
       size: sizeBytes,
-      cdrom: isImage ? 1 : 0,
+      cdrom: isImage || isCloudInit(volid) ? 1 : 0,
       shared: 0,
       replicate: 1,
       is_attached: isUnused ? 0 : 1,
@@ -50,10 +53,16 @@ function checkMachine(context: RouteContext): Row {
       is_tpmstate: key === 'tpmstate0' ? 1 : 0,
       is_vmstate: 0,
     })),
-    local_resources: localDevices(guest),
-    'mapped-resources': [],
-    // Release 8 looks at the nodes for stopped machines only.
-    ...(isNew || !runs
+    local_resources: [
+      ...localDevices(guest),
+      // Mapped USB devices and directories are listed even for a stopped VM, which Proxmox migrates.
+      ...mapped
+        .filter(({ key, isLiveMigratable }) => !key.startsWith('hostpci') || (runs && !isLiveMigratable))
+        .map(({ key }) => key),
+    ],
+    'mapped-resources': mapped.map(({ key }) => key).sort(),
+    // Before 8.4, Proxmox checks the nodes for stopped VMs only.
+    ...(release !== '8.3' || !runs
       ? {
           allowed_nodes: random.shuffle(
             others.filter(([, against]) => Object.keys(against).length === 0).map(([node]) => node),
@@ -61,7 +70,17 @@ function checkMachine(context: RouteContext): Row {
           not_allowed_nodes: Object.fromEntries(others),
         }
       : {}),
-    ...(isNew ? { 'has-dbus-vmstate': 1, 'mapped-resource-info': {}, ...dependent(context, guest) } : {}),
+    ...(release === '8.3'
+      ? {}
+      : {
+          'mapped-resource-info': Object.fromEntries(
+            mapped.map(({ key, mapping, isLiveMigratable }) => [
+              key,
+              { name: mapping, ...(isLiveMigratable ? { 'live-migration': 1 } : {}) },
+            ]),
+          ),
+        }),
+    ...(isNew ? { 'has-dbus-vmstate': 1, ...dependent(context, guest) } : {}),
   };
 }
 
@@ -70,6 +89,7 @@ function checkContainer(context: RouteContext): Row {
   if (!view.cluster.release.haRules)
     throw new PveError(501, "Method 'GET /nodes/{node}/lxc/{vmid}/migrate' not implemented");
   const guest = pathGuest(context);
+  if (guest.lock !== null) throw new PveError(500, `CT is locked (${guest.lock})\n`);
   const blocked = otherNodes(context, guest)
     .map((node) => [node, blocking(context, guest, node)] as const)
     .filter(([, against]) => Object.keys(against).length > 0);

@@ -39,6 +39,10 @@ function bridgesOf(context: RouteContext): Row[] {
   for (const guest of context.view.cluster.guestsByNode.get(node.name) ?? [])
     for (const [key, value] of guest.config)
       if (/^net\d+$/.test(key)) names.add(parseOptions(value, 'model').get('bridge') ?? 'vmbr0');
+  for (const [bridge, nodes] of context.view.cluster.bridgeNodes) {
+    if (nodes.includes(node.name)) names.add(bridge);
+    else names.delete(bridge);
+  }
   return [...names].sort().map((iface, index) => ({
     iface,
     type: 'bridge',

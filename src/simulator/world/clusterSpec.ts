@@ -70,6 +70,8 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     scheduler: spec.scheduler ?? 'basic',
     tagColors: spec.tagColors ?? {},
     nodeVlans: spec.nodeVlans ?? [],
+    bridgeNodes: new Map(),
+    deviceMappings: new Map(),
     timings: timingsFor(speed),
     nodes,
     guests: new Map(),

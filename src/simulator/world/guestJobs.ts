@@ -1,6 +1,7 @@
 import { badEnd, failsAtShare, type TaskFaults } from '../faults/taskFault.ts';
 import { applyPending } from './guestConfig.ts';
 import { clearGuestLoad, refreshGuest } from './load.ts';
+import { missingBridge } from './migration.ts';
 import { type ClusterWorld, type GuestWorld, moveGuest } from './model.ts';
 import type { Random } from './random.ts';
 import { logStamp, runTime, type Task } from './tasks.ts';
@@ -135,7 +136,10 @@ export class GuestJobs {
 
   #end(job: GuestJob, nowMs: number): void {
     const { guest } = job;
-    const why = job.fault ?? (job.target === null || this.#arrive(job, nowMs) ? null : 'migration aborted');
+    const why =
+      job.fault ??
+      this.#startFailure(job) ??
+      (job.target === null || this.#arrive(job, nowMs) ? null : 'migration aborted');
     if (why !== null) {
       this.#fail(job, nowMs, why);
       return;
@@ -145,6 +149,18 @@ export class GuestJobs {
     this.#jobs.delete(guest.vmid);
     this.#cluster.tasks.finish(job.task, nowMs);
     job.onEnd?.(true, nowMs);
+  }
+
+  /** The task's error when the job starts the guest on a node that lacks one of its bridges. */
+  #startFailure({ kind, guest, node, target, task }: GuestJob): string | null {
+    const bridge =
+      kind === 'start' || kind === 'migrate' ? missingBridge(this.#cluster, guest, target ?? node) : null;
+    if (bridge === null) return null;
+    task.log.push(`bridge '${bridge}' does not exist`);
+    if (kind === 'migrate') return 'migration problems';
+    return guest.type === 'lxc'
+      ? `startup for container '${guest.vmid}' failed`
+      : 'start failed: QEMU exited with code 1';
   }
 
   #fail(job: GuestJob, nowMs: number, status: string): void {

@@ -1,5 +1,6 @@
 import { isCdrom, isCloudInit, isDiskKey, parseDisk, unusedOf, volumeOf } from './guestDisks.ts';
 import type { ClusterWorld, GuestWorld } from './model.ts';
+import { parseOptions } from './propertyString.ts';
 import { isOnNode } from './storageWorld.ts';
 import { storageOf } from './volumes.ts';
 
@@ -54,11 +55,46 @@ export function missingStorages(cluster: ClusterWorld, guest: GuestWorld, node: 
   });
 }
 
-/** Devices of the node that a machine uses, such as `usb0`: it cannot run anywhere else. */
+/** A device that a VM uses through a cluster-wide mapping. */
+export interface MappedDevice {
+  /** Configuration key, such as `hostpci0`. */
+  readonly key: string;
+  readonly mapping: string;
+  readonly nodes: readonly string[];
+  readonly isLiveMigratable: boolean;
+}
+
+/** Returns the mapped PCI devices, USB devices and directories of a VM. */
+export function mappedDevices(cluster: ClusterWorld, guest: GuestWorld): MappedDevice[] {
+  return [...guest.config].flatMap(([key, value]) => {
+    const mapping = mappingOf(key, value);
+    if (mapping === undefined) return [];
+    const { nodes = [], isLiveMigratable = false } = cluster.deviceMappings.get(mapping) ?? {};
+    return [{ key, mapping, nodes, isLiveMigratable: isLiveMigratable && key.startsWith('hostpci') }];
+  });
+}
+
+function mappingOf(key: string, value: string): string | undefined {
+  if (/^virtiofs\d+$/.test(key)) return parseOptions(value, 'dirid').get('dirid');
+  return /^(?:hostpci|usb)\d+$/.test(key) ? parseOptions(value, 'host').get('mapping') : undefined;
+}
+
+/** Returns the unmapped host devices of a VM, such as `usb0`, which prevent any migration. */
 export function localDevices(guest: GuestWorld): string[] {
   if (guest.type === 'lxc') return [];
   return [...guest.config].flatMap(([key, value]) => {
     const isDevice = /^(?:hostpci|usb|serial|parallel)\d+$/.test(key);
-    return isDevice && !/^(?:socket|spice)(?:,|$)|\bmapping=/.test(value) ? [key] : [];
+    const isPortable =
+      /^(?:socket|(?:host=)?spice)(?:,|$)/.test(value) || mappingOf(key, value) !== undefined;
+    return isDevice && !isPortable ? [key] : [];
   });
+}
+
+/** Returns the first bridge of a guest that a node lacks. The guest cannot start there. */
+export function missingBridge(cluster: ClusterWorld, guest: GuestWorld, node: string): string | null {
+  for (const [key, value] of guest.config) {
+    const bridge = /^net\d+$/.test(key) ? parseOptions(value, 'model').get('bridge') : undefined;
+    if (bridge !== undefined && cluster.bridgeNodes.get(bridge)?.includes(node) === false) return bridge;
+  }
+  return null;
 }

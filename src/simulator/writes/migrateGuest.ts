@@ -1,10 +1,18 @@
 import { flag, integer, number, type Rules, required, text, words } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
+import { isCloudInit } from '../world/guestDisks.ts';
 import { renewProcess, startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
-import { type LocalVolume, localDevices, localVolumes, missingStorages } from '../world/migration.ts';
+import {
+  type LocalVolume,
+  localDevices,
+  localVolumes,
+  mappedDevices,
+  missingBridge,
+  missingStorages,
+} from '../world/migration.ts';
 import { type ClusterWorld, type GuestWorld, moveGuest } from '../world/model.ts';
 import { logStamp, runTime, type Task } from '../world/tasks.ts';
 import { storageOf } from '../world/volumes.ts';
@@ -132,11 +140,26 @@ function startMigration(context: WriteContext, migration: Migration): string {
     log(task, nowMs, `ERROR: migration aborted (duration ${runTime(task, nowMs)}): ${why}`);
     throw new Error('migration aborted');
   };
-  const needTarget = (task: Task, nowMs: number): void => {
-    if (canReach(view.cluster, target)) return;
-    log(task, nowMs, 'ERROR: online migrate failure - connection to the target was lost');
+  const finishWithProblems = (task: Task, nowMs: number, why: string): never => {
+    log(task, nowMs, `ERROR: ${why}`);
     log(task, nowMs, `ERROR: migration finished with problems (duration ${runTime(task, nowMs)})`);
     throw new Error('migration problems');
+  };
+  const startOnTarget = (task: Task, nowMs: number): void => {
+    const ip = view.cluster.nodes.get(target)?.ip;
+    const command = `/usr/bin/ssh -e none -o 'BatchMode=yes' -o 'HostKeyAlias=${target}' root@${ip} pct start ${guest.vmid}`;
+    log(task, nowMs, 'start container on target node');
+    log(task, nowMs, `# ${command}`);
+    const bridge = missingBridge(view.cluster, guest, target);
+    if (bridge !== null) {
+      task.log.push(`bridge '${bridge}' does not exist`);
+      finishWithProblems(task, nowMs, `command '${command}' failed: exit code 255`);
+    }
+    startGuest(guest, nowMs, random);
+  };
+  const needTarget = (task: Task, nowMs: number): void => {
+    if (!canReach(view.cluster, target))
+      finishWithProblems(task, nowMs, 'online migrate failure - connection to the target was lost');
   };
   const progress: Stage[] = Array.from({ length: progressLines }, (_, index) => {
     const share = (index + 1) / (progressLines + 1);
@@ -165,7 +188,9 @@ function startMigration(context: WriteContext, migration: Migration): string {
           log(task, nowMs, 'aborting phase 2 - cleanup resources');
           log(task, nowMs, `ERROR: migration finished with problems (duration ${runTime(task, nowMs)})`);
         }
-        if (!restarts || guest.startedAtMs !== null) return;
+        // Once its configuration has moved, the container stays on the target, running or not.
+        const hasMoved = view.cluster.store.guestNodes.get(guest.vmid) !== source;
+        if (!restarts || hasMoved || guest.startedAtMs !== null) return;
         log(task, nowMs, 'start container on source node');
         startGuest(guest, nowMs, random);
       },
@@ -190,6 +215,15 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 guest.lock = 'migrate';
                 if (!isLive) return;
                 log(task, nowMs, `starting ${name} on remote node '${target}'`);
+                const bridge = missingBridge(view.cluster, guest, target);
+                if (bridge !== null) {
+                  log(task, nowMs, `[${target}] bridge '${bridge}' does not exist`);
+                  finishWithProblems(
+                    task,
+                    nowMs,
+                    'online migrate failure - remote command failed with exit code 255',
+                  );
+                }
                 log(
                   task,
                   nowMs,
@@ -204,6 +238,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
               run(task: Task, nowMs: number) {
                 needTarget(task, nowMs);
                 arrive(context, migration, nowMs);
+                if (restarts) startOnTarget(task, nowMs);
                 log(task, nowMs, `migration finished successfully (duration ${runTime(task, nowMs)})`);
               },
             },
@@ -229,10 +264,22 @@ function canReach(cluster: ClusterWorld, name: string): boolean {
 }
 
 /** What binds a guest to its node: a migration ends before it begins. */
-function nodeTie({ params }: WriteContext, { guest, restarts }: Migration): string | null {
+function nodeTie(
+  { params, view }: WriteContext,
+  { guest, target, isLive, restarts }: Migration,
+): string | null {
   if (restarts && params.restart !== '1') return 'lxc live migration is currently not implemented';
   const devices = localDevices(guest);
-  return devices.length === 0 ? null : `can't migrate VM which uses local devices: ${devices.join(', ')}`;
+  if (devices.length > 0) return `can't migrate VM which uses local devices: ${devices.join(', ')}`;
+  const mapped = mappedDevices(view.cluster, guest);
+  const missing = mapped.filter(({ nodes }) => !nodes.includes(target)).map(({ key }) => key);
+  if (missing.length > 0) return `can't migrate to '${target}': missing mapped devices ${missing.join(', ')}`;
+  const fixed = mapped
+    .filter((device) => !device.isLiveMigratable)
+    .map(({ key, mapping }) => `${key}:${mapping}`);
+  return isLive && fixed.length > 0
+    ? `can't live migrate running VM which uses following mapped devices: ${fixed.join(', ')}`
+    : null;
 }
 
 /** Lines that say which volumes cannot go along. */
@@ -241,7 +288,10 @@ function volumeObstacles(
   { target, isLive, local, storageFor }: Migration,
 ): string[] {
   const isAllowed = !isLive || params['with-local-disks'] === '1';
-  const stuck = local.filter(({ isImage }) => isImage || !isAllowed);
+  // Generated volumes are copied without the option.
+  const stuck = local.filter(
+    ({ key, volid, isImage }) => isImage || !(isAllowed || isCloudInit(volid) || key === 'tpmstate0'),
+  );
   if (stuck.length > 0)
     return stuck.flatMap(({ volid, isUnused }) => [
       `found local disk '${volid}' (${isUnused ? 'unused' : 'attached'})`,
@@ -271,7 +321,7 @@ function progressLine({ isLive }: Migration, bytes: number, share: number): stri
 /** Brings the guest to its new node, with what lay on storages of the old one. A machine has a new process there. */
 function arrive(context: WriteContext, migration: Migration, nowMs: number): void {
   const { view, random } = context;
-  const { guest, source, target, isLive, restarts, local, storageFor } = migration;
+  const { guest, source, target, isLive, local, storageFor } = migration;
   const { volumes } = view.cluster;
   for (const { key, volid, sizeBytes, format } of local) {
     const storage = storageFor(storageOf(volid));
@@ -290,5 +340,4 @@ function arrive(context: WriteContext, migration: Migration, nowMs: number): voi
   guest.lock = null;
   moveGuest(view.cluster, guest, target);
   if (isLive) renewProcess(guest, nowMs, random);
-  if (restarts) startGuest(guest, nowMs, random);
 }
