@@ -8,12 +8,12 @@ export const drainStepSchema = z.object({
   kind: openEnum(['qemu', 'lxc']),
   /**
    * `maintenance`: HA moves it itself once the node is in maintenance, and would bring it back before. `undecided`: where it may go
-   * could not be read, so nothing is done to it before a person says what.
+   * could not be read, so nothing is done to it before a person says what. `migrating`: another migration is already moving it.
    */
-  verb: openEnum(['migrate', 'shutdown', 'maintenance', 'undecided']),
+  verb: openEnum(['migrate', 'shutdown', 'maintenance', 'undecided', 'migrating']),
   /** Node that it is moved to. */
   target: lenientText,
-  /** Why it is not simply moved. */
+  /** Why it is not simply moved, or what could not be checked on its target. */
   reason: lenientText,
 });
 export type DrainStep = z.infer<typeof drainStepSchema>;

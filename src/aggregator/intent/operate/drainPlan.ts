@@ -11,7 +11,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { haPreference } from './haPreference.ts';
 import { type Migration, readMigration } from './migrationTargets.ts';
 
-const order: readonly string[] = ['maintenance', 'migrate', 'shutdown', 'undecided'];
+const order: readonly string[] = ['migrating', 'maintenance', 'migrate', 'shutdown', 'undecided'];
 
 /** Questions to Proxmox at a time. */
 const atOnce = 4;
@@ -28,7 +28,8 @@ const looksWithinMs = 15_000;
  * 409 for a node that is offline; `null` for one that it does not have.
  */
 export async function planDrain(api: ClusterApi, node: string, clock: Clock): Promise<DrainPlan | null> {
-  const facts = await new ClusterProbe(api).facts();
+  const probe = new ClusterProbe(api);
+  const facts = await probe.facts();
   const found = facts.nodes.find(({ name }) => name === node);
   if (found === undefined) return null;
   if (found.online === false)
@@ -42,16 +43,21 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
   const running = here
     .filter(({ status }) => status !== 'stopped')
     .sort((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0) || a.vmid - b.vmid);
-  const migrations = await readAll(api, node, running, facts, clock);
+  const migrations = await readAll(api, node, running, probe, clock);
   const places = new Places(facts);
   const steps = running.map((guest): DrainStep => {
     const { vmid, name, kind } = guest;
     const found = migrations.get(vmid);
     if (typeof found !== 'object')
       return { vmid, name, kind, verb: 'undecided', target: null, reason: found ?? 'not reported' };
+    // A lock is temporary, so it is no reason to shut the guest down.
+    if (found.lock !== null) {
+      const verb = found.lock === 'migrate' ? 'migrating' : 'undecided';
+      return { vmid, name, kind, verb, target: null, reason: found.obstacle?.message ?? null };
+    }
     const choice = places.choose(guest, found);
     return 'target' in choice
-      ? { vmid, name, kind, verb: 'migrate', target: choice.target, reason: null }
+      ? { vmid, name, kind, verb: 'migrate', target: choice.target, reason: choice.caution }
       : {
           vmid,
           name,
@@ -87,7 +93,7 @@ async function readAll(
   api: ClusterApi,
   node: string,
   guests: readonly GuestFacts[],
-  facts: ClusterFacts,
+  probe: ClusterProbe,
   clock: Clock,
 ): Promise<ReadonlyMap<number, Migration | string>> {
   const found = new Map<number, Migration | string>();
@@ -95,7 +101,7 @@ async function readAll(
   let due = guests;
   for (let look = 1; ; look += 1) {
     await forEachBounded(due, atOnce, async (guest) => {
-      found.set(guest.vmid, await readOne(api, { ...guest, node }, facts));
+      found.set(guest.vmid, await readOne(api, { ...guest, node }, probe));
     });
     due = due.filter(({ vmid }) => typeof found.get(vmid) === 'string');
     if (due.length === 0 || look === looks || clock.monotonicMs() - beganMs > looksWithinMs) return found;
@@ -107,10 +113,10 @@ async function readAll(
 async function readOne(
   api: ClusterApi,
   guest: GuestFacts & { readonly node: string },
-  facts: ClusterFacts,
+  probe: ClusterProbe,
 ): Promise<Migration | string> {
   try {
-    return await readMigration(api, guest, facts);
+    return await readMigration(api, guest, { probe });
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return error.message;
@@ -130,7 +136,7 @@ class Places {
   choose(
     guest: GuestFacts,
     { obstacle, targets }: Migration,
-  ): { readonly target: string } | { readonly reason: string } {
+  ): { readonly target: string; readonly caution: string | null } | { readonly reason: string } {
     if (obstacle !== null) return { reason: obstacle.message };
     const sid = haSid(guest.kind, guest.vmid);
     const [apart, together] = [this.#partners(sid, 'negative'), this.#partners(sid, 'positive')];
@@ -141,6 +147,7 @@ class Places {
       .sort(
         (a, b) =>
           Number(together.includes(b.node)) - Number(together.includes(a.node)) ||
+          Number(a.caution !== null) - Number(b.caution !== null) ||
           free(b.node, b.memoryFreeAfterBytes) - free(a.node, a.memoryFreeAfterBytes),
       );
     const [best] = open;
@@ -152,7 +159,7 @@ class Places {
       return { reason: 'no node has enough memory left' };
     this.#takenBytes.set(best.node, (this.#takenBytes.get(best.node) ?? 0) + (guest.memoryBytes ?? 0));
     this.#nodeOf.set(sid, best.node);
-    return { target: best.node };
+    return { target: best.node, caution: best.caution };
   }
 
   /** Nodes that were chosen for guests that HA keeps together with this one, or apart from it. */

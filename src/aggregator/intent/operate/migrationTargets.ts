@@ -1,145 +1,177 @@
-import * as z from 'zod';
-import { HttpFailure } from '../../../http/httpFailure.ts';
-import { saysNotImplemented } from '../../../pve/pveClient.ts';
-import { parsePveRows, pveFlag } from '../../../pve/values.ts';
-import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../plan/haConsequences.ts';
-import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { readGuestState } from '../probe/guestState.ts';
+import { type GuestNeeds, guestNeeds } from './guestNeeds.ts';
 import { haObjection, haPreference } from './haPreference.ts';
+import { type MigrationCheck, type NodeRefusal, readMigrationCheck } from './migrationCheck.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
 import type { VerbObstacle } from './verb.ts';
 
 /** A node that a guest might be moved to. */
 export interface MigrationTarget {
   readonly node: string;
-  /** What stands against it, as a part of a sentence: "is offline"; `null` when nothing does. */
+  /** Why the guest cannot go there, as a predicate: "is offline"; `null` when it can. */
   readonly obstacle: string | null;
+  /** What could not be verified: "bridge vmbr1 not checked"; `null` when everything was. */
+  readonly caution: string | null;
   /** Memory that is free with the guest on it; below 0 when it does not fit. `null` when not reported. */
   readonly memoryFreeAfterBytes: number | null;
 }
 
 /** Where a guest may go, and what keeps it from going anywhere. */
 export interface Migration {
-  /** What stands against any move; `null` when nothing does. */
+  /** What prevents any migration; `null` when nothing does. */
   readonly obstacle: VerbObstacle | null;
+  /** The guest's lock, such as `migrate` or `backup`. A locked guest has an obstacle and no targets. */
+  readonly lock: string | null;
   readonly targets: readonly MigrationTarget[];
-  /** Whether disks have to be copied, because they lie on its node alone. */
+  /** Whether disks on local storage have to be copied. */
   readonly hasLocalDisks: boolean;
 }
 
-const localDisk = z.object({
-  volid: z.string().min(1),
-  drivename: z.string().catch('a disk'),
-  cdrom: pveFlag,
-});
-const texts = z.array(z.string()).catch([]).default([]);
-const refusals = z
-  .record(
-    z.string(),
-    z.object({
-      unavailable_storages: texts,
-      'blocking-ha-resources': z
-        .array(z.object({ sid: z.string() }))
-        .catch([])
-        .default([]),
-    }),
-  )
-  .catch({})
-  .default({});
-const check = z.object({
-  local_disks: z.array(z.unknown()).catch([]).default([]),
-  local_resources: texts,
-  not_allowed_nodes: refusals,
-  'not-allowed-nodes': refusals,
-});
+export interface MigrationQuery {
+  /** Shares the cluster-wide reads between several guests. */
+  readonly probe?: ClusterProbe;
+  /** Checks only this node. */
+  readonly target?: string;
+}
 
-/** What a move depends on. */
 type MovedGuest = Pick<OperatedGuest, 'node' | 'kind' | 'vmid' | 'status'>;
 
 /**
- * Asks Proxmox where a guest may go, and adds what its answer leaves out: nodes that are offline or in maintenance, nodes that HA
- * would bring the guest back from, and memory. Rejects with `HttpFailure`.
- *
- * @param seen the cluster as it was just read, where several guests are asked about; it is read anew without.
+ * Asks Proxmox where a guest may go, and adds what its check leaves out: offline nodes, maintenance, HA failback, bridges, the
+ * storages and host mounts of containers, and memory. Rejects with `HttpFailure`.
  */
 export async function readMigration(
   api: ClusterApi,
   guest: MovedGuest,
-  seen?: ClusterFacts,
+  { probe = new ClusterProbe(api), target: only }: MigrationQuery = {},
 ): Promise<Migration> {
   const { node, kind, vmid, status } = guest;
-  const [answer, facts] = await Promise.all([askProxmox(api, guest), seen ?? new ClusterProbe(api).facts()]);
-  const reported = check.parse(answer ?? {});
-  const disks = parsePveRows(localDisk, reported.local_disks).rows;
+  const [check, state, facts] = await Promise.all([
+    readMigrationCheck(api, guest),
+    readGuestState(api, node, kind, vmid),
+    probe.facts(),
+  ]);
+  if ('lock' in check) return locked(vmid, check.lock);
+  // Before Proxmox VE 9, containers have no check that would report the lock.
+  if (kind === 'lxc' && state.live.lock !== undefined) return locked(vmid, state.live.lock);
+  const needs = guestNeeds(guest, state);
   const preference = haPreference(facts.ha, haSid(kind, vmid));
-  const neededBytes = status === 'stopped' ? 0 : (memoryOf(facts, vmid) ?? 0);
+  const neededBytes = status === 'stopped' ? 0 : (facts.guests.get(vmid)?.memoryBytes ?? 0);
+  const judge = async (target: NodeFacts): Promise<MigrationTarget> => {
+    const { name, memoryBytes: total, memoryUsedBytes: used } = target;
+    const refusal = check.refusals[name];
+    const obstacle =
+      stateObstacle(target) ??
+      lacks('storage', [
+        ...(refusal?.unavailable_storages ?? []),
+        ...missingStorages(needs, facts, node, name),
+      ]) ??
+      lacks('mapped device for', refusal?.['unavailable-resources'] ?? []) ??
+      haObstacle(refusal) ??
+      haObjection(preference, node, name);
+    return {
+      node: name,
+      ...(obstacle === null ? await checkBridges(needs, probe, node, name) : { obstacle, caution: null }),
+      memoryFreeAfterBytes: total === null || used === null ? null : total - used - neededBytes,
+    };
+  };
   return {
-    obstacle: localObstacle(
-      vmid,
-      disks.filter(({ cdrom }) => cdrom === true).map(({ drivename }) => drivename),
-      reported.local_resources,
+    obstacle: localObstacle(guest, check, needs),
+    lock: null,
+    hasLocalDisks: check.hasLocalDisks,
+    targets: await Promise.all(
+      facts.nodes.filter(({ name }) => name !== node && name === (only ?? name)).map(judge),
     ),
-    hasLocalDisks: disks.some(({ cdrom }) => cdrom !== true),
-    targets: facts.nodes
-      .filter(({ name }) => name !== node)
-      .map((target) => {
-        const said = reported.not_allowed_nodes[target.name] ?? reported['not-allowed-nodes'][target.name];
-        const { memoryBytes: total, memoryUsedBytes: used } = target;
-        return {
-          node: target.name,
-          obstacle:
-            target.online === false
-              ? 'is offline'
-              : target.maintenance === true
-                ? 'is in maintenance'
-                : (storageObstacle(said?.unavailable_storages ?? []) ??
-                  apartObstacle(said?.['blocking-ha-resources'] ?? []) ??
-                  haObjection(preference, node, target.name)),
-          memoryFreeAfterBytes: total === null || used === null ? null : total - used - neededBytes,
-        };
-      }),
   };
 }
 
-/** What Proxmox says of a move. Before 9.0 it is not asked about containers, and its task reports instead. */
-async function askProxmox(api: ClusterApi, { node, kind, vmid }: MovedGuest): Promise<unknown> {
-  try {
-    return await api.get(`${guestPath(node, kind, vmid)}/migrate`);
-  } catch (error) {
-    if (error instanceof HttpFailure && saysNotImplemented(error)) return null;
-    throw error;
-  }
+/** The obstacle for a guest that another migration has locked. */
+export function alreadyMigrating(vmid: number): VerbObstacle {
+  return { code: 'guest_locked', message: `Guest ${vmid} is already migrating. Wait until that has ended.` };
+}
+
+function locked(vmid: number, lock: string): Migration {
+  const message = `Guest ${vmid} is locked (${lock}). Wait until that has ended, or unlock it in Proxmox.`;
+  const obstacle = lock === 'migrate' ? alreadyMigrating(vmid) : { code: 'guest_locked', message };
+  return { obstacle, lock, targets: [], hasLocalDisks: false };
 }
 
 function localObstacle(
-  vmid: number,
-  discs: readonly string[],
-  devices: readonly string[],
+  { vmid, status }: MovedGuest,
+  { hostDevices, mappedDevices, localImages }: MigrationCheck,
+  { hostMounts }: GuestNeeds,
 ): VerbObstacle | null {
-  if (devices.length > 0)
+  const code = 'local_resources_block_online_migrate';
+  if (hostDevices.length > 0)
     return {
-      code: 'local_resources_block_online_migrate',
-      message: `Guest ${vmid} uses ${devices.join(', ')} of its node. Take that away first.`,
+      code,
+      message: `Guest ${vmid} uses ${hostDevices.join(', ')} of its node. Take that away first.`,
     };
-  return discs.length === 0
+  if (hostMounts.length > 0)
+    return {
+      code,
+      message: `Guest ${vmid} mounts a path of its node in ${hostMounts.join(', ')}. Remove the mount point, or mark it as shared if every node has the path.`,
+    };
+  if (mappedDevices.length > 0 && status !== 'stopped')
+    return {
+      code,
+      message: `Guest ${vmid} cannot migrate while it runs, because of the mapped device in ${mappedDevices.join(', ')}. Shut it down first.`,
+    };
+  return localImages.length === 0
     ? null
     : {
         code: 'local_disks_block_online_migrate',
-        message: `Guest ${vmid} has a disc image of its node in ${discs.join(', ')}. Eject it first.`,
+        message: `Guest ${vmid} has a disc image of its node in ${localImages.join(', ')}. Eject it first.`,
       };
 }
 
-function storageObstacle(storages: readonly string[]): string | null {
-  return storages.length === 0 ? null : `has no storage ${storages.join(', ')}`;
+function stateObstacle({ online, maintenance }: NodeFacts): string | null {
+  if (online === false) return 'is offline';
+  return maintenance === true ? 'is in maintenance' : null;
 }
 
-function apartObstacle(others: readonly { readonly sid: string }[]): string | null {
-  return others.length === 0
-    ? null
-    : `has ${others.map(({ sid }) => sid).join(', ')}, which HA keeps apart from it`;
+function lacks(what: string, names: readonly string[]): string | null {
+  return names.length === 0 ? null : `has no ${what} ${[...new Set(names)].join(', ')}`;
 }
 
-function memoryOf({ guests }: ClusterFacts, vmid: number): number | null {
-  return guests.get(vmid)?.memoryBytes ?? null;
+/** A storage that the token cannot see is listed on no node, so only those listed on the source are judged. */
+function missingStorages(needs: GuestNeeds, { storages }: ClusterFacts, from: string, to: string): string[] {
+  const isOn = (node: string, name: string): boolean =>
+    storages.some((one) => one.node === node && one.storage === name);
+  return needs.storages.filter((name) => isOn(from, name) && !isOn(to, name));
+}
+
+function haObstacle(refusal: NodeRefusal | undefined): string | null {
+  const blocking = refusal?.['blocking-ha-resources'] ?? [];
+  const apart = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
+  if (apart.length > 0) return `has ${apart.join(', ')}, which HA keeps apart from it`;
+  return blocking.length === 0 ? null : "is not allowed by the guest's HA node affinity rule";
+}
+
+/**
+ * Proxmox does not check bridges: it stops a container, moves it and then fails to start it. It also hides the bridges that the
+ * token may not see, so a bridge counts as missing only when the source lists it.
+ */
+async function checkBridges(
+  { bridges }: GuestNeeds,
+  probe: ClusterProbe,
+  from: string,
+  to: string,
+): Promise<Pick<MigrationTarget, 'obstacle' | 'caution'>> {
+  if (bridges.length === 0) return { obstacle: null, caution: null };
+  const [here, there] = await Promise.all([probe.bridges(from), probe.bridges(to)]);
+  const unlisted = bridges.filter((bridge) => there?.includes(bridge) !== true);
+  const obstacle =
+    there === null
+      ? null
+      : lacks(
+          'bridge',
+          unlisted.filter((bridge) => here?.includes(bridge)),
+        );
+  const isUnchecked = obstacle === null && unlisted.length > 0;
+  return { obstacle, caution: isUnchecked ? `bridge ${unlisted.join(', ')} not checked` : null };
 }

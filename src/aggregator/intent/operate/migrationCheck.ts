@@ -1,0 +1,86 @@
+import * as z from 'zod';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { saysNotImplemented } from '../../../pve/pveClient.ts';
+import { parsePveRows, pveFlag, pveText } from '../../../pve/values.ts';
+import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import type { OperatedGuest } from './operatedGuest.ts';
+
+const localDisk = z.object({
+  volid: z.string().min(1),
+  drivename: z.string().catch('a disk'),
+  cdrom: pveFlag,
+  is_cloudinit: pveFlag,
+});
+const texts = z.array(z.string()).catch([]).default([]);
+const nodeRefusal = z.object({
+  unavailable_storages: texts,
+  'unavailable-resources': texts,
+  'blocking-ha-resources': z
+    .array(z.object({ sid: z.string(), cause: pveText }))
+    .catch([])
+    .default([]),
+});
+const nodeRefusals = z.record(z.string(), nodeRefusal).catch({}).default({});
+const reply = z.object({
+  local_disks: z.array(z.unknown()).catch([]).default([]),
+  local_resources: texts,
+  'mapped-resources': texts,
+  // The first spelling is used for VMs, the second for containers.
+  not_allowed_nodes: nodeRefusals,
+  'not-allowed-nodes': nodeRefusals,
+});
+
+/** Proxmox's reasons against one target node. */
+export type NodeRefusal = z.infer<typeof nodeRefusal>;
+
+/** The result of Proxmox's migration precondition check. */
+export interface MigrationCheck {
+  /** Host devices and disks that prevent any migration. */
+  readonly hostDevices: readonly string[];
+  /** Mapped devices that prevent a live migration only. */
+  readonly mappedDevices: readonly string[];
+  /** Drives that hold an ISO image from local storage, or the host's own drive. */
+  readonly localImages: readonly string[];
+  readonly hasLocalDisks: boolean;
+  readonly refusals: Readonly<Record<string, NodeRefusal>>;
+}
+
+/**
+ * Reads `GET …/migrate`, or the guest's lock when Proxmox refuses the check because of it. Containers have no such check before
+ * Proxmox VE 9, which gives an empty result. Rejects with `HttpFailure`.
+ */
+export async function readMigrationCheck(
+  api: ClusterApi,
+  { node, kind, vmid }: Pick<OperatedGuest, 'node' | 'kind' | 'vmid'>,
+): Promise<MigrationCheck | { readonly lock: string }> {
+  try {
+    return toCheck(await api.get(`${guestPath(node, kind, vmid)}/migrate`));
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    if (saysNotImplemented(error)) return toCheck(null);
+    const lock = /(?:VM|CT) is locked \(([\w-]+)\)/.exec(error.message)?.[1];
+    if (lock === undefined) throw error;
+    return { lock };
+  }
+}
+
+function toCheck(answer: unknown): MigrationCheck {
+  const reported = reply.parse(answer ?? {});
+  // A cloud-init drive is reported as a CD-ROM, but Proxmox copies it with the VM.
+  const disks = parsePveRows(localDisk, reported.local_disks).rows.filter(
+    (disk) => !(disk.is_cloudinit ?? /vm-\d+-cloudinit/.test(disk.volid)),
+  );
+  const images = disks.filter(({ cdrom }) => cdrom === true);
+  const volumes = disks.filter(({ cdrom }) => cdrom !== true);
+  const mapped = new Set(reported['mapped-resources']);
+  return {
+    hostDevices: [
+      ...reported.local_resources.filter((key) => !mapped.has(key)),
+      ...volumes.filter(({ volid }) => volid.startsWith('/')).map(({ drivename }) => drivename),
+    ],
+    mappedDevices: reported.local_resources.filter((key) => mapped.has(key)),
+    localImages: images.map(({ drivename }) => drivename),
+    hasLocalDisks: volumes.length > 0,
+    refusals: { ...reported['not-allowed-nodes'], ...reported.not_allowed_nodes },
+  };
+}

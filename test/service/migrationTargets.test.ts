@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict';
+import { type DrainStep, drainPlanSchema } from '../../src/contract/operate/drain.ts';
+import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';
+import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
+import type { ClusterWorld } from '../../src/simulator/world/model.ts';
+import { putGuest } from '../support/putGuest.ts';
+import { eventually } from './harness.ts';
+import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { runOf, worldOf } from './sentToProxmox.ts';
+
+describe('migration targets', () => {
+  let service: IntentService;
+  let cluster: ClusterWorld;
+  let nextVmid = 5_000;
+  before(async () => {
+    service = await startIntentService();
+    await switchOn(service);
+    cluster = worldOf(service, 'lab');
+    cluster.bridgeNodes.set('vmbr1', ['pve1', 'pve3']);
+    cluster.deviceMappings.set('dongle', { nodes: ['pve1', 'pve3'] });
+    cluster.deviceMappings.set('vgpu', { nodes: ['pve1', 'pve3'], isLiveMigratable: true });
+  });
+  after(() => service.stop());
+
+  const guestWith = (config: Record<string, string>, spec: Partial<GuestSpec> = {}): number => {
+    nextVmid += 1;
+    const guest = putGuest(cluster, { vmid: nextVmid, node: 'pve1', ...spec });
+    for (const [key, value] of Object.entries(config)) guest.config.set(key, value);
+    return guest.vmid;
+  };
+  const planned = async (vmid: number): Promise<DrainStep | undefined> => {
+    const find = async () => {
+      const { body } = await service.ask('mira', 'GET', '/operate/clusters/lab/nodes/pve1/drain');
+      return drainPlanSchema.parse(body).steps.find((step) => step.vmid === vmid);
+    };
+    return eventually(find, (step) => step !== undefined);
+  };
+  const allowed = async (vmid: number): Promise<string[]> => {
+    const route = `/operate/clusters/lab/guests/${vmid}/choices/migrate/target`;
+    const { body } = await eventually(
+      () => service.ask('mira', 'GET', route),
+      ({ status }) => status === 200,
+    );
+    const { obstacle, choices } = optionChoicesSchema.parse(body);
+    return obstacle === null
+      ? choices
+          .filter((one) => one.obstacle === null)
+          .map(({ value }) => value)
+          .sort()
+      : [];
+  };
+  const migrate = async (vmid: number, target: string) => {
+    const order = runOf(service, [{ verb: 'migrate', vmid, options: { target } }]);
+    await service.ask('mira', 'POST', order.route, order.body);
+    const ends = await eventually(order.ends, (found) => found !== null);
+    return [ends?.[0]?.status, cluster.store.guestNodes.get(vmid), cluster.guests.get(vmid)?.status];
+  };
+
+  it('a cloud-init drive on local storage migrates with its VM', async () => {
+    const vmid = guestWith({ ide2: `local-zfs:vm-${nextVmid + 1}-cloudinit,media=cdrom` });
+    assert.equal((await planned(vmid))?.verb, 'migrate');
+    assert.deepEqual(await migrate(vmid, 'pve2'), ['succeeded', 'pve2', 'running']);
+  });
+
+  it('a node without the bridge is excluded from the list, the drain and the migration', async () => {
+    const vmid = guestWith({ net1: 'name=eth1,bridge=vmbr1' }, { type: 'lxc' });
+    assert.deepEqual(await allowed(vmid), ['pve3']);
+    assert.equal((await planned(vmid))?.target, 'pve3');
+    assert.deepEqual(await migrate(vmid, 'pve2'), ['failed', 'pve1', 'running']);
+    assert.deepEqual(
+      [...cluster.tasks.all].filter(({ id }) => id === String(vmid)),
+      [],
+    );
+  });
+
+  it('a bridge that no node lists is reported as unchecked and blocks nothing', async () => {
+    cluster.bridgeNodes.set('hidden', []);
+    const step = await planned(guestWith({ net1: 'virtio,bridge=hidden' }));
+    assert.equal(step?.verb, 'migrate');
+    assert.match(step.reason ?? '', /hidden/);
+  });
+
+  it('a VM with a live-migratable mapped device goes only where the mapping exists', async () => {
+    const vmid = guestWith({ hostpci0: 'mapping=vgpu' });
+    assert.deepEqual(await allowed(vmid), ['pve3']);
+    assert.equal((await planned(vmid))?.target, 'pve3');
+  });
+
+  it('a mapped USB device blocks a running VM but not a stopped one', async () => {
+    assert.deepEqual(await allowed(guestWith({ usb0: 'mapping=dongle' })), []);
+    const vmid = guestWith({ usb0: 'mapping=dongle' }, { status: 'stopped' });
+    assert.deepEqual(await allowed(vmid), ['pve3']);
+    assert.deepEqual(await migrate(vmid, 'pve3'), ['succeeded', 'pve3', 'stopped']);
+  });
+
+  it('a bind mount blocks a container unless it is marked as shared', async () => {
+    assert.deepEqual(await allowed(guestWith({ mp0: '/srv/data,mp=/data' }, { type: 'lxc' })), []);
+    const shared = guestWith({ mp0: '/srv/data,mp=/data,shared=1' }, { type: 'lxc' });
+    assert.deepEqual(await allowed(shared), ['pve2', 'pve3']);
+  });
+
+  for (const type of ['qemu', 'lxc'] as const)
+    it(`a drain plan neither moves nor shuts down a locked ${type} guest`, async () => {
+      const vmid = guestWith({}, { type });
+      const guest = cluster.guests.get(vmid);
+      assert.ok(guest);
+      guest.lock = 'migrate';
+      assert.equal((await planned(vmid))?.verb, 'migrating');
+      guest.lock = 'backup';
+      assert.equal((await planned(vmid))?.verb, 'undecided');
+    });
+}).timeout(60_000);
