@@ -48,6 +48,7 @@ const item: RunItemRecord = {
   ended_at_ms: null,
   audit_entry_id: 'entry-2',
   options_json: null,
+  sent_json: null,
 };
 
 /** The first run of a store, as it is read. */

@@ -14,6 +14,7 @@ import { verbOptions } from './migrations/010VerbOptions.ts';
 import { acknowledgementTable } from './migrations/011Acknowledgements.ts';
 import { runningBefore } from './migrations/012RunningBefore.ts';
 import { earlierRotations } from './migrations/013EarlierRotations.ts';
+import { sentCalls } from './migrations/014SentCalls.ts';
 import type { StoreSchema } from './schema.ts';
 import { StoreError } from './storeError.ts';
 
@@ -33,6 +34,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '011Acknowledgements': { up: acknowledgementTable },
     '012RunningBefore': { up: runningBefore },
     '013EarlierRotations': { up: earlierRotations },
+    '014SentCalls': { up: sentCalls },
   };
 }
 

@@ -137,6 +137,17 @@ export function runRepository(db: Kysely<StoreSchema>) {
       });
     },
 
+    /** Whether a step of a run or an approval request has recorded this Proxmox task as its own. */
+    async isTaskClaimed(upid: string): Promise<boolean> {
+      const owner = await db
+        .selectFrom('intent_run_items')
+        .select('upid')
+        .where('upid', '=', upid)
+        .unionAll(db.selectFrom('deletion_requests').select('upid').where('upid', '=', upid))
+        .executeTakeFirst();
+      return owner !== undefined;
+    },
+
     /** Events after a number, in order. */
     events: (uuid: string, afterSeq: number): Promise<RunEventRow[]> =>
       db

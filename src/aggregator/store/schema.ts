@@ -152,6 +152,8 @@ export interface IntentRunItemsTable {
   audit_entry_id: string | null;
   /** JSON of what a verb was given besides its guest, or of what a change was about to do. Without secrets. */
   options_json: string | null;
+  /** JSON of what is needed to verify an operation after a restart; see `operate/sentRecord.ts`. */
+  sent_json: string | null;
 }
 
 export interface IntentRunEventsTable {

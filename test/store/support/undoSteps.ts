@@ -5,10 +5,11 @@ import type { Store } from '../../../src/aggregator/store/store.ts';
 export async function undoSteps({ db }: Store, from: '004' | '006'): Promise<void> {
   for (const table of ['audit_open', 'plugin_endpoints', 'acknowledgements'])
     await db.schema.dropTable(table).execute();
+  await db.schema.dropIndex('intent_run_items_by_upid').execute();
   const later = {
     keys: ['earlier_rotations_json'],
     intent_runs: ['is_paused'],
-    intent_run_items: ['outcome', 'options_json'],
+    intent_run_items: ['outcome', 'options_json', 'sent_json'],
     deletion_requests: ['outcome', 'warning', 'action', 'target_json', 'was_running'],
   };
   for (const [table, columns] of Object.entries(later))

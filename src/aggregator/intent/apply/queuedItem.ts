@@ -5,7 +5,7 @@ type Known = 'run_uuid' | 'item_index' | 'op' | 'vmid' | 'name' | 'node';
 /** An item of a run before anything was done for it. */
 export function queuedItem(item: Pick<RunItemRecord, Known> & Partial<RunItemRecord>): RunItemRecord {
   return {
-    ...{ netbox_id: null, kind: null, options_json: null },
+    ...{ netbox_id: null, kind: null, options_json: null, sent_json: null },
     ...{ status: 'queued', reason: null, message: null, outcome: null },
     ...{ upid: null, deletion_request_id: null, audit_entry_id: null },
     ...{ progress: null, started_at_ms: null, ended_at_ms: null },

@@ -12,7 +12,8 @@ export const backup = guestVerb({
     mode: {
       type: 'word',
       of: ['snapshot', 'suspend', 'stop'],
-      means: 'What becomes of a running guest meanwhile. Default `snapshot`: it runs on.',
+      means:
+        'How a running guest is backed up. Default `snapshot`: it keeps running, except that a container on a storage without snapshots is frozen briefly.',
       isOptional: true,
     },
   },
@@ -21,8 +22,9 @@ export const backup = guestVerb({
   done: ({ storage }) => `Backed up to ${storage}.`,
   call: {
     path: '{node}/vzdump',
-    parameters: ['vmid', 'storage', 'mode'],
-    with: ({ storage, mode = 'snapshot' }, { vmid }) => ({ vmid, storage, mode }),
+    parameters: ['vmid', 'storage', 'mode', 'remove'],
+    // Without `remove=0`, Proxmox prunes the guest's older backups by the retention of the storage.
+    with: ({ storage, mode = 'snapshot' }, { vmid }) => ({ vmid, storage, mode, remove: 0 }),
     tasks: ['vzdump'],
   },
   isCancellable: true,

@@ -56,9 +56,9 @@ export const shutdown = guestVerb(declared.shutdown, {
 
 export const stop = guestVerb(declared.stop, {
   isSo: isOff,
-  // A shutdown that hangs is what this is for. Versions before 8.2 do not know the parameter.
+  // Versions before 8.2 do not know the parameter, and Proxmox refuses it for HA guests.
   more: async (guest, _options, api) =>
-    (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
+    guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
 });
 
 export const reboot = guestVerb(declared.reboot, {
