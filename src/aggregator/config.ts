@@ -2,6 +2,7 @@ import { LineCounter, parseDocument } from 'yaml';
 import type { core } from 'zod';
 import {
   type AggregatorConfig,
+  type ApprovalsConfig,
   aggregatorConfigSchema,
   apiKeyConfigSchema,
   type EndpointConfig,
@@ -46,6 +47,7 @@ export interface ResolvedConfig {
   readonly publicUrl: string | null;
   readonly allowedHosts: readonly string[];
   readonly history: HistoryConfig;
+  readonly approvals: ApprovalsConfig;
   /** `null`: there is no NetBox to keep. */
   readonly netbox: ResolvedNetBox | null;
   /** Encrypts what NetBox's plugin sends; `null`: no credentials are taken from it. */
@@ -235,6 +237,7 @@ export function resolveConfig(
     publicUrl: config.publicUrl ?? null,
     allowedHosts: config.allowedHosts,
     history: config.history,
+    approvals: config.approvals,
     netbox,
     pluginEncryptionKey,
     pollIntervalMs: config.pollIntervalMs,

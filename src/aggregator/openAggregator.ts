@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import type { HistoryConfig } from '../contract/aggregatorConfig.ts';
+import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfig.ts';
 import { ClusterSet } from './clusterSet.ts';
 import { createFleetCollector } from './collect/fleetCollector.ts';
 import type { FleetCollector } from './collector.ts';
@@ -100,6 +100,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
           clock: given.clock,
           logger: given.logger,
           secrets,
+          forbidsSelfApproval: config.approvals.strict,
         });
   // Consoles compare times of the store with the time that this server reports them.
   const clock = store?.clock ?? options.clock;
@@ -247,7 +248,7 @@ async function openWriteSide(
     clusters: clusters.intent,
     store,
     journal: store.audit,
-    settings: readIntentSettings(store.settings),
+    settings: readIntentSettings(store.settings, config.approvals),
     mayAct: async (actor, permissions) => {
       const usable = (await store.keys.list()).filter((key) => isUsable(key, clock.now()));
       return [...config.apiKeys, ...usable].some(
@@ -291,12 +292,14 @@ function offerFirstKey(logger: Logger, folder: string | undefined): FirstKeyOffe
 }
 
 /** The stored switches in the words of the intent path. */
-function readIntentSettings(settings: SettingsRepository): ReadIntentSettings {
+function readIntentSettings(settings: SettingsRepository, approvals: ApprovalsConfig): ReadIntentSettings {
   return async () => {
     const now = await settings.read();
     return {
       writesEnabled: now.netbox_to_proxmox_enabled,
       selfApprovalAllowed: now.intent_apply_authorization_self_approve_allowed,
+      hasStrictApprovals: approvals.strict,
+      trustedNetBoxActors: approvals.trustedNetBoxActors,
       warnPlaintextPassword: now.intent_warn_plaintext_password,
       deletionTtlDays: now.intent_deletion_request_ttl_days,
       allowsWrites: ({ key }) => now.endpoints.some((row) => row.cluster === key && row.allow_writes === 1),

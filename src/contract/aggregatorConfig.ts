@@ -138,6 +138,15 @@ export const netboxPluginConfigSchema = z
     error: 'give exactly one of encryptionKey or encryptionKeyEnv',
   });
 
+/** Limits on the two-person rule. They are in the configuration file so that no key can change them. */
+export const approvalsConfigSchema = z.strictObject({
+  /** Turns self-approval off for good, and accepts requests and approvals only from keys that were issued on the server. */
+  strict: z.boolean().default(false),
+  /** Actors of the plugin keys whose deletions NetBox has already had approved. Default: those with `netbox` in their name. */
+  trustedNetBoxActors: z.array(actorSchema).optional(),
+});
+export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;
+
 /** Names under which the aggregator is asked for. */
 const siteConfig = {
   /** Address that consoles use when a proxy with TLS stands in front, such as `https://aggregator.example.net`. */
@@ -166,6 +175,7 @@ export const aggregatorConfigSchema = z
     store: storeConfigSchema.optional(),
     ...siteConfig,
     history: historyConfigSchema.prefault({}),
+    approvals: approvalsConfigSchema.prefault({}),
     netbox: netboxConfigSchema.optional(),
     netboxPlugin: netboxPluginConfigSchema.optional(),
     /** How often a cluster is read while somebody watches, milliseconds. */

@@ -12,6 +12,9 @@ export interface IntentActor {
   renewed(): Promise<IntentActor | null>;
 }
 
+/** Ends the name under which the `keys` command records the operating system's user as the issuer of a key. */
+export const serverActorSuffix = ' on the machine';
+
 /** Whether somebody has a key now that has one of these permissions. */
 export type MayAct = (actor: string, permissions: readonly string[]) => Promise<boolean>;
 

@@ -7,6 +7,10 @@ export interface IntentSettings {
   readonly writesEnabled: boolean;
   /** Whether somebody may approve what they asked for themselves. */
   readonly selfApprovalAllowed: boolean;
+  /** `approvals.strict` of the configuration. Default: off. */
+  readonly hasStrictApprovals?: boolean;
+  /** `approvals.trustedNetBoxActors` of the configuration, if it is set. */
+  readonly trustedNetBoxActors?: readonly string[] | undefined;
   readonly warnPlaintextPassword: boolean;
   /** Days after which a pending deletion request is rejected. */
   readonly deletionTtlDays: number;

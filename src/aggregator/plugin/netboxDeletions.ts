@@ -1,5 +1,8 @@
 import type { DeletionExecution, DeletionTarget } from '../../contract/intent/deletionRequest.ts';
 import type { FleetCollector } from '../collector.ts';
+import { decidePermission } from '../intent/deletion/allowances.ts';
+import { isTrustedNetBox } from '../intent/deletion/keyTrust.ts';
+import { requireTarget } from '../intent/deletion/requestGuards.ts';
 import type { IntentActor } from '../intent/intentActor.ts';
 import type { IntentCluster } from '../intent/intentCluster.ts';
 import { IntentRefusal } from '../intent/intentRefusal.ts';
@@ -18,8 +21,8 @@ const waitMs = 5_000;
 
 /**
  * Deletions that people decided on in NetBox. Who they are we cannot know: all of them come with the plugin's key. So what they
- * decide is a request here, which a person approves as any other. An administrator who trusts the two people of NetBox gives the
- * plugin's key the permission to decide.
+ * decide is a request here, which a person approves as any other. A key that {@link isTrustedNetBox} accepts and that has
+ * the permission to decide approves on behalf of NetBox's second person.
  */
 export class NetBoxDeletions {
   readonly #options: NetBoxDeletionsOptions;
@@ -35,15 +38,23 @@ export class NetBoxDeletions {
    * @throws IntentRefusal that says what the request waits for, or why there is none
    */
   async carryOut(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution> {
-    const { deletions, executor } = this.#options.intent;
+    const { deletions, executor, settings } = this.#options.intent;
+    const isTrusted = isTrustedNetBox(actor, await settings());
+    // NetBox never asks for a rollback, and a person whose key happens to have the plugin's permission means our request.
+    if (target.action === 'rollback' || (!isTrusted && (await this.#isApproved(netboxId, target)))) {
+      const record = await executor.execute(netboxId, actor, target);
+      return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
+    }
     const id = await this.#fileFor(netboxId, target, actor);
     const filed = await deletions.find(id);
+    // The open request of this key may be a rollback, which NetBox's approval does not cover.
+    requireTarget(filed, target);
     if (filed.state === 'pending') {
-      if (!actor.has('authorize_deletion_request'))
+      if (!isTrusted || !actor.has(decidePermission))
         throw new IntentRefusal(
           409,
           'approval_needed',
-          `Proxbox request ${id} now asks for this. Nothing was deleted yet: somebody has to approve and execute it in the Proxbox console.`,
+          `Proxbox request ${id} now asks for this. Nothing was deleted yet: a second person has to approve and execute it in the Proxbox console.${actor.has(decidePermission) ? ` To accept NetBox's own approval, add "${actor.actor}" to approvals.trustedNetBoxActors in the aggregator's configuration.` : ''}`,
           { deletion_request_id: id },
         );
       await deletions.approve(id, decidersOf(actor), target);
@@ -58,6 +69,12 @@ export class NetBoxDeletions {
       `Proxbox request ${id} is ${state}${error === null ? '' : `: ${error}`}. Look at it in the Proxbox console.`,
       { deletion_request_id: id },
     );
+  }
+
+  /** Returns whether our request with this number is approved and concerns this guest. */
+  async #isApproved(id: number, { vmid, node, kind }: DeletionTarget): Promise<boolean> {
+    const own = await this.#options.intent.store.deletions.find(id);
+    return own?.state === 'approved' && own.vmid === vmid && own.node === node && own.kind === kind;
   }
 
   /** Number of our request for a decision of NetBox: a new one, or that which an earlier call made. */

@@ -1,6 +1,5 @@
 import { settingsRoutes } from '../../contract/intent/settings.ts';
-import { RefusedChange } from '../audit/refusedChange.ts';
-import type { Settings, SettingsRepository } from '../store/settingsRepository.ts';
+import { type Settings, SettingsRefusal, type SettingsRepository } from '../store/settingsRepository.ts';
 import { changerOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
@@ -34,8 +33,7 @@ export function registerSettingsRoutes(
     try {
       return toWire(await settings.change(body, changerOf(request)), clusters);
     } catch (error) {
-      if (error instanceof RefusedChange)
-        throw ReplyError.refusal(403, 'typed_confirmation_missing', error.message);
+      if (error instanceof SettingsRefusal) throw ReplyError.refusal(403, error.code, error.message);
       throw error;
     }
   });

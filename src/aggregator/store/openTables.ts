@@ -21,7 +21,7 @@ import { StoreError } from './storeError.ts';
 /** The part of {@link openStore} that needs the query layer loaded. */
 export async function openTables(
   config: ResolvedStore,
-  { clock: machine, logger, secrets }: StoreOptions,
+  { clock: machine, logger, secrets, forbidsSelfApproval = false }: StoreOptions,
 ): Promise<Omit<Store, 'processId'>> {
   const dialect = config.kind;
   // Opening a file would make it.
@@ -53,7 +53,7 @@ export async function openTables(
     clock,
     audit,
     keys: new KeyRepository({ db, dialect, clock, audit }),
-    settings: settingsRepository(db, clock, audit),
+    settings: settingsRepository(db, clock, audit, forbidsSelfApproval),
     plans: planRepository(db),
     runs: runRepository(db),
     deletions: deletionRepository(db, (text) => scrubText(text, secrets)),

@@ -19,20 +19,39 @@ type Stored = z.infer<typeof storedSchema>;
 /** The settings of the write side as they hold now, under their published names. */
 export type Settings = Awaited<ReturnType<typeof readSettings>>;
 
+/** A change of settings that is refused. `code` is stable. */
+export class SettingsRefusal extends RefusedChange {
+  readonly code: 'typed_confirmation_missing' | 'self_approval_forbidden';
+
+  constructor(code: SettingsRefusal['code'], message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
 export type SettingsRepository = ReturnType<typeof settingsRepository>;
 
 /**
  * Settings in the store, read fresh each time: several aggregators share them, and "off" must hold at once. Missing and
  * unreadable values are the safe ones: off, nobody approves their own request, no cluster may be written to.
  */
-export function settingsRepository(db: Kysely<StoreSchema>, clock: Clock, audit: AuditJournal) {
+export function settingsRepository(
+  db: Kysely<StoreSchema>,
+  clock: Clock,
+  audit: AuditJournal,
+  forbidsSelfApproval = false,
+) {
+  const read = async (on: Kysely<StoreSchema>): Promise<Settings> => ({
+    ...(await readSettings(on)),
+    ...(forbidsSelfApproval ? { intent_apply_authorization_self_approve_allowed: false } : {}),
+  });
   return {
-    read: (): Promise<Settings> => readSettings(db),
+    read: (): Promise<Settings> => read(db),
 
     /**
      * Changes what the patch names, in one transaction with its journal entry.
      *
-     * @throws RefusedChange when the master switch is turned on without the phrase, whoever asks by whatever way.
+     * @throws SettingsRefusal when the master switch is turned on without the phrase, or self-approval where it is forbidden.
      */
     async change(
       patch: IntentSettingsPatch,
@@ -45,11 +64,17 @@ export function settingsRepository(db: Kysely<StoreSchema>, clock: Clock, audit:
         // A wrong phrase is refused even where none was needed: whoever typed it meant to switch something on.
         const isWrong = phrase !== undefined && phrase !== '' && phrase !== writesPhrase;
         if (isWrong || (named.netbox_to_proxmox_enabled === true && phrase !== writesPhrase))
-          throw new RefusedChange(
+          throw new SettingsRefusal(
+            'typed_confirmation_missing',
             `The typed phrase is missing or wrong. Type ${writesPhrase} to allow changes on Proxmox.`,
           );
+        if (forbidsSelfApproval && named.intent_apply_authorization_self_approve_allowed === true)
+          throw new SettingsRefusal(
+            'self_approval_forbidden',
+            "Self-approval cannot be turned on, because approvals.strict is set in the aggregator's configuration file. Ask a second person to approve.",
+          );
         await write(on, named, { updated_at_ms: clock.now(), updated_by: by.actor });
-        return readSettings(on);
+        return read(on);
       });
     },
   };

@@ -44,4 +44,6 @@ export interface StoreOptions {
   readonly logger: Logger;
   /** Secrets of the configuration; removed by value from whatever is written to the journal. */
   readonly secrets: readonly string[];
+  /** Whether self-approval reads as off and cannot be turned on. Default: false. */
+  readonly forbidsSelfApproval?: boolean;
 }

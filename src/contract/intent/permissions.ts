@@ -2,7 +2,7 @@ import * as z from 'zod';
 
 /**
  * What a key may do. `admin` manages keys and settings; it does not include the others, but whoever hands out keys can hand
- * one to themselves. Against that stand the journal, and that a key does not decide on what its maker asked for.
+ * one to themselves. A key therefore cannot approve its issuer's requests, and `approvals.strict` closes the remaining ways.
  * `operate_guests` starts, stops and moves guests, `operate_nodes` switches nodes off and on, `manage_ha` says what HA does with
  * guests and whether it acts at all. `open_console` opens consoles of guests and nodes, in which anything can be done that they
  * allow. `authorize_deletion_request` is held apart from `intent_delete_…`. `netbox_plugin` is for the key that NetBox's plugin

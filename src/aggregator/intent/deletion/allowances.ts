@@ -3,6 +3,7 @@ import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { actionOf } from '../actions/guardedActions.ts';
 import { type IntentActor, isSameActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
+import { sharedKeyRefusal } from './keyTrust.ts';
 
 const allowed: Allowance = { allowed: true, code: null, message: null };
 const no = (code: string, message: string): Allowance => ({ allowed: false, code, message });
@@ -30,7 +31,8 @@ export function mayDecide(record: DeletionRecord, actor: IntentActor, settings: 
         ? 'Your key was made by the person who asked for this. Have another administrator rotate it, or decide with another key.'
         : `Your key was made by ${actor.keyMadeBy}, whose own key comes from the person who asked for this. Who runs the server can rotate it there (keys rotate), or decide with another key.`,
     );
-  return allowed;
+  const shared = sharedKeyRefusal(actor, settings);
+  return shared === null ? allowed : no(shared.reason, shared.detail);
 }
 
 export function mayApprove(record: DeletionRecord, actor: IntentActor, settings: IntentSettings): Allowance {

@@ -20,9 +20,11 @@ import { lackFindings } from '../plan/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { mayApprove, mayReject } from './allowances.ts';
 import { materialOf } from './guestSnapshot.ts';
+import { sharedKeyRefusal } from './keyTrust.ts';
 import { guestUnreadable, LiveGuests } from './liveGuests.ts';
 import { PendingMarks } from './pendingMarks.ts';
 import { requirePermission, requireTarget } from './requestGuards.ts';
+import { type GuardedStep, neededSnapshotBlocker } from './snapshotGuard.ts';
 import { byItself, takenBy } from './stepTaker.ts';
 
 export interface DeletionServiceOptions {
@@ -72,6 +74,8 @@ export class DeletionService {
     requireWrites(settings, cluster);
     const action = guardedActions[wish.action ?? 'destroy'];
     requirePermission(actor, action.permission(wish.kind));
+    const shared = sharedKeyRefusal(actor, settings);
+    if (shared !== null) throw shared;
     const live = await this.guests.read(cluster, wish);
     if (live === null)
       throw new IntentRefusal(
@@ -290,6 +294,11 @@ export class DeletionService {
     );
     await journal.complete(entry, { result: rejected === null ? 'skipped' : 'succeeded' });
     if (rejected !== null) await this.marks.takeOff(rejected);
+  }
+
+  /** Returns why an open request rules out an operation, or `null` if none does. */
+  approvalBlocker(cluster: string, step: GuardedStep): Promise<Obstacle | null> {
+    return neededSnapshotBlocker(this.#options.store, cluster, step);
   }
 
   /** How the guest differs from when it was asked for. */
