@@ -46,3 +46,48 @@ describe('simulated backups', () => {
     assert.equal(await pve.accepted('POST', '/nodes/pve1/vzdump', { vmid: 110, storage: 'nas' }), 'OK');
   });
 });
+
+describe('simulated backup retention', () => {
+  let pve: WritingClient;
+  const backUp = (fields: Record<string, string | number> = {}): Promise<string> =>
+    pve.ends('POST', '/nodes/pve2/vzdump', { vmid: 110, storage: 'nas', ...fields });
+  const backups = async (vmid = 110): Promise<string[]> =>
+    (await pve.rows(`/nodes/pve2/storage/nas/content?content=backup&vmid=${vmid}`)).map(({ volid }) =>
+      String(volid),
+    );
+
+  beforeEach(async () => {
+    pve = await WritingClient.start('lab');
+    await pve.admin('/storages/nas/retention', { pruneBackups: 'keep-last=2' });
+  });
+  afterEach(() => pve.close());
+
+  it("prunes the guest's older backups by default", async () => {
+    const { volids } = (await pve.admin('/storages/nas/backups', { vmid: 110, days: 4 })).json();
+    await pve.admin('/storages/nas/backups', { vmid: 111, days: 4 });
+    assert.equal(await backUp(), 'OK');
+    const left = await backups();
+    assert.equal(left.length, 2);
+    assert.deepEqual(
+      (volids as string[]).map((volid) => left.includes(volid)),
+      [true, false, false, false],
+    );
+    assert.equal((await backups(111)).length, 4);
+  });
+
+  it('applies each option to the backups that the previous options left', async () => {
+    await pve.admin('/storages/nas/backups', { vmid: 110, days: 70 });
+    assert.equal(await backUp({ 'prune-backups': 'keep-last=2,keep-daily=3,keep-weekly=2' }), 'OK');
+    assert.equal((await backups()).length, 7);
+  });
+
+  it('keeps every backup with remove=0, and refuses at the limit unless the backup is protected', async () => {
+    await pve.admin('/storages/nas/backups', { vmid: 110, days: 1 });
+    assert.equal(await backUp({ remove: 0 }), 'OK');
+    assert.equal(await backUp({ remove: 0 }), 'job errors');
+    assert.equal((await backups()).length, 2);
+    await pve.seconds(1);
+    assert.equal(await backUp({ remove: 0, protected: 1 }), 'OK');
+    assert.equal((await backups()).length, 3);
+  });
+});

@@ -1,6 +1,9 @@
 import * as z from 'zod';
 import { taskFaultSchema } from '../faults/taskFault.ts';
+import { storeBackup } from '../world/backups.ts';
 import { guestLocks } from '../world/guestLocks.ts';
+import type { ClusterWorld, GuestWorld } from '../world/model.ts';
+import type { StorageWorld } from '../world/storageWorld.ts';
 import type { LiveCluster } from '../world/world.ts';
 import {
   AdminError,
@@ -12,7 +15,9 @@ import {
   type Segments,
 } from './adminRoute.ts';
 
-/** Ways in which writes can go wrong: failing and slow tasks, full storages, locked guests. */
+const dayMs = 86_400_000;
+
+/** Ways in which writes can go wrong: failing and slow tasks, full storages, backup retention, locked guests. */
 export const writeFaultRoutes: readonly AdminRoute[] = [
   post('/clusters/{name}/tasks/fault', taskFaultSchema, (services, at, fault) => {
     const { workers } = live(services, at);
@@ -33,8 +38,7 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     }),
     (services, at, { freeBytes, node }) => {
       const { world } = live(services, at);
-      const storage = world.volumes.storage(at.storage ?? '');
-      if (storage === undefined) throw new AdminError(404, `'${at.name}' has no storage '${at.storage}'.`);
+      const storage = needStorage(world, at.storage ?? '');
       const places = [...storage.usedBytes.keys()].filter(
         (place) => node === undefined || storage.shared || place === node,
       );
@@ -45,18 +49,63 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
     },
   ),
   post(
+    '/clusters/{name}/storages/{storage}/retention',
+    z.strictObject({
+      /** As `prune-backups` in the storage configuration, such as `keep-last=2`. */
+      pruneBackups: z.string().regex(/^keep-[a-z]+=\d+(?:,keep-[a-z]+=\d+)*$/),
+    }),
+    (services, at, { pruneBackups }) => {
+      const { world } = live(services, at);
+      needStorage(world, at.storage ?? '').configuration['prune-backups'] = pruneBackups;
+      world.revision += 1;
+      return { ok: true };
+    },
+  ),
+  post(
+    '/clusters/{name}/storages/{storage}/backups',
+    z.strictObject({
+      vmid: z.int().min(100),
+      /** One backup is added for each of this many past days. */
+      days: z.int().min(1).max(400),
+    }),
+    (services, at, { vmid, days }) => {
+      const { world } = live(services, at);
+      const guest = needGuest(world, vmid);
+      const { storage } = needStorage(world, at.storage ?? '');
+      const node = world.store.guestNodes.get(vmid) ?? '';
+      const backup = { guest, node, storage, sizeBytes: 1024 ** 2, notes: null, isProtected: false };
+      const volids = Array.from(
+        { length: days },
+        (_, day) =>
+          storeBackup(world, { ...backup, startedMs: services.world.nowMs - (day + 1) * dayMs }).volid,
+      );
+      world.revision += 1;
+      return { ok: true, volids };
+    },
+  ),
+  post(
     '/clusters/{name}/guests/{vmid}/lock',
     z.strictObject({ lock: z.enum(guestLocks).nullable() }),
     (services, at, { lock }) => {
       const { world } = live(services, at);
-      const guest = world.guests.get(Number(at.vmid));
-      if (guest === undefined) throw new AdminError(404, `'${at.name}' has no guest ${at.vmid}.`);
-      guest.lock = lock;
+      needGuest(world, Number(at.vmid)).lock = lock;
       world.revision += 1;
       return { ok: true };
     },
   ),
 ];
+
+function needStorage(world: ClusterWorld, name: string): StorageWorld {
+  const storage = world.volumes.storage(name);
+  if (storage === undefined) throw new AdminError(404, `'${world.name}' has no storage '${name}'.`);
+  return storage;
+}
+
+function needGuest(world: ClusterWorld, vmid: number): GuestWorld {
+  const guest = world.guests.get(vmid);
+  if (guest === undefined) throw new AdminError(404, `'${world.name}' has no guest ${vmid}.`);
+  return guest;
+}
 
 function live(services: AdminServices, { name = '' }: Segments): LiveCluster {
   needCluster(services, name);

@@ -23,7 +23,8 @@ export const taskRoutes: readonly Route[] = [
       .flatMap((node) =>
         view.cluster.tasks
           .ofNode(node.name)
-          .filter((task) => maySee(context, task, '/'))
+          // Proxmox compares without the token's name here, so a token does not see even its own tasks.
+          .filter((task) => task.user.split('!')[0] === context.user || context.mayUse('/', 'Sys.Audit'))
           .slice(0, tasksPerNode)
           .map((task) => {
             const { pid, pstart: _pstart, ...row } = taskRow(task);

@@ -30,6 +30,8 @@ export interface WorldBehaviour {
   cancelTask(upid: string, nowMs: number): boolean;
   /** Asks the HA manager to move a resource; it follows in its own time, or drops the order. */
   orderHaMove(order: 'migrate' | 'relocate', sid: string, target: string): void;
+  /** Queues a command for the HA manager to stop a resource; it drops the command for a frozen one. */
+  orderHaStop(sid: string, timeoutS: number): void;
   /** Changes a resource's wanted state, or forces a CRM state on it. */
   setHaResource(sid: string, change: { state?: RequestState; crmState?: ServiceState }, nowMs: number): void;
   /** Disarms the HA stack (releases with the fencing row only). */

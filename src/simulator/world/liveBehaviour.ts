@@ -155,6 +155,10 @@ class LiveBehaviour implements WorldBehaviour {
     this.#ha.queue.push(`${order} ${sid} ${target}`);
   }
 
+  orderHaStop(sid: string, timeoutS: number): void {
+    this.#ha.queue.push(`stop ${sid} ${timeoutS}`);
+  }
+
   setHaResource(sid: string, change: { state?: RequestState; crmState?: ServiceState }): void {
     const resource = this.#cluster.store.resources.get(sid);
     if (resource === undefined)

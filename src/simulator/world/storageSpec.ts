@@ -40,7 +40,7 @@ export function buildStorage(
     nodes: spec.nodes ?? null,
     totalBytes,
     usedBytes: new Map(names.map((name) => [name, Math.floor(totalBytes * (0.15 + 0.6 * random.next()))])),
-    configuration: spec.configuration,
+    configuration: { ...spec.configuration },
   };
 }
 

@@ -10,7 +10,7 @@ export interface StorageWorld {
   /** Used part by node name; a shared storage has one entry under the empty name. */
   readonly usedBytes: Map<string, number>;
   /** Further keys of the storage configuration (path, pool, server …). */
-  readonly configuration: Readonly<Record<string, string | number>>;
+  readonly configuration: Record<string, string | number>;
 }
 
 /** Whether a node has the storage. */

@@ -1,16 +1,28 @@
 import { moveEffects } from '../world/ha/moveEffects.ts';
-import { type GuestWorld, type RequestState, sidOf } from '../world/model.ts';
+import { type GuestWorld, sidOf } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import { type WriteContext, word } from './writeContext.ts';
 
-/** Starts or stops a guest through HA: the task only notes the wish, which the manager follows in its own time. */
-export function askHaForState(context: WriteContext, guest: GuestWorld, verb: 'start' | 'stop'): string {
-  const state: RequestState = verb === 'start' ? 'started' : 'stopped';
-  return wish(context, guest, `ha${verb}`, (task, nowMs) => {
+/** Starts a guest through HA: the task only sets the requested state, which the manager follows later. */
+export function askHaToStart(context: WriteContext, guest: GuestWorld): string {
+  return wish(context, guest, 'hastart', (task, nowMs) => {
     const sid = sidOf(guest);
-    task.log.push(`Requesting HA ${verb} for ${word(guest.type)} ${guest.vmid}`);
-    if (verb === 'start') needNoError(context, task, guest, `set ${sid} --state started`);
-    context.live.behaviour.setHaResource(sid, { state }, nowMs);
+    task.log.push(`Requesting HA start for ${word(guest.type)} ${guest.vmid}`);
+    needNoError(context, task, guest, `set ${sid} --state started`);
+    context.live.behaviour.setHaResource(sid, { state: 'started' }, nowMs);
+  });
+}
+
+/**
+ * Stops a guest through HA: the task only queues a command. The manager sets the requested state when it follows the command, so
+ * nothing changes while the resource is frozen. HA powers the guest off after `timeoutS`.
+ */
+export function askHaToStop(context: WriteContext, guest: GuestWorld, timeoutS: number): string {
+  return wish(context, guest, 'hastop', (task) => {
+    const sid = sidOf(guest);
+    task.log.push(`Requesting HA stop for ${word(guest.type)} ${guest.vmid}`);
+    needNoError(context, task, guest, `crm-command stop ${sid} ${timeoutS}`);
+    context.live.behaviour.orderHaStop(sid, timeoutS);
   });
 }
 

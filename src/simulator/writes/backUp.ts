@@ -1,9 +1,14 @@
 import { flag, integer, type Rules, text, words } from '../parameters.ts';
 import { parameterError } from '../pveError.ts';
+import { requestStateOf } from '../routes/haTexts.ts';
 import { storeBackup } from '../world/backups.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
-import type { GuestWorld } from '../world/model.ts';
+import { isManaged } from '../world/ha/isManaged.ts';
+import { type GuestWorld, sidOf } from '../world/model.ts';
+import { backupLimit, backupsOf, parseRetention, prunedBackups, type Retention } from '../world/retention.ts';
+import { canSnapshot } from '../world/snapshots.ts';
 import { logStamp, runTime, type Task } from '../world/tasks.ts';
+import type { Volume } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
 import { storageId } from './formats.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute, word } from './writeContext.ts';
@@ -12,6 +17,8 @@ const gib = 1024 ** 3;
 const progressLines = 9;
 /** What is left of a disk's written part after compression. */
 const packed = 0.4;
+/** Protected backups per guest that a caller without Datastore.Allocate may have, unless the storage sets a limit. */
+const defaultMaxProtected = 5;
 
 const rules: Rules = {
   all: flag,
@@ -54,6 +61,8 @@ function backUp(context: WriteContext): string {
   const storage = params.storage ?? 'local';
   const wanted = wantedGuests(context, node);
   requirePrivileges(context, { path: `/storage/${storage}`, privileges: ['Datastore.AllocateSpace'] });
+  if (params['prune-backups'] !== undefined)
+    requirePrivileges(context, { path: `/storage/${storage}`, privileges: ['Datastore.Allocate'] });
   for (const vmid of wanted) requirePrivileges(context, { path: `/vms/${vmid}`, privileges: ['VM.Backup'] });
   // Guests of other nodes are left to those without a word.
   const here = wanted.filter((vmid) => [node, undefined].includes(cluster.store.guestNodes.get(vmid)));
@@ -199,9 +208,20 @@ class GuestBackup {
   }
 
   #begin(guest: GuestWorld, task: Task, nowMs: number): void {
-    const { params } = this.#context;
-    const mode = params.mode ?? 'snapshot';
+    const { params, view } = this.#context;
+    let mode = params.mode ?? 'snapshot';
     const isVm = guest.type === 'qemu';
+    const resource = view.store.resources.get(sidOf(guest));
+    if (
+      mode === 'stop' &&
+      resource !== undefined &&
+      isManaged(view.store, guest) &&
+      requestStateOf(resource) === 'started'
+    )
+      throw new Error(
+        'Cannot execute a backup with stop mode on a HA managed and enabled Service. Use snapshot mode or disable the Service.',
+      );
+    this.#checkLimits(guest);
     task.log.push(`INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`);
     task.log.push(`INFO: Backup started at ${logStamp(nowMs)}`);
     if (guest.lock !== null) throw new Error(`${word(guest.type)} is locked (${guest.lock})`);
@@ -210,8 +230,21 @@ class GuestBackup {
     this.#beganMs = nowMs;
     const runs = guest.startedAtMs !== null;
     task.log.push(`INFO: status = ${runs ? 'running' : 'stopped'}`);
+    if (runs && !isVm && mode === 'snapshot' && !canSnapshot(view.cluster, guest)) {
+      task.log.push(
+        'INFO: mode failure - some volumes do not support snapshots',
+        "INFO: trying 'suspend' mode instead",
+      );
+      mode = 'suspend';
+    }
     task.log.push(`INFO: backup mode: ${runs ? mode : 'stop'}`);
     task.log.push(`INFO: ${isVm ? 'VM' : 'CT'} Name: ${guest.name}`);
+    if (mode === 'suspend' && runs)
+      task.log.push(
+        'INFO: suspending guest',
+        'INFO: resuming guest',
+        'INFO: guest is online again after <1 seconds',
+      );
     if (mode !== 'stop' || !runs) return;
     stopGuest(guest);
     // A machine runs again while its disks are read, a container does not.
@@ -235,8 +268,59 @@ class GuestBackup {
     task.log.push(`INFO: archive file size: ${(sizeBytes / gib).toFixed(2)}GB`);
     if (backup?.notes !== null) task.log.push('INFO: adding notes to backup');
     if (backup?.isProtected === true) task.log.push('INFO: marking backup as protected');
+    if (params.remove !== '0') this.#prune(guest, task);
     this.release(nowMs);
     task.log.push(`INFO: Finished Backup of VM ${guest.vmid} (${runTime(task, nowMs)})`);
+  }
+
+  /** Refuses a backup that would exceed the retention without pruning, or the number of protected backups. */
+  #checkLimits(guest: GuestWorld): void {
+    const { params, mayUse } = this.#context;
+    const backups = this.#backups(guest);
+    const protectedCount = backups.filter(({ backup }) => backup?.isProtected).length;
+    if (params.protected === '1') {
+      const isUnlimited = mayUse(`/storage/${this.#storage}`, 'Datastore.Allocate');
+      const max = Number(this.#setting('max-protected-backups') ?? (isUnlimited ? -1 : defaultMaxProtected));
+      if (max > -1 && protectedCount >= max)
+        throw new Error(
+          `The number of protected backups per guest is limited to ${max} on storage '${this.#storage}'`,
+        );
+      return;
+    }
+    const limit = backupLimit(this.#retention());
+    if (params.remove === '0' && limit > 0 && backups.length - protectedCount >= limit)
+      throw new Error(
+        `There is a max backup limit of ${limit} enforced by the target storage or the vzdump parameters. Either increase the limit or delete old backups.`,
+      );
+  }
+
+  #prune(guest: GuestWorld, task: Task): void {
+    const retention = this.#retention();
+    if (retention.size === 0) return;
+    const options = [...retention].map(([name, count]) => `${name}=${count}`).sort();
+    task.log.push(`INFO: prune older backups with retention: ${options.join(', ')}`);
+    const pruned = prunedBackups(this.#backups(guest), retention).reverse();
+    for (const backup of pruned) {
+      task.log.push(`INFO: removing backup '${backup.volid}'`);
+      this.#context.view.cluster.volumes.free(backup);
+    }
+    const reason = pruned.length > 0 ? ' not covered by keep-retention policy' : '';
+    task.log.push(`INFO: pruned ${pruned.length} backup(s)${reason}`);
+  }
+
+  #retention(): Retention {
+    return parseRetention(
+      this.#context.params['prune-backups'] ?? String(this.#setting('prune-backups') ?? 'keep-all=1'),
+    );
+  }
+
+  #setting(key: string): string | number | undefined {
+    return this.#context.view.cluster.volumes.storage(this.#storage)?.configuration[key];
+  }
+
+  #backups(guest: GuestWorld): Volume[] {
+    const { view, parameters } = this.#context;
+    return backupsOf(view.cluster, guest, parameters.node ?? '', this.#storage);
   }
 }
 

@@ -98,7 +98,8 @@ function storeRule(
 ): void {
   const { cluster } = view;
   const { store } = cluster;
-  const rule = ruleOfSection({ type: kind, id, properties: given });
+  const comment: Params = given.comment === undefined ? {} : { comment: storedComment(given.comment) };
+  const rule = ruleOfSection({ type: kind, id, properties: { ...given, ...comment } });
   const stray =
     rule === null ? undefined : Object.keys(given).find((key) => !keysOf[rule.type].includes(key));
   if (stray !== undefined) throw new PveError(500, `${prefix}unexpected property '${stray}'\n`);
@@ -118,6 +119,12 @@ function storeRule(
   if (errors.length > 0)
     throw new PveError(500, `${prefix}400 Rule '${id}' is invalid.\nresources: ${errors.join('\n')}\n`);
   store.rules.set(id, rule);
+}
+
+/** Proxmox trims a rule's comment. It writes text that fits Latin-1 in that encoding and reads it back as UTF-8. */
+function storedComment(comment: string): string {
+  const trimmed = comment.trim();
+  return /[\u0100-\uffff]/.test(trimmed) ? trimmed : Buffer.from(trimmed, 'latin1').toString('utf8');
 }
 
 /** A resource can have one rule about its nodes. */

@@ -1,12 +1,12 @@
 import { flag, integer, type Rules, text } from '../parameters.ts';
-import { PveError } from '../pveError.ts';
+import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import type { GuestWorld } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
-import { askHaForState } from './askHa.ts';
+import { askHaToStart, askHaToStop } from './askHa.ts';
 import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, word } from './writeContext.ts';
 
 type Action = 'start' | 'stop' | 'shutdown' | 'reboot' | 'reset';
@@ -54,7 +54,7 @@ export function power(context: WriteContext, action: Action): string {
   if (typeof guest === 'string') return guest;
   checkAtCall(guest, action);
   if (action !== 'reboot' && action !== 'reset' && isManaged(context.view.cluster.store, guest))
-    return askHaForState(context, guest, action === 'start' ? 'start' : 'stop');
+    return askHa(context, guest, action);
   switch (action) {
     case 'start':
       return start(context, guest, context.user);
@@ -66,6 +66,14 @@ export function power(context: WriteContext, action: Action): string {
     default:
       return shutDown(context, guest, action);
   }
+}
+
+function askHa(context: WriteContext, guest: GuestWorld, action: 'start' | 'stop' | 'shutdown'): string {
+  const { params } = context;
+  if (action === 'start') return askHaToStart(context, guest);
+  if (params['overrule-shutdown'] === '1')
+    throw parameterError({ 'overrule-shutdown': 'Not applicable for HA resources.' });
+  return askHaToStop(context, guest, action === 'stop' ? 0 : Number(params.timeout ?? defaultTimeoutS));
 }
 
 /** The guest, or the failing task of a verb that looks for it only there. */

@@ -62,8 +62,8 @@ function takeSnapshot(context: WriteContext): string {
   const { params } = context;
   const guest = pathGuest(context);
   const name = params.snapname ?? '';
-  if (name === 'current' || name === 'pending')
-    throw new PveError(500, `unable to use snapshot name '${name}' (reserved name)\n`);
+  if (name === 'current' || (guest.type === 'qemu' ? name.toLowerCase() === 'pending' : name === 'vzdump'))
+    throw new PveError(500, `unable to use snapshot name '${name.toLowerCase()}' (reserved name)\n`);
   const undo = (): void => {
     if (guest.lock === 'snapshot') guest.lock = null;
   };

@@ -1,0 +1,69 @@
+import type { ClusterWorld, GuestWorld } from './model.ts';
+import { parseOptions } from './propertyString.ts';
+import type { Volume } from './volumes.ts';
+
+const dayS = 86_400;
+const datePrefix = (length: number) => (ctime: number) =>
+  new Date(ctime * 1000).toISOString().slice(0, length);
+
+/** The period that a backup's time falls into, for each option in the order in which Proxmox applies them. */
+const periods: Readonly<Record<string, (ctime: number) => string | number>> = {
+  'keep-last': (ctime) => ctime,
+  'keep-hourly': datePrefix(13),
+  'keep-daily': datePrefix(10),
+  // The epoch began on a Thursday, and weeks begin on Mondays.
+  'keep-weekly': (ctime) => Math.floor((ctime + 3 * dayS) / (7 * dayS)),
+  'keep-monthly': datePrefix(7),
+  'keep-yearly': datePrefix(4),
+};
+
+/** How many periods to keep, by option name. Empty when every backup is kept. */
+export type Retention = ReadonlyMap<string, number>;
+
+/** Parses a `prune-backups` property string such as `keep-last=2,keep-daily=7`. */
+export function parseRetention(text: string): Retention {
+  const options = parseOptions(text, 'keep-all');
+  if (options.get('keep-all') === '1') return new Map();
+  return new Map(
+    Object.keys(periods)
+      .map((name) => [name, Number(options.get(name) ?? 0)] as const)
+      .filter(([, count]) => count > 0),
+  );
+}
+
+/** Returns the number of unprotected backups at which vzdump refuses `remove=0`; 0 means no limit. */
+export function backupLimit(retention: Retention): number {
+  return [...retention.values()].reduce((sum, count) => sum + count, 0);
+}
+
+/** Returns the backups of a guest on one storage, newest first. */
+export function backupsOf(
+  { volumes }: ClusterWorld,
+  guest: GuestWorld,
+  node: string,
+  storage: string,
+): Volume[] {
+  return volumes
+    .ofStorage(node, storage)
+    .filter(({ vmid, backup }) => vmid === guest.vmid && backup?.type === guest.type)
+    .sort((a, b) => b.ctime - a.ctime);
+}
+
+/** Returns the backups that pruning deletes. Protected backups are neither deleted nor counted. */
+export function prunedBackups(newestFirst: readonly Volume[], retention: Retention): Volume[] {
+  if (retention.size === 0) return [];
+  const candidates = newestFirst.filter(({ backup }) => backup?.isProtected !== true);
+  const isKept = new Map<Volume, boolean>();
+  for (const [name, periodOf] of Object.entries(periods)) {
+    const covered = new Set(candidates.filter((one) => isKept.get(one)).map(({ ctime }) => periodOf(ctime)));
+    const added = new Set<string | number>();
+    for (const backup of candidates) {
+      const period = periodOf(backup.ctime);
+      if (isKept.has(backup) || covered.has(period)) continue;
+      if (!added.has(period) && added.size >= (retention.get(name) ?? 0)) break;
+      isKept.set(backup, !added.has(period));
+      added.add(period);
+    }
+  }
+  return candidates.filter((backup) => isKept.get(backup) !== true);
+}

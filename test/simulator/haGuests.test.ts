@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { type Row, WritingClient } from './support/writingClient.ts';
+
+describe('simulated calls for HA-managed guests', () => {
+  let pve: WritingClient;
+  let guest: string;
+  let node: string;
+  let vmid: number;
+  const service = async (): Promise<Row | undefined> =>
+    (await pve.rows('/cluster/ha/status/current')).find(({ sid }) => sid === `vm:${vmid}`);
+
+  beforeEach(async () => {
+    pve = await WritingClient.start('prod');
+    const rules = (await pve.rows('/cluster/ha/rules')).map(({ resources }) => resources).join(',');
+    const started = (await pve.rows('/cluster/ha/status/current')).find(
+      ({ sid, state }) =>
+        state === 'started' && String(sid).startsWith('vm:') && !rules.includes(String(sid)),
+    );
+    vmid = Number(String(started?.sid).slice(3));
+    node = String(started?.node);
+    guest = `/nodes/${node}/qemu/${vmid}`;
+  });
+  afterEach(() => pve.close());
+
+  it('refuses overrule-shutdown', async () => {
+    const [status, , errors] = await pve.refusal('POST', `${guest}/status/stop`, { 'overrule-shutdown': 1 });
+    assert.deepEqual([status, errors], [400, { 'overrule-shutdown': 'Not applicable for HA resources.' }]);
+  });
+
+  it('refuses a backup in stop mode', async () => {
+    assert.equal(
+      await pve.ends('POST', `/nodes/${node}/vzdump`, { vmid, storage: 'local', mode: 'stop' }),
+      'job errors',
+    );
+  });
+
+  it('accepts a shutdown while HA is frozen and never carries it out', async () => {
+    await pve.accepted('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'freeze' });
+    await pve.seconds(40);
+    assert.equal(await pve.ends('POST', `${guest}/status/shutdown`), 'OK');
+    await pve.seconds(40);
+    await pve.accepted('POST', '/cluster/ha/status/arm-ha');
+    await pve.seconds(60);
+    assert.equal((await service())?.request_state, 'started');
+    assert.equal((await pve.row(`${guest}/status/current`)).status, 'running');
+  });
+
+  it('goes to error after failed starts and then fails every order', async () => {
+    await pve.accepted('PUT', `/cluster/ha/resources/vm:${vmid}`, { max_restart: 1, max_relocate: 0 });
+    assert.equal(await pve.ends('POST', `${guest}/status/shutdown`), 'OK');
+    await pve.seconds(50);
+    const error = "volume 'local:iso/missing.iso' does not exist";
+    await pve.admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid, error });
+    assert.equal(await pve.ends('POST', `${guest}/status/start`), 'OK');
+    await pve.seconds(120);
+    assert.equal((await service())?.state, 'error');
+    const starts = await pve.rows(`/nodes/${node}/tasks?vmid=${vmid}&typefilter=qmstart&errors=1`);
+    assert.deepEqual(
+      starts.map(({ status, user }) => [status, user]),
+      [
+        [error, 'root@pam'],
+        [error, 'root@pam'],
+      ],
+    );
+    for (const action of ['start', 'stop'])
+      assert.match(await pve.ends('POST', `${guest}/status/${action}`), /exit code 255$/);
+  });
+
+  it('reports ignored before the manager has dropped the resource', async () => {
+    const isInManager = async (): Promise<boolean> =>
+      JSON.stringify((await pve.row('/cluster/ha/status/manager_status')).manager_status).includes(
+        `"vm:${vmid}"`,
+      );
+    await pve.accepted('PUT', `/cluster/ha/resources/vm:${vmid}`, { state: 'ignored' });
+    assert.deepEqual([(await service())?.state, await isInManager()], ['ignored', true]);
+    await pve.seconds(11);
+    assert.deepEqual([(await service())?.state, await isInManager()], ['ignored', false]);
+  });
+
+  it("trims a rule's comment and replaces its Latin-1 letters", async () => {
+    const rule = { type: 'node-affinity', resources: `vm:${vmid}`, nodes: node, comment: ' Zähler ' };
+    await pve.accepted('POST', '/cluster/ha/rules', { rule: 'pin', ...rule });
+    assert.equal((await pve.row('/cluster/ha/rules/pin')).comment, 'Z\ufffdhler');
+  });
+});
