@@ -212,8 +212,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerIntentRoutes(registrar, {
       intent,
       streams: runStreams,
-      clusterOfNetBox:
-        plugin == null ? undefined : async (id) => (await plugin.endpoints.clustersById()).get(id) ?? null,
+      pluginChanges: plugin?.changes,
       carryOutForNetBox:
         plugin == null
           ? undefined

@@ -3,9 +3,31 @@ import { plainText } from '../base/text.ts';
 /** Longest description that NetBox takes, characters. */
 const maxDescription = 200;
 
-/** The first line of a guest's notes, and the whole of them when there is more. */
+/** A guest's notes, separated into their text and their fenced `netbox-metadata` block. */
+export interface SplitNotes {
+  readonly text: string;
+  /** Content of the last complete block; `null` when there is none. */
+  readonly metadata: string | null;
+  /** Whether a block was opened and never closed. Its lines stay in `text`. */
+  readonly isUnclosed: boolean;
+}
+
+/** Separates notes from the `netbox-metadata` blocks that NetBox's plugin reads and writes. */
+export function splitNotes(notes: string | null): SplitNotes {
+  const text: string[] = [];
+  let block: string[] | null = null;
+  let metadata: string | null = null;
+  for (const line of (notes ?? '').split('\n')) {
+    if (block === null && /^```[ \t]*netbox-metadata$/i.test(line.trim())) block = [line];
+    else if (block !== null && line.trim() === '```') [metadata, block] = [block.slice(1).join('\n'), null];
+    else (block ?? text).push(line);
+  }
+  return { text: [...text, ...(block ?? [])].join('\n').trim(), metadata, isUnclosed: block !== null };
+}
+
+/** The first line of a guest's notes, and the whole of them when there is more. Metadata blocks are left out of both. */
 export function notesOf(notes: string | null): { readonly title: string; readonly rest: string | null } {
-  const whole = (notes ?? '').trim();
+  const whole = splitNotes(notes).text;
   const [firstLine = ''] = whole.split('\n', 1);
   const title = plainText(firstLine.trim(), maxDescription).trim();
   return { title, rest: title === whole ? null : whole };

@@ -224,6 +224,11 @@ describe("the backend of NetBox's plugin", () => {
     assert.equal(setting.isStored(secret), false);
   });
 
+  it('answers 404 to a partial change of a NetBox that is not registered', async () => {
+    const { plugin } = await setting.open(['lab'], encryption);
+    assert.equal((await plugin.call('PUT', '/netbox/endpoint/1', { enabled: true })).status, 404);
+  });
+
   it('lets no other key register anything', async () => {
     const { admin } = await setting.open(['lab'], encryption);
     assert.equal((await admin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1))).status, 403);

@@ -11,7 +11,7 @@ describe('a guest that is made and changed in NetBox', () => {
   });
   afterEach(() => setting.stop());
 
-  it('gets disks of the size that NetBox shows, on the cluster that its endpoint stands for', async () => {
+  it('gets disks of the size that NetBox shows, on the only cluster that has its node', async () => {
     const { plugin, admin } = await setting.open(['lab', 'edge'], {
       apiKeys: [
         {

@@ -1,5 +1,4 @@
 import type { DeletionExecution, DeletionTarget } from '../../contract/intent/deletionRequest.ts';
-import type { FleetCollector } from '../collector.ts';
 import { decidePermission } from '../intent/deletion/allowances.ts';
 import { isTrustedNetBox } from '../intent/deletion/keyTrust.ts';
 import { requireTarget } from '../intent/deletion/requestGuards.ts';
@@ -10,14 +9,9 @@ import type { IntentService } from '../intent/intentService.ts';
 
 export interface NetBoxDeletionsOptions {
   readonly intent: IntentService;
-  readonly collector: Pick<FleetCollector, 'ensureFresh' | 'records'>;
-  /** Clusters that NetBox registered, by number. */
-  readonly clusters: () => Promise<ReadonlyMap<number, string>>;
+  /** Finds the cluster that a deletion request of NetBox means; `null` stands for its newest request about the guest. */
+  readonly clusterOf: (target: DeletionTarget, netboxId: number | null) => Promise<IntentCluster>;
 }
-
-/** How old the picture may be by which a guest is found, and how long it is waited for, milliseconds. */
-const freshMs = 5_000;
-const waitMs = 5_000;
 
 /**
  * Deletions that people decided on in NetBox. Who they are we cannot know: all of them come with the plugin's key. So what they
@@ -80,7 +74,7 @@ export class NetBoxDeletions {
   /** Number of our request for a decision of NetBox: a new one, or that which an earlier call made. */
   async #fileFor(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<number> {
     const { deletions } = this.#options.intent;
-    const cluster = await this.#clusterOf(target);
+    const cluster = await this.#options.clusterOf(target, netboxId);
     try {
       const reason = `Decided in NetBox (deletion request ${netboxId} there)`;
       return (await deletions.request(cluster, actor, { ...target, reason, runUuid: null })).id;
@@ -91,28 +85,6 @@ export class NetBoxDeletions {
       if ((await deletions.find(known)).requested_by !== actor.actor) throw error;
       return known;
     }
-  }
-
-  /** NetBox names the guest by its number and node alone, so there must be one cluster that has it. */
-  async #clusterOf({ vmid, node, kind }: DeletionTarget): Promise<IntentCluster> {
-    const { intent, collector, clusters } = this.#options;
-    const keys = [...new Set((await clusters()).values())];
-    await Promise.all(keys.map((key) => collector.ensureFresh(freshMs, waitMs, key)));
-    const found = keys.filter((key) =>
-      collector
-        .records(key)
-        ?.guests.some((guest) => guest.vmid === vmid && guest.node === node && guest.kind === kind),
-    );
-    const [key, ...others] = found;
-    const cluster = key === undefined ? null : intent.clusterOf(key);
-    if (cluster !== null && others.length === 0) return cluster;
-    throw new IntentRefusal(
-      409,
-      cluster === null ? 'guest_missing' : 'guest_ambiguous',
-      cluster === null
-        ? `No cluster that NetBox registered has ${kind} ${vmid} on ${node}. Nothing was asked for.`
-        : `${found.join(' and ')} have a guest ${vmid} on a node ${node}, and NetBox does not say which is meant. Ask for it in the Proxbox console.`,
-    );
   }
 }
 

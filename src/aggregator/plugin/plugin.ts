@@ -11,6 +11,8 @@ import { openNetBox, readRelease } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import type { Store } from '../store/store.ts';
 import { AddedClusters } from './addedClusters.ts';
+import { GuestResolver } from './changes/guestResolver.ts';
+import { PluginChanges } from './changes/pluginChanges.ts';
 import { CredentialVault } from './credentialVault.ts';
 import { formerNumber } from './formerNumber.ts';
 import { NetBoxDeletions } from './netboxDeletions.ts';
@@ -40,6 +42,9 @@ const nodesWaitMs = 3_000;
 /** How soon a cluster that NetBox registered with another server shows, milliseconds. */
 const followEveryMs = 15_000;
 
+/** Deadline of one NetBox request that a request of the plugin waits for. The plugin gives up after 30 s. */
+const lookupDeadlineMs = 20_000;
+
 /** What an aggregator has for NetBox's plugin, whose backend it is. */
 export class Plugin implements Disposable {
   readonly endpoints: PluginEndpoints;
@@ -48,6 +53,7 @@ export class Plugin implements Disposable {
   readonly settings: Store['settings'];
   readonly stages: StageRunner;
   readonly deletions: NetBoxDeletions;
+  readonly changes: PluginChanges;
   readonly #collector: FleetCollector;
   readonly #clock: Clock;
   #following: Disposable | null = null;
@@ -70,10 +76,20 @@ export class Plugin implements Disposable {
       clock,
       formerId: (name) => this.#formerId(name),
     });
+    const openResolver = async (): Promise<GuestResolver> =>
+      new GuestResolver({
+        registrations: await this.endpoints.registrations(),
+        clusterOf: (key) => options.intent.clusterOf(key),
+        openNetBox: async () => {
+          const place = await this.netbox.resolve();
+          const callDeadlineMs = Math.min(place.callDeadlineMs, lookupDeadlineMs);
+          return openNetBox({ ...place, callDeadlineMs }, readFileSync);
+        },
+      });
+    this.changes = new PluginChanges({ intent: options.intent, openResolver });
     this.deletions = new NetBoxDeletions({
       intent: options.intent,
-      collector,
-      clusters: () => this.endpoints.clustersById(),
+      clusterOf: (target, netboxId) => this.changes.clusterOfDeletion(target, netboxId),
     });
     this.stages = new StageRunner({
       clock,

@@ -5,6 +5,7 @@ import type { ClusterSet } from '../clusterSet.ts';
 import { withLimit } from '../collect/withLimit.ts';
 import type { FleetCollector } from '../collector.ts';
 import { type AddedClusters, clusterOf, placeOf, secretsOf } from './addedClusters.ts';
+import type { Registration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import type { PluginRecord, PluginRepository, Registrant } from './pluginRecord.ts';
 import { hostOf } from './pushedPlace.ts';
@@ -51,13 +52,19 @@ export class PluginEndpoints {
 
   /** The clusters that endpoints stand for, by number. Those that are switched off in NetBox stand for none. */
   async clustersById(): Promise<ReadonlyMap<number, string>> {
-    const enabled = (await this.list()).filter(({ fields }) => fields.enabled !== false);
-    return new Map(
-      enabled.flatMap((record): [number, string][] => {
-        const cluster = clusterOf(record, this.#options.clusters);
-        return cluster === null ? [] : [[record.id, cluster]];
-      }),
-    );
+    const enabled = (await this.registrations()).filter(({ isEnabled }) => isEnabled);
+    return new Map(enabled.map(({ id, cluster }) => [id, cluster]));
+  }
+
+  /** Returns every endpoint that stands for a cluster, including those that are disabled in NetBox. */
+  async registrations(): Promise<Registration[]> {
+    return (await this.list()).flatMap((record) => {
+      const { id, fields } = record;
+      const cluster = clusterOf(record, this.#options.clusters);
+      return cluster === null
+        ? []
+        : { id, netboxId: netboxIdOf(String(fields.name)), cluster, isEnabled: fields.enabled !== false };
+    });
   }
 
   /** Whether the credentials of all endpoints can be read with the key of the configuration. */
@@ -235,7 +242,6 @@ export class PluginEndpoints {
   }
 }
 
-/** Number of the row in NetBox, which ends the name: `lab (nb:3)`. */
 /** NetBox's number of an endpoint, which the plugin writes behind its name. */
 export function netboxIdOf(name: string): number | null {
   const digits = / \(nb:(\d{1,9})\)$/.exec(name)?.[1];

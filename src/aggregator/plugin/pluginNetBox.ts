@@ -43,7 +43,12 @@ export class PluginNetBoxPlace {
     const { store, vault } = this.#options;
     const known = await this.find();
     const { token, token_key: tokenKey, ...rest } = pushed;
-    const fields = pluginNetBoxSchema.parse({ ...known?.fields, ...rest });
+    const fields = pluginNetBoxSchema.safeParse({ ...known?.fields, ...rest }).data;
+    if (fields === undefined)
+      throw new RegistrationRefusal(
+        'No NetBox is registered yet. Register it with POST /netbox/endpoint first.',
+        'unknown',
+      );
     const url = urlOf(fields);
     const before = known === null ? null : this.#tokenOf(known);
     const isSamePlace = known !== null && urlOf(pluginNetBoxSchema.parse(known.fields)) === url;

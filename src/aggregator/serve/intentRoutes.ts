@@ -11,11 +11,11 @@ import { toWireRun } from '../intent/apply/runView.ts';
 import { toWireDeletion } from '../intent/deletion/deletionView.ts';
 import { requirePermission } from '../intent/deletion/requestGuards.ts';
 import type { IntentActor } from '../intent/intentActor.ts';
-import type { IntentCluster } from '../intent/intentCluster.ts';
 import { IntentRefusal } from '../intent/intentRefusal.ts';
 import type { IntentService } from '../intent/intentService.ts';
 import { asNetBoxMeans } from '../intent/netBoxWish.ts';
 import { diffsHash } from '../intent/plan/planHash.ts';
+import type { PluginChanges } from '../plugin/changes/pluginChanges.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
 import { isPluginKey, type KeyIdentity } from './access/apiKeys.ts';
 import { identityOf } from './identityRoutes.ts';
@@ -29,13 +29,15 @@ export interface IntentRoutesOptions {
   readonly streams: RunEventStreams;
   /** Looks the key of a request up once more; `null` when it is no longer valid. */
   readonly renewIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
-  /** Key of the cluster that NetBox's plugin knows under a number; `null` when there is none. Left out: nothing. */
-  readonly clusterOfNetBox?: ((endpointId: number) => Promise<string | null>) | undefined;
+  /** Handles the changes that NetBox's plugin sends. Left out where there is no plugin support. */
+  readonly pluginChanges?: PluginChanges | undefined;
   /** What NetBox's plugin means by executing a request: one of its own, with a number of its own. Left out: nothing. */
   readonly carryOutForNetBox?:
     | ((netboxId: number, target: DeletionTarget, actor: IntentActor) => Promise<DeletionExecution>)
     | undefined;
 }
+
+type ClusterChoice = Parameters<IntentService['chooseCluster']>[0];
 
 const defaultLimit = 50;
 
@@ -56,22 +58,11 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         throw error instanceof IntentRefusal ? toReplyError(error) : error;
       }
     };
-  /** NetBox's plugin names clusters by its own numbers. */
-  const chooseCluster = async (
-    choice: { readonly cluster?: string | undefined; readonly endpoint_id?: number | undefined },
-    request: FastifyRequest,
-  ): Promise<IntentCluster> => {
-    const { endpoint_id: id } = choice;
-    if (id === undefined || options.clusterOfNetBox === undefined || !isPluginKey(identityOf(request)))
-      return intent.chooseCluster(choice);
-    const key = await options.clusterOfNetBox(id);
-    if (key !== null) return intent.chooseCluster({ cluster: key });
-    throw new IntentRefusal(
-      403,
-      'endpoint_not_found',
-      `NetBox's endpoint ${id} is off or stands for no cluster of this server. Nothing was done.`,
-    );
-  };
+  /** Returns the plugin's handler for a request of the plugin. A request that names its cluster by key is not one. */
+  const pluginFor = (choice: ClusterChoice, request: FastifyRequest): PluginChanges | undefined =>
+    isPluginKey(identityOf(request)) && (choice.endpoint_id !== undefined || choice.cluster === undefined)
+      ? options.pluginChanges
+      : undefined;
   const diffsOf = ({ diffs }: { readonly diffs: readonly IntentDiff[] }, request: FastifyRequest) =>
     isPluginKey(identityOf(request)) ? diffs.map(asNetBoxMeans) : diffs;
   const wire = async (record: DeletionRecord, actor: IntentActor): Promise<DeletionRequest> =>
@@ -83,8 +74,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   registrar.route(
     intentRoutes.plan,
-    refusing(async ({ body }, request) =>
-      intent.plan(await chooseCluster(body, request), actorOf(request), diffsOf(body, request)),
+    refusing(
+      async ({ body }, request) =>
+        pluginFor(body, request)?.plan(body.diffs, body.branch_id ?? null, actorOf(request)) ??
+        intent.plan(intent.chooseCluster(body), actorOf(request), diffsOf(body, request)),
     ),
   );
 
@@ -96,7 +89,13 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       ? `${body.run_uuid}.${diffsHash('', diffs).slice(0, 12)}`
       : body.run_uuid;
     return refusing(async () => {
-      const started = await intent.apply.start(await chooseCluster(query, request), actorOf(request), {
+      const plugin = pluginFor(query, request);
+      if (plugin !== undefined) {
+        const run = await plugin.apply(body, query.wait !== 'false', actorOf(request));
+        if (run.state === 'running') reply.code(202);
+        return run;
+      }
+      const started = await intent.apply.start(intent.chooseCluster(query), actorOf(request), {
         runUuid,
         diffs,
         planHash: body.plan_hash ?? null,
@@ -129,7 +128,12 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intent,
     actorOf,
     refusing,
-    chooseCluster,
+    chooseCluster: async (choice, vmid, request) => {
+      const plugin = pluginFor(choice, request);
+      return plugin === undefined || choice.endpoint_id === undefined
+        ? intent.chooseCluster(choice)
+        : plugin.clusterOfOperation(choice.endpoint_id, vmid);
+    },
   });
 
   registrar.route(

@@ -21,6 +21,7 @@ export interface PublishedVerbsOptions {
   /** The cluster that a request means, by the numbers that its sender knows. */
   readonly chooseCluster: (
     choice: { readonly cluster?: string | undefined; readonly endpoint_id?: number | undefined },
+    vmid: number,
     request: FastifyRequest,
   ) => Promise<IntentCluster>;
   /** Turns refusals into answers. */
@@ -73,7 +74,7 @@ function registerVerbsOf(
   registrar.route(routes.verb, async (input, request, reply) =>
     refusing(async ({ params, query, body }: typeof input): Promise<DispatchedVerb> => {
       const { verb, vmid } = params;
-      const cluster = await chooseCluster(query, request);
+      const cluster = await chooseCluster(query, vmid, request);
       const actor = actorOf(request);
       // What cannot be read is reported by the step.
       const guest = await readOperatedGuest(cluster.api, vmid).catch(() => null);

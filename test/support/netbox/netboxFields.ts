@@ -194,6 +194,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       tenant,
       node_device_name_template: text(128),
       overwrite_vm_description: flag,
+      allow_writes: flag,
       ...roles,
       mode: choice('undefined', 'standalone', 'cluster'),
     },

@@ -11,8 +11,7 @@ async function approvesAlone(actor: IntentActor): Promise<boolean> {
   const { service, cluster, store } = new DeletionHarness();
   const netbox = new NetBoxDeletions({
     intent: service,
-    collector: { ensureFresh: async () => {}, records: () => ({ guests: [target] }) as never },
-    clusters: async () => new Map([[1, cluster.key]]),
+    clusterOf: async () => cluster,
   });
   // An approval is what is looked for, so the guest need not be destroyed.
   service.executor.execute = () => Promise.reject(new IntentRefusal(409, 'not_executed', ''));

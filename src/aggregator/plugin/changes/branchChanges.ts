@@ -1,0 +1,97 @@
+import * as z from 'zod';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { ifAvailable, listRows, optionalNumber, optionalText } from './netboxRows.ts';
+
+const choice = z.union([z.string(), z.object({ value: z.string() }).transform(({ value }) => value)]);
+const snapshot = z.record(z.string(), z.unknown()).nullable().catch(null);
+
+const changeSchema = z.object({
+  branch: z.object({ id: z.number() }),
+  object_type: z.string(),
+  object_id: z.number(),
+  action: choice,
+  original_data: snapshot,
+  modified_data: snapshot,
+});
+type ChangeRow = z.infer<typeof changeSchema>;
+
+const applyJobSchema = z.object({
+  id: z.number(),
+  run_uuid: z.string(),
+  branch_id: optionalNumber,
+  branch_name: optionalText,
+  state: choice,
+  per_vm_results: z.record(z.string(), z.unknown()).catch({}),
+});
+
+/** The plugin's record of applying one merged branch. */
+export type ApplyJob = z.infer<typeof applyJobSchema>;
+
+const vmType = 'virtualization.virtualmachine';
+const intentType = 'netbox_proxbox.proxmoxvmintent';
+
+/** What a branch of netbox-branching changes. NetBox keeps these rows after the merge. */
+export class BranchChanges {
+  readonly #rows: readonly ChangeRow[];
+
+  constructor(rows: readonly ChangeRow[]) {
+    this.#rows = rows;
+  }
+
+  /** Returns the IDs of the VMs for which the plugin sends a change with this operation. */
+  vmIds(op: string): number[] {
+    const own = this.#rows.filter((row) => row.object_type === vmType);
+    // The plugin treats a change of a VM's intent alone as an update of the VM.
+    const byIntent = this.#rows
+      .filter((row) => op === 'update' && row.object_type === intentType)
+      .map(ownerOf)
+      .filter((id) => id !== null)
+      .filter((id) => !own.some((row) => row.object_id === id));
+    return [...new Set([...own.filter((row) => row.action === op).map((row) => row.object_id), ...byIntent])];
+  }
+
+  /** Returns the name that a VM had before the branch. */
+  formerName(vmId: number): string | null {
+    const name = this.#find(vmType, vmId)?.original_data?.name;
+    return typeof name === 'string' ? name : null;
+  }
+
+  #find(type: string, id: number): ChangeRow | undefined {
+    return this.#rows.find((row) => row.object_type === type && row.object_id === id);
+  }
+}
+
+function ownerOf({ original_data: before, modified_data: after }: ChangeRow): number | null {
+  const id = (after ?? before)?.virtual_machine;
+  return typeof id === 'number' ? id : null;
+}
+
+/** Reads the changes of a branch; `null` when the token may not view them. */
+export async function readBranchChanges(
+  client: NetBoxClient,
+  branchId: number,
+): Promise<BranchChanges | null> {
+  const rows = await ifAvailable(
+    listRows(client, '/plugins/branching/changes/', changeSchema, [['branch_id', branchId]]),
+  );
+  return rows === null ? null : new BranchChanges(rows.filter(({ branch }) => branch.id === branchId));
+}
+
+/** Returns the schema ID under which a branch can be read, or `null` when it is not ready (for example, merged). */
+export async function readBranchSchema(client: NetBoxClient, branchId: number): Promise<string | null> {
+  const schema = z.object({ id: z.number(), schema_id: z.string(), status: choice });
+  const rows = await listRows(client, '/plugins/branching/branches/', schema, [['id', branchId]]);
+  return rows.find(({ id, status }) => id === branchId && status === 'ready')?.schema_id ?? null;
+}
+
+/** Reads the plugin's apply jobs of one run or one branch; `null` when the token may not view them. */
+export async function readApplyJobs(
+  client: NetBoxClient,
+  field: 'run_uuid' | 'branch_id',
+  value: string | number,
+): Promise<ApplyJob[] | null> {
+  const rows = await ifAvailable(
+    listRows(client, '/plugins/proxbox/apply-jobs/', applyJobSchema, [[field, value]]),
+  );
+  return rows?.filter((row) => row[field] === value) ?? null;
+}

@@ -1,0 +1,122 @@
+import * as z from 'zod';
+import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { ifAvailable, listRows, optionalText, relationId, statusOf } from './netboxRows.ts';
+import type { NetBoxVm } from './netboxVms.ts';
+
+/** A Proxmox endpoint that the plugin registered with the aggregator. */
+export interface Registration {
+  /** The number under which the aggregator lists it. */
+  readonly id: number;
+  /** Its ID in NetBox; `null` when its name does not carry one. */
+  readonly netboxId: number | null;
+  /** Key of its cluster. */
+  readonly cluster: string;
+  readonly isEnabled: boolean;
+}
+
+const flag = z.boolean().nullable().catch(null);
+const endpointSchema = z.object({ id: z.number(), name: optionalText, enabled: flag, allow_writes: flag });
+const linkSchema = z.object({ endpoint: relationId, netbox_cluster: relationId });
+
+/** Maps NetBox's virtual machines to the aggregator's clusters, and knows each endpoint's write switch in NetBox. */
+export class ClusterLinks {
+  readonly #registrations: readonly Registration[];
+  readonly #endpoints: readonly z.infer<typeof endpointSchema>[] | null;
+  readonly #links: readonly z.infer<typeof linkSchema>[];
+
+  /** @param endpoints `null` when the token may not view them */
+  private constructor(
+    registrations: readonly Registration[],
+    endpoints: readonly z.infer<typeof endpointSchema>[] | null,
+    links: readonly z.infer<typeof linkSchema>[],
+  ) {
+    this.#registrations = registrations;
+    this.#endpoints = endpoints;
+    this.#links = links;
+  }
+
+  /** @param client must not read a branch, so that a branch cannot turn on its own write switch */
+  static async read(client: NetBoxClient, registrations: readonly Registration[]): Promise<ClusterLinks> {
+    const [endpoints, links] = await Promise.all([
+      listRows(client, '/plugins/proxbox/endpoints/proxmox/', endpointSchema).catch((error: unknown) => {
+        if (statusOf(error) === 404) return [];
+        if (statusOf(error) === 403) return null;
+        throw error;
+      }),
+      ifAvailable(listRows(client, '/plugins/proxbox/proxmox-clusters/', linkSchema)),
+    ]);
+    return new ClusterLinks(registrations, endpoints, links ?? []);
+  }
+
+  /**
+   * Returns the keys of the clusters on which all of a VM's links agree: its NetBox cluster, its sync state and the sync's own
+   * record. `null` means that it has no link at all.
+   *
+   * @param isNew true for a VM without a guest, whose custom fields may have been copied from another VM
+   */
+  candidates(vm: NetBoxVm, isNew = false): string[] | null {
+    const linked = this.#links.flatMap((link) =>
+      vm.cluster !== null && link.netbox_cluster === vm.cluster.id ? (link.endpoint ?? []) : [],
+    );
+    const synced = this.#registrations.filter(({ cluster }) => !isNew && cluster === vm.synced?.cluster);
+    const [first, ...others] = [
+      linked.map((id) => this.#clusterOfEndpoint(id)),
+      vm.state?.endpoint == null ? [] : [this.#clusterOfEndpoint(vm.state.endpoint)],
+      synced.map(({ cluster }) => cluster),
+    ].filter((keys) => keys.length > 0);
+    return first === undefined
+      ? null
+      : [...new Set(first)].filter((key) => others.every((keys) => keys.includes(key)));
+  }
+
+  /** Returns the key of a VM's cluster. @throws IntentRefusal unless there is exactly one */
+  clusterOf(vm: NetBoxVm, isNew = false): string {
+    const keys = this.candidates(vm, isNew);
+    if (keys === null)
+      throw new IntentRefusal(
+        409,
+        'cluster_unknown',
+        `${vm.name} is not in a NetBox cluster that belongs to a Proxmox endpoint. Assign it to one, or run Full Update to link the cluster.`,
+      );
+    const [key, other] = keys;
+    if (key === undefined || other !== undefined)
+      throw new IntentRefusal(
+        409,
+        'guest_ambiguous',
+        `The NetBox cluster and the sync state of ${vm.name} do not point to one Proxmox cluster. Correct its cluster in NetBox and run Full Update. A branch cannot move a guest between clusters.`,
+      );
+    return key;
+  }
+
+  /** @throws IntentRefusal unless NetBox has an enabled endpoint of this cluster that allows writes */
+  requireWrites(cluster: string): void {
+    const own = this.#registrations.filter((one) => one.cluster === cluster && one.isEnabled);
+    if (own.length === 0)
+      throw new IntentRefusal(
+        403,
+        'endpoint_not_found',
+        `The Proxmox endpoint for ${cluster} is disabled or not registered with the aggregator. Enable it in NetBox and run Full Update.`,
+      );
+    if (this.#endpoints === null)
+      throw new IntentRefusal(
+        403,
+        'endpoint_writes_disabled',
+        `The NetBox token may not view Proxmox endpoints, so the write switch of ${cluster} cannot be checked. Give it that permission.`,
+      );
+    const rows = this.#endpoints.filter(({ id }) => own.some(({ netboxId }) => netboxId === id));
+    if (rows.length > 0 && rows.every((row) => row.allow_writes === false || row.enabled === false))
+      throw new IntentRefusal(
+        403,
+        'endpoint_writes_disabled',
+        `The Proxmox endpoint ${rows[0]?.name ?? cluster} does not allow writes. Turn on "Allow Proxmox-side writes" for it in NetBox.`,
+      );
+  }
+
+  /** An endpoint that is not registered gets a label that no cluster key can equal. */
+  #clusterOfEndpoint(netboxId: number): string {
+    return (
+      this.#registrations.find((one) => one.netboxId === netboxId)?.cluster ?? `NetBox endpoint ${netboxId}`
+    );
+  }
+}

@@ -1,0 +1,112 @@
+import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
+import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
+import type { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { nameIn, vmidIn } from './matchVm.ts';
+
+/** Returns the verdict on a change that was decided without planning it. */
+export function verdictOf(diff: IntentDiff, index: number, finding: PlanFinding): PlanVerdict {
+  return {
+    ...headOf(diff, index),
+    vmid: vmidIn(diff),
+    verdict: finding.verdict,
+    reason: finding.code,
+    message: finding.message,
+    findings: [finding],
+    changes: [],
+    ha: [],
+    no_change: finding.verdict !== 'blocked',
+  };
+}
+
+/**
+ * Combines the plans of several clusters into one reply. The plugin shows only a verdict's reason and message, so each message
+ * names its guest.
+ */
+export function combinePlans(
+  plans: readonly PlanReply[],
+  verdicts: readonly PlanVerdict[],
+  actor: string,
+): PlanReply {
+  const blockers = plans.flatMap((plan) => plan.blockers);
+  const blocked = verdicts.filter(({ verdict }) => verdict === 'blocked').length;
+  const count = (op: string): number => verdicts.filter((verdict) => verdict.op === op).length;
+  const counts = `${count('create')} create, ${count('update')} update, ${count('delete')} delete by request`;
+  const [only] = plans.length === 1 ? plans : [];
+  return {
+    permitted: blockers.length === 0 && blocked === 0,
+    verdicts: [...verdicts].sort((a, b) => a.index - b.index),
+    summary: [
+      verdicts.length === 0 ? 'Nothing to do.' : `${counts}${blocked === 0 ? '' : `, ${blocked} blocked`}.`,
+      ...new Set(blockers.map(({ message }) => message)),
+    ].join(' '),
+    plan_hash: only?.plan_hash ?? null,
+    cluster: only?.cluster ?? null,
+    created_at: plans[0]?.created_at ?? null,
+    expires_at: plans[0]?.expires_at ?? null,
+    actor,
+    blockers,
+    quorum: only?.quorum ?? { quorate: null },
+  };
+}
+
+/** Returns a finished run in which every change failed for the same reason. */
+export function refusedRun(uuid: string, diffs: readonly IntentDiff[], refusal: IntentRefusal): IntentRun {
+  const results = diffs.map(
+    (diff, index): RunItem => ({
+      ...headOf(diff, index),
+      vmid: vmidIn(diff) ?? 0,
+      status: 'failed',
+      reason: refusal.reason,
+      message: refusal.detail,
+      outcome: 'refused',
+      proxmox_upid: null,
+      deletion_request_id: null,
+      progress: null,
+      started_at: null,
+      ended_at: null,
+    }),
+  );
+  return { ...noRun, run_uuid: uuid, overall: 'failed', results };
+}
+
+/** Combines the runs of several clusters into one reply. Their results must already carry the indexes of the request. */
+export function combineRuns(uuid: string, runs: readonly IntentRun[]): IntentRun {
+  const [first, second] = runs;
+  if (first === undefined) return { ...noRun, run_uuid: uuid };
+  if (second === undefined) return first;
+  const isDone = runs.every(({ state }) => state === 'done');
+  const overall = runs.every((run) => run.overall === first.overall) ? first.overall : 'partial';
+  return {
+    ...first,
+    cluster: null,
+    state: isDone ? 'done' : 'running',
+    overall: isDone ? overall : null,
+    ended_at: isDone ? (runs.at(-1)?.ended_at ?? null) : null,
+    results: runs.flatMap(({ results }) => results).sort((a, b) => a.index - b.index),
+  };
+}
+
+const noRun: Omit<IntentRun, 'run_uuid'> = {
+  state: 'done',
+  overall: 'no_op',
+  cluster: null,
+  actor: null,
+  plan_hash: null,
+  is_paused: false,
+  created_at: null,
+  ended_at: null,
+  results: [],
+};
+
+function headOf(diff: IntentDiff, index: number) {
+  const kind = readDiff(diff, index).kind ?? 'unknown';
+  return {
+    index,
+    netbox_id: diff.netbox_id ?? null,
+    op: diff.op,
+    kind,
+    name: nameIn(diff),
+    node: null,
+  } as const;
+}

@@ -1,0 +1,366 @@
+import type { Disposable } from '../../../base/lifecycle.ts';
+import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
+import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { isNameOfGuest, namelessGuest } from '../../../netbox/naming.ts';
+import type { IntentCluster } from '../../intent/intentCluster.ts';
+import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import type { ClusterFacts } from '../../intent/probe/clusterFacts.ts';
+import { ClusterProbe } from '../../intent/probe/clusterProbe.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { RegistrationRefusal } from '../registrationRefusal.ts';
+import { type BranchChanges, readApplyJobs, readBranchChanges, readBranchSchema } from './branchChanges.ts';
+import { ClusterLinks, type Registration } from './clusterLinks.ts';
+import { matchVm, nameIn, vmidIn } from './matchVm.ts';
+import { isNetBoxFailure } from './netboxRows.ts';
+import { type NetBoxVm, readDeletedVm, readVms, readVmsNamed, readVmsWithVmid, vmidOf } from './netboxVms.ts';
+
+export interface GuestResolverOptions {
+  readonly registrations: readonly Registration[];
+  readonly clusterOf: (key: string) => IntentCluster | null;
+  /** Opens a new client. Rejects with `RegistrationRefusal` when the plugin has registered no usable NetBox. */
+  readonly openNetBox: () => Promise<NetBoxClient>;
+}
+
+/** Where a set of changes comes from: a plan names its branch, and the apply job names its run. */
+export interface ChangeOrigin {
+  readonly branchId: number | null;
+  readonly runUuid: string | null;
+}
+
+/** The NetBox objects behind a change. */
+export interface ChangeSource {
+  readonly vm: NetBoxVm;
+  /** Reads the VM as it will be after the merge. */
+  readonly client: NetBoxClient;
+  /** `null` when the token may not view the branch's changes. */
+  readonly changes: BranchChanges | null;
+}
+
+/** A change with the cluster that it is meant for. */
+export interface ResolvedChange {
+  readonly diff: IntentDiff;
+  readonly cluster: IntentCluster;
+  /** The NetBox objects behind it, or why they could not be read. */
+  readonly source: ChangeSource | { readonly unread: string };
+}
+
+/** What can be known of a guest without NetBox. */
+export interface GuestHint {
+  readonly vmid: number | null;
+  readonly name?: string | null;
+  readonly node?: string | null;
+  readonly isNew?: boolean;
+}
+
+/**
+ * Finds the guest that a request of the plugin means. The plugin sends branch changes with the ID of its first endpoint, whichever
+ * cluster the VM is in, and VMIDs repeat across clusters, so the NetBox object decides. One instance serves one request.
+ */
+export class GuestResolver implements Disposable {
+  readonly #options: GuestResolverOptions;
+  readonly #probes = new Map<string, ClusterProbe>();
+  readonly #clients: NetBoxClient[] = [];
+  #main: Promise<NetBoxClient> | null = null;
+
+  constructor(options: GuestResolverOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the client for NetBox's main schema. */
+  main(): Promise<NetBoxClient> {
+    this.#main ??= this.#open();
+    return this.#main;
+  }
+
+  /** Returns this request's view of a live cluster. */
+  probe({ key, api }: IntentCluster): ClusterProbe {
+    const probe = this.#probes.get(key) ?? new ClusterProbe(api);
+    this.#probes.set(key, probe);
+    return probe;
+  }
+
+  /** Resolves each change, or returns the refusal in its place. */
+  async resolve(
+    diffs: readonly IntentDiff[],
+    origin: ChangeOrigin,
+  ): Promise<(ResolvedChange | IntentRefusal)[]> {
+    const netbox = await orUnread(this.#readSources(diffs, origin));
+    const results: (ResolvedChange | IntentRefusal)[] = [];
+    for (const [index, diff] of diffs.entries()) {
+      const resolving = async (): Promise<ResolvedChange> => {
+        const source = 'unread' in netbox ? null : (netbox.sources[index] ?? null);
+        if (source instanceof IntentRefusal) throw source;
+        if (source !== null && 'links' in netbox) return this.#throughNetBox(diff, source, netbox.links);
+        const unread =
+          'unread' in netbox
+            ? netbox.unread
+            : `NetBox shows no matching virtual machine ${nameIn(diff) ?? ''}`.trim();
+        const node = diff.payload?.node ?? diff.proxmox_node;
+        const hint = { vmid: vmidIn(diff), name: nameIn(diff), isNew: diff.op === 'create' };
+        const cluster = await this.withoutNetBox(
+          { ...hint, node: hint.isNew && typeof node === 'string' ? node : null },
+          unread,
+        );
+        if ('links' in netbox) netbox.links.requireWrites(cluster.key);
+        return { diff, cluster, source: { unread } };
+      };
+      results.push(await orRefusal(resolving()));
+    }
+    return results;
+  }
+
+  /**
+   * Returns the cluster of an operation button, which names an endpoint and a VMID. NetBox must have a VM for that guest there.
+   *
+   * @throws IntentRefusal
+   */
+  async clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster> {
+    const registration = this.#options.registrations.find(({ id }) => id === endpointId);
+    const cluster = this.#cluster(registration?.cluster ?? `number ${endpointId}`);
+    const netbox = await orUnread(
+      this.main().then((client) => Promise.all([this.#links(), readVmsWithVmid(client, vmid)])),
+    );
+    const notThere = (why: string): IntentRefusal =>
+      new IntentRefusal(404, 'vm_not_found_in_cluster', `${why} Run Full Update in NetBox, then try again.`);
+    if ('unread' in netbox) {
+      if ((await this.withoutNetBox({ vmid }, netbox.unread)).key === cluster.key) return cluster;
+      throw notThere(`${cluster.key} has no guest ${vmid}.`);
+    }
+    const [links, vms] = netbox;
+    const own = vms.filter((vm) => links.candidates(vm)?.includes(cluster.key) === true);
+    if (own.length === 0)
+      throw notThere(`NetBox has no virtual machine for guest ${vmid} of ${cluster.key}.`);
+    links.requireWrites(cluster.key);
+    // The request does not say which of them the button was on, so each must be the live guest.
+    for (const vm of own) await this.#requireSameGuest(cluster, vm, null);
+    return cluster;
+  }
+
+  /**
+   * Returns the cluster of a deletion, which names only a VMID and a node. The VM is gone from NetBox by then, but the deletion
+   * request there has a copy of it.
+   *
+   * @param requestId ID of that request; `null` for the newest one about this guest
+   * @throws IntentRefusal
+   */
+  async clusterOfDeletion(target: DeletionTarget, requestId: number | null): Promise<IntentCluster> {
+    const netbox = await orUnread(
+      this.main().then((client) => Promise.all([this.#links(), readDeletedVm(client, target, requestId)])),
+    );
+    if ('unread' in netbox) return this.withoutNetBox(target, netbox.unread);
+    const [links, vm] = netbox;
+    const key = this.#options.registrations.find(({ cluster }) => cluster === vm?.synced?.cluster)?.cluster;
+    const cluster =
+      key === undefined
+        ? await this.withoutNetBox(target, "NetBox's deletion request names no cluster")
+        : this.#cluster(key);
+    links.requireWrites(cluster.key);
+    if (vm?.name != null) await this.#requireNamed(cluster, target.vmid, vm.name, [vm.synced?.name]);
+    return cluster;
+  }
+
+  /**
+   * Returns the only registered cluster that can be meant. A cluster that cannot be read, or whose endpoint is disabled, might have
+   * the guest and therefore counts.
+   *
+   * @param unread why NetBox did not decide
+   * @throws IntentRefusal
+   */
+  async withoutNetBox(hint: GuestHint, unread: string): Promise<IntentCluster> {
+    const { registrations, clusterOf } = this.#options;
+    const refuse = (why: string, reason = 'guest_ambiguous'): IntentRefusal =>
+      new IntentRefusal(
+        409,
+        reason,
+        `${unread}, and ${why}. Nothing was done. Check the NetBox endpoint and its token in the plugin.`,
+      );
+    if (hint.vmid === null) throw refuse('the change names no VMID');
+    const keys = [...new Set(registrations.map(({ cluster }) => cluster))];
+    const facts = await Promise.all(keys.map((key) => this.#facts(clusterOf(key))));
+    const possible = keys.filter((_key, index) => mightHave(facts[index] ?? null, hint));
+    const [key, other] = possible;
+    if (key === undefined) throw refuse(`no registered cluster fits VMID ${hint.vmid}`, 'guest_missing');
+    if (other !== undefined) throw refuse(`VMID ${hint.vmid} could be in ${possible.join(' or ')}`);
+    const cluster = this.#cluster(key);
+    if (keys.length === 1 || hint.isNew === true || hint.name == null) return cluster;
+    // The guest that was meant may be gone from another cluster, leaving a stranger as the only one with its VMID.
+    const live = await this.#liveGuest(cluster, hint.vmid);
+    if (live !== null && !isNameOfGuest(hint.name, live.name))
+      throw refuse(`guest ${hint.vmid} of ${key} is named ${live.name}, not ${hint.name}`);
+    return cluster;
+  }
+
+  dispose(): void {
+    for (const client of this.#clients) client.dispose();
+  }
+
+  async #open(): Promise<NetBoxClient> {
+    const client = await this.#options.openNetBox();
+    this.#clients.push(client);
+    return client;
+  }
+
+  async #links(): Promise<ClusterLinks> {
+    return ClusterLinks.read(await this.main(), this.#options.registrations);
+  }
+
+  async #readSources(diffs: readonly IntentDiff[], origin: ChangeOrigin) {
+    const main = await this.main();
+    const [links, { changes, client }] = await Promise.all([this.#links(), this.#readBranch(origin)]);
+    const idsOf = (wanted: readonly IntentDiff[]): number[] => [
+      ...new Set(wanted.flatMap(({ op, netbox_id: id }) => id ?? changes?.vmIds(op) ?? [])),
+    ];
+    const [kept, deleted] = await Promise.all([
+      readVms(client, idsOf(diffs.filter(({ op }) => op !== 'delete'))),
+      // A VM that the branch deletes is still in the main schema.
+      readVms(main, idsOf(diffs.filter(({ op }) => op === 'delete'))),
+    ]);
+    const find = async (diff: IntentDiff): Promise<NetBoxVm | null> => {
+      const vms = diff.op === 'delete' ? deleted : kept;
+      if (diff.netbox_id != null) return vms.find(({ id }) => id === diff.netbox_id) ?? null;
+      if (changes !== null) {
+        const ids = changes.vmIds(diff.op);
+        return matchVm(
+          diff,
+          vms.filter(({ id }) => ids.includes(id)),
+        );
+      }
+      const name = nameIn(diff);
+      return name === null ? null : matchVm(diff, await readVmsNamed(client, name));
+    };
+    const sources: (ChangeSource | IntentRefusal | null)[] = [];
+    for (const diff of diffs)
+      sources.push(await orRefusal(find(diff).then((vm) => (vm === null ? null : { vm, client, changes }))));
+    return { links, sources };
+  }
+
+  async #readBranch({ branchId, runUuid }: ChangeOrigin) {
+    const main = await this.main();
+    const [job] = runUuid === null ? [] : ((await readApplyJobs(main, 'run_uuid', runUuid)) ?? []);
+    const id = job?.branch_id ?? branchId;
+    if (id === null) return { changes: null, client: main };
+    // The apply job runs after the merge, when the main schema has everything.
+    const [changes, schema] = await Promise.all([
+      readBranchChanges(main, id),
+      runUuid === null ? readBranchSchema(main, id) : null,
+    ]);
+    if (schema === null) return { changes, client: main };
+    const client = await this.#open();
+    client.useBranch(schema);
+    return { changes, client };
+  }
+
+  async #throughNetBox(diff: IntentDiff, source: ChangeSource, links: ClusterLinks): Promise<ResolvedChange> {
+    const { vm, changes } = source;
+    const key = links.clusterOf(vm, diff.op === 'create');
+    links.requireWrites(key);
+    const cluster = this.#cluster(key);
+    if (diff.op !== 'create') {
+      const vmid = vmidOf(vm);
+      if (vmid === null)
+        throw new IntentRefusal(
+          409,
+          'guest_missing',
+          `NetBox records no VMID for ${vm.name}. If the guest exists, run Full Update. If its creation failed, delete the virtual machine and add it again in a new branch.`,
+        );
+      if ([vm.synced?.vmid, vmidIn(diff)].some((other) => other != null && other !== vmid))
+        throw new IntentRefusal(
+          409,
+          'guest_ambiguous',
+          `NetBox records more than one VMID for ${vm.name}. Run Full Update, then try again.`,
+        );
+      await this.#requireSameGuest(cluster, vm, changes?.formerName(vm.id) ?? null);
+    }
+    return { diff, cluster, source };
+  }
+
+  #requireSameGuest(cluster: IntentCluster, vm: NetBoxVm, formerName: string | null): Promise<void> {
+    const others = [formerName, vm.state?.proxmox_vm_name, vm.synced?.name];
+    return this.#requireNamed(cluster, vmidOf(vm) ?? 0, vm.name, others);
+  }
+
+  /** Proxmox reuses VMIDs, so a guest under a name that NetBox never had for the VM may be another guest. */
+  async #requireNamed(
+    cluster: IntentCluster,
+    vmid: number,
+    name: string,
+    otherNames: readonly (string | null | undefined)[],
+  ): Promise<void> {
+    const live = await this.#liveGuest(cluster, vmid);
+    if (live === null || [name, ...otherNames].some((one) => one != null && isNameOfGuest(one, live.name)))
+      return;
+    throw new IntentRefusal(
+      409,
+      'guest_replaced',
+      `Guest ${vmid} of ${cluster.key} is now named ${live.name} and may not be ${name}. Run Full Update, then try again.`,
+    );
+  }
+
+  /** Reads a guest's own configuration, because the cluster's list shows a new name up to 10 s late. `null`: no such guest. */
+  async #liveGuest(cluster: IntentCluster, vmid: number) {
+    try {
+      const probe = this.probe(cluster);
+      const guest = (await probe.facts()).guests.get(vmid);
+      if (guest?.node == null) return null;
+      const { values } = await probe.guestConfig(guest.node, guest.kind, vmid);
+      return { name: values.name ?? values.hostname ?? namelessGuest(vmid), values };
+    } catch (error) {
+      if (!(error instanceof HttpFailure)) throw error;
+      throw new IntentRefusal(
+        502,
+        'cluster_unreachable',
+        `Guest ${vmid} of ${cluster.key} cannot be read: ${error.message}. Try again when its node answers.`,
+      );
+    }
+  }
+
+  async #facts(cluster: IntentCluster | null): Promise<ClusterFacts | null> {
+    try {
+      return cluster === null ? null : await this.probe(cluster).facts();
+    } catch (error) {
+      if (error instanceof HttpFailure) return null;
+      throw error;
+    }
+  }
+
+  #cluster(key: string): IntentCluster {
+    const { registrations, clusterOf } = this.#options;
+    const cluster = registrations.some((one) => one.cluster === key && one.isEnabled) ? clusterOf(key) : null;
+    if (cluster !== null) return cluster;
+    throw new IntentRefusal(
+      403,
+      'endpoint_not_found',
+      `The Proxmox endpoint for ${key} is disabled or not registered. Enable it in NetBox.`,
+    );
+  }
+}
+
+function mightHave(facts: ClusterFacts | null, { vmid, node, isNew }: GuestHint): boolean {
+  if (facts === null) return true;
+  if (isNew === true) return node == null || facts.nodes.some(({ name }) => name === node);
+  const guest = facts.guests.get(vmid ?? 0);
+  return guest !== undefined && (node == null || guest.node === node);
+}
+
+/** Resolves with the reason instead of rejecting when NetBox cannot be read. */
+export async function orUnread<T extends object>(
+  reading: Promise<T>,
+): Promise<T | { readonly unread: string }> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (!isNetBoxFailure(error) && !(error instanceof RegistrationRefusal)) throw error;
+    return { unread: `NetBox cannot be read (${error.message.replace(/\.$/, '')})` };
+  }
+}
+
+/** Resolves with the refusal instead of rejecting with it. */
+export async function orRefusal<T>(work: Promise<T>): Promise<T | IntentRefusal> {
+  try {
+    return await work;
+  } catch (error) {
+    if (error instanceof IntentRefusal) return error;
+    throw error;
+  }
+}

@@ -1,0 +1,48 @@
+import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import { splitNotes } from '../../../netbox/notes.ts';
+import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { type NetBoxVm, vmidOf } from './netboxVms.ts';
+
+/** Returns the name that a change carries. */
+export function nameIn({ name, payload }: IntentDiff): string | null {
+  const given = payload?.name ?? payload?.hostname ?? name;
+  return typeof given === 'string' ? given : null;
+}
+
+/** Returns the VMID that a change carries. */
+export function vmidIn({ desired_vmid: desired, payload }: IntentDiff): number | null {
+  const given = payload?.vmid ?? desired;
+  return typeof given === 'number' ? given : null;
+}
+
+/**
+ * Returns the VM that a change of the apply job was built from, or `null` when there is none. The job sends no NetBox ID, only the
+ * VM's name, VMID and values.
+ *
+ * @throws IntentRefusal when several VMs fit equally
+ */
+export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | null {
+  const vmid = vmidIn(diff);
+  const named = vms.filter((vm) => vm.name === nameIn(diff) && (vmid === null || vmidOf(vm) === vmid));
+  if (named.length <= 1) return named[0] ?? null;
+  const [only, other] = named.filter((vm) => hasSameValues(diff, vm));
+  if (only !== undefined && other === undefined) return only;
+  const clusters = named.map(({ cluster }) => cluster?.name ?? 'no cluster').join(', ');
+  throw new IntentRefusal(
+    409,
+    'guest_ambiguous',
+    `NetBox has several virtual machines named ${nameIn(diff)} with the same VMID (${clusters}), and the plugin does not say which one is meant. Change them in separate branches.`,
+  );
+}
+
+function hasSameValues({ payload = {} }: IntentDiff, vm: NetBoxVm): boolean {
+  const tags = Array.isArray(payload.tags) ? payload.tags.map(String) : [];
+  const description = typeof payload.description === 'string' ? splitNotes(payload.description).text : '';
+  return (
+    (payload.cores ?? null) === (vm.vcpus === null ? null : Math.round(vm.vcpus)) &&
+    (payload.memory ?? null) === vm.memory &&
+    description === (vm.description ?? '') &&
+    tags.length === vm.tags.length &&
+    vm.tags.every(({ name }) => tags.includes(name))
+  );
+}

@@ -1,0 +1,142 @@
+import * as z from 'zod';
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { memoryOf } from '../../../netbox/present.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import {
+  ifAvailable,
+  listRows,
+  listRowsByIds,
+  optionalNumber,
+  optionalText,
+  relationId,
+} from './netboxRows.ts';
+
+const vmsPath = '/virtualization/virtual-machines/';
+export const syncStatesPath = '/plugins/proxbox/sync-state/virtual-machines/';
+
+const named = z.object({ id: z.number(), name: optionalText, slug: optionalText }).nullable().catch(null);
+
+const vmSchema = z.object({
+  id: z.number(),
+  name: z.string(),
+  cluster: named,
+  device: named,
+  role: named,
+  virtual_machine_type: named,
+  vcpus: optionalNumber,
+  memory: optionalNumber,
+  disk: optionalNumber,
+  description: optionalText,
+  tags: z.array(z.object({ name: z.string() })).catch([]),
+  custom_fields: z.record(z.string(), z.unknown()).catch({}),
+});
+
+const syncStateSchema = z.object({
+  id: z.number(),
+  virtual_machine: relationId,
+  endpoint: relationId,
+  proxmox_vm_id: optionalNumber,
+  proxmox_vm_type: optionalText,
+  proxmox_vm_name: optionalText,
+});
+
+/** The guest that the sync recorded in a VM's hidden custom field. */
+export interface SyncedGuest {
+  /** Key of the cluster in the configuration that ran the sync. */
+  readonly cluster: string;
+  readonly vmid: number;
+  readonly name: string;
+}
+
+/** A NetBox virtual machine, with both records of which guest it stands for. */
+export interface NetBoxVm extends z.infer<typeof vmSchema> {
+  /** The plugin's sync state; `null` when the VM has none or the token may not view it. */
+  readonly state: z.infer<typeof syncStateSchema> | null;
+  readonly synced: SyncedGuest | null;
+}
+
+/** Reads virtual machines by their NetBox IDs. IDs that the token cannot see are left out. */
+export async function readVms(client: NetBoxClient, ids: readonly number[]): Promise<NetBoxVm[]> {
+  const rows = await listRowsByIds(client, vmsPath, vmSchema, 'id', ids);
+  return withLinks(
+    client,
+    rows.filter(({ id }) => ids.includes(id)),
+  );
+}
+
+/** Reads the virtual machines that have exactly this name, in any cluster. */
+export async function readVmsNamed(client: NetBoxClient, name: string): Promise<NetBoxVm[]> {
+  const rows = await listRows(client, vmsPath, vmSchema, [['name', name]]);
+  return withLinks(
+    client,
+    rows.filter((row) => row.name === name),
+  );
+}
+
+/** Reads the virtual machines that the plugin's sync state links to this VMID, in any cluster. */
+export async function readVmsWithVmid(client: NetBoxClient, vmid: number): Promise<NetBoxVm[]> {
+  const states = await listRows(client, syncStatesPath, syncStateSchema, [['proxmox_vm_id', vmid]]);
+  return readVms(
+    client,
+    states.flatMap((state) => (state.proxmox_vm_id === vmid ? (state.virtual_machine ?? []) : [])),
+  );
+}
+
+const deletionRequestSchema = z.object({
+  id: z.number(),
+  name: optionalText,
+  vmid: z.number(),
+  node: z.string(),
+  metadata_snapshot: z.object({ custom_field_data: z.unknown() }).nullable().catch(null),
+});
+
+/** Reads what a deletion request in NetBox kept of its VM: the request with this ID, or else the newest one for the guest. */
+export async function readDeletedVm(
+  client: NetBoxClient,
+  { vmid, node }: { readonly vmid: number; readonly node: string },
+  requestId: number | null,
+): Promise<{ readonly name: string | null; readonly synced: SyncedGuest | null } | null> {
+  const filter = requestId === null ? (['vmid', vmid] as const) : (['id', requestId] as const);
+  const rows = await ifAvailable(
+    listRows(client, '/plugins/proxbox/deletion-requests/', deletionRequestSchema, [filter]),
+  );
+  const row = rows?.findLast((one) => one[filter[0]] === filter[1] && one.vmid === vmid && one.node === node);
+  return row === undefined
+    ? null
+    : { name: row.name, synced: syncedGuestOf(row.metadata_snapshot?.custom_field_data) };
+}
+
+async function withLinks(
+  client: NetBoxClient,
+  rows: readonly z.infer<typeof vmSchema>[],
+): Promise<NetBoxVm[]> {
+  const ids = rows.map(({ id }) => id);
+  const states = await ifAvailable(
+    listRowsByIds(client, syncStatesPath, syncStateSchema, 'virtual_machine_id', ids),
+  );
+  return rows.map((row) => ({
+    ...row,
+    state: states?.find((state) => state.virtual_machine === row.id) ?? null,
+    synced: syncedGuestOf(row.custom_fields),
+  }));
+}
+
+/** Returns the guest that the sync recorded among a VM's custom fields. */
+function syncedGuestOf(customFields: unknown): SyncedGuest | null {
+  const memory = memoryOf({ kind: 'vm', id: 0, row: { custom_fields: customFields } });
+  const [, cluster, vmid] = /^(.+)\/(\d+)$/.exec(memory?.id ?? '') ?? [];
+  return memory === null || cluster === undefined ? null : { cluster, vmid: Number(vmid), name: memory.name };
+}
+
+/** Returns the VMID that NetBox records for a VM. */
+export function vmidOf({ state, synced }: NetBoxVm): number | null {
+  return state?.proxmox_vm_id ?? synced?.vmid ?? null;
+}
+
+/** Returns the kind of guest by the same rule as the plugin: the sync state, then the VM's type, then its role. */
+export function kindOf({ state, virtual_machine_type: type, role }: NetBoxVm): GuestKind {
+  const recorded = state?.proxmox_vm_type?.toLowerCase();
+  if (recorded === 'qemu' || recorded === 'lxc') return recorded;
+  if (type?.slug?.includes('qemu') === true) return 'qemu';
+  return /lxc|container/i.test([type?.slug, type?.name, role?.slug, role?.name].join()) ? 'lxc' : 'qemu';
+}
