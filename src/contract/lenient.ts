@@ -32,10 +32,27 @@ export function parseRows<T>(schema: z.ZodType<T>, value: unknown): ParsedRows<T
   return { rows, dropped };
 }
 
+const outputSchemas = new WeakMap<object, z.ZodType>();
+
+/** Declares what a transform returns, which a JSON Schema generator cannot derive. Parsing does not use `output`. */
+export function withOutputSchema<Schema extends z.ZodType>(
+  schema: Schema,
+  output: z.ZodType<z.output<Schema>>,
+): Schema {
+  outputSchemas.set(schema, output);
+  return schema;
+}
+
+/** Returns the schema that {@link withOutputSchema} declared for a transform, if any. */
+export function outputSchemaOf(schema: object): z.ZodType | undefined {
+  return outputSchemas.get(schema);
+}
+
 /** A list field read row by row, see {@link parseRows}. */
 export function lenientRows<T>(schema: z.ZodType<T>) {
-  return z
+  const rows = z
     .unknown()
     .optional()
     .transform((value): T[] => parseRows(schema, value).rows);
+  return withOutputSchema(rows, z.array(schema));
 }

@@ -1,9 +1,11 @@
 import * as z from 'zod';
 import { productVersion } from '../../base/productVersion.ts';
+import { outputSchemaOf } from '../../contract/lenient.ts';
 import { clusterSchema } from '../../contract/model/cluster.ts';
 import { guestSchema } from '../../contract/model/guest.ts';
 import { clusterNodeSchema } from '../../contract/model/node.ts';
 import { haGroupSchema, haResourceSchema, haRuleSchema } from '../../contract/model/placement.ts';
+import { clusterStorageSchema } from '../../contract/model/storage.ts';
 import { apiKeyHeader, routes } from '../../contract/routes.ts';
 import { clusterResourceSchema, clusterStatusSchema, wireNodeSchema } from '../../contract/wire/cluster.ts';
 import {
@@ -17,7 +19,7 @@ import type { AnyRoute } from './routeRegistrar.ts';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** Named rows. Lists of them are read leniently (row by row), which a schema generator cannot see through. */
+/** Schemas that the document names and refers to, so that generated clients get named types. */
 const components = {
   HaStatusItemSchema: haStatusItemSchema,
   HaResourceSchema: haWireResourceSchema,
@@ -32,59 +34,12 @@ const components = {
   FleetGroup: haGroupSchema,
   FleetRule: haRuleSchema,
   FleetResource: haResourceSchema,
+  FleetStorage: clusterStorageSchema,
   FleetGuest: guestSchema,
 } as const;
-type ComponentName = keyof typeof components;
-
-const refTo = (name: ComponentName): JsonSchema => ({ $ref: `#/components/schemas/${name}` });
-const listOf = (items: JsonSchema): JsonSchema => ({ type: 'array', items });
-const mapOf = (values: JsonSchema): JsonSchema => ({ type: 'object', additionalProperties: values });
-const orNull = (schema: JsonSchema): JsonSchema => ({ anyOf: [schema, { type: 'null' }] });
-
-const replies: ReadonlyMap<AnyRoute, JsonSchema> = new Map<AnyRoute, JsonSchema>([
-  [routes.haStatus, listOf(refTo('HaStatusItemSchema'))],
-  [routes.haResources, listOf(refTo('HaResourceSchema'))],
-  [routes.haResourceByVm, orNull(refTo('HaResourceSchema'))],
-  [routes.haGroups, listOf(refTo('HaGroupSchema'))],
-  [routes.haGroup, orNull(refTo('HaGroupSchema'))],
-  [routes.haRules, listOf(refTo('HaRuleSchema'))],
-  [
-    routes.haSummary,
-    {
-      type: 'object',
-      properties: {
-        status: listOf(refTo('HaStatusItemSchema')),
-        groups: listOf(refTo('HaGroupSchema')),
-        resources: listOf(refTo('HaResourceSchema')),
-        rules: listOf(refTo('HaRuleSchema')),
-        errors: listOf(refTo('HaSectionError')),
-      },
-      required: ['status', 'groups', 'resources', 'rules', 'errors'],
-    },
-  ],
-  [routes.clusterStatus, listOf(refTo('ClusterStatusSchema'))],
-  [routes.clusterResources, listOf(mapOf(listOf(refTo('ClusterResourceSchema'))))],
-  [routes.nodes, listOf(mapOf(refTo('NodeSchema')))],
-  [
-    routes.fleet,
-    {
-      type: 'object',
-      properties: {
-        schemaVersion: { type: 'number' },
-        epoch: { type: 'string' },
-        seq: { type: 'number' },
-        serverTimeMs: { type: 'number' },
-        aggregatorVersion: { type: 'string' },
-        clusters: listOf(refTo('FleetCluster')),
-        nodes: listOf(refTo('FleetNode')),
-        groups: listOf(refTo('FleetGroup')),
-        rules: listOf(refTo('FleetRule')),
-        resources: listOf(refTo('FleetResource')),
-        guests: listOf(refTo('FleetGuest')),
-      },
-    },
-  ],
-]);
+const componentNames = new Map<object, string>(
+  Object.entries(components).map(([name, schema]) => [schema, name]),
+);
 
 /** OpenAPI 3.1 document of the given rows of the route table. */
 export function openApiDocument(rows: readonly AnyRoute[]): JsonSchema {
@@ -114,7 +69,7 @@ function operation(row: AnyRoute): JsonSchema {
   const isStream = row === routes.fleetStream;
   const failure = (description: string): JsonSchema => ({
     description,
-    content: { 'application/json': { schema: mapOf({}) } },
+    content: { 'application/json': { schema: { type: 'object', additionalProperties: {} } } },
   });
   const needed = permissionsOf(row);
   return {
@@ -135,7 +90,7 @@ function operation(row: AnyRoute): JsonSchema {
         description: 'Successful Response',
         content: isStream
           ? { 'text/event-stream': { schema: { type: 'string' } } }
-          : { 'application/json': { schema: replies.get(row) ?? toSchema(row.reply) } },
+          : { 'application/json': { schema: toSchema(row.reply) } },
       },
       422: failure('Validation Error'),
       ...(row.keyless
@@ -168,14 +123,21 @@ function parameters(schema: z.ZodType, place: 'path' | 'query'): JsonSchema[] {
   }));
 }
 
-/** Lenient lists show as lists; whatever else has no JSON Schema shows as anything. */
+/** Converts a schema, with references to the named components in it. What has no JSON Schema accepts anything. */
 function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSchema {
   const { $schema: _dialect, ...plain } = z.toJSONSchema(schema, {
     io,
     unrepresentable: 'any',
     override: ({ zodSchema, jsonSchema }) => {
-      const definition = zodSchema._zod.def;
-      if (definition.type === 'pipe' && definition.in._zod.def.type === 'optional') jsonSchema.type = 'array';
+      const output = outputSchemaOf(zodSchema);
+      const name = zodSchema === (schema as object) ? undefined : componentNames.get(zodSchema);
+      // Later versions add fields to replies.
+      if (io === 'output' && jsonSchema.additionalProperties === false)
+        delete jsonSchema.additionalProperties;
+      if (output !== undefined) Object.assign(jsonSchema, toSchema(output));
+      if (name === undefined) return;
+      for (const keyword of Object.keys(jsonSchema)) delete jsonSchema[keyword];
+      jsonSchema.$ref = `#/components/schemas/${name}`;
     },
   });
   return plain;

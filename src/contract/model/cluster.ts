@@ -1,5 +1,12 @@
 import * as z from 'zod';
-import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import {
+  lenientFlag,
+  lenientNumber,
+  lenientRows,
+  lenientText,
+  openEnum,
+  withOutputSchema,
+} from '../lenient.ts';
 import { sharedAcknowledgementSchema } from './acknowledgement.ts';
 import { failedBackupSchema } from './failedBackup.ts';
 import { failedReplicationSchema } from './failedReplication.ts';
@@ -142,16 +149,19 @@ export const clusterSchema = z.object({
       intervalMs: null,
       error: null,
     }),
-  sections: z
-    .partialRecord(z.enum(sectionNames), sectionSchema)
-    .catch({})
-    .transform(
-      (sections) =>
-        Object.fromEntries(sectionNames.map((name) => [name, sections[name] ?? neverRead])) as Record<
-          SectionName,
-          Section
-        >,
-    ),
+  sections: withOutputSchema(
+    z
+      .partialRecord(z.enum(sectionNames), sectionSchema)
+      .catch({})
+      .transform(
+        (sections) =>
+          Object.fromEntries(sectionNames.map((name) => [name, sections[name] ?? neverRead])) as Record<
+            SectionName,
+            Section
+          >,
+      ),
+    z.record(z.enum(sectionNames), sectionSchema),
+  ),
   quorum: quorumSchema,
   master: haMasterSchema,
   fencing: haFencingSchema,

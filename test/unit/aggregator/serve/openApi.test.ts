@@ -53,6 +53,18 @@ describe('GET /openapi.json', () => {
     assert.match(JSON.stringify(properties.quorate), /"boolean".*"null"/);
   });
 
+  it('describes the rows of every list in a reply', () => {
+    const undescribed: string[] = [];
+    JSON.stringify(document, (key, value) => {
+      if (value?.type === 'array' && value.items === undefined) undescribed.push(key);
+      return value;
+    });
+    assert.deepEqual(undescribed, []);
+    const reply = (path: string, method: string) => JSON.stringify(document.paths[path]?.[method]?.responses);
+    assert.match(reply('/fleet/what-if', 'post'), /"fate":/);
+    assert.match(reply('/fleet', 'get'), /"storages":{"type":"array","items":{"\$ref":"[^"]+FleetStorage"/);
+  });
+
   it('describes parameters with their place and whether they are needed', () => {
     const operation = document.paths['/proxmox/cluster/ha/resources/by-vm/{vmid}']?.get;
     const parameters = operation?.parameters ?? [];
