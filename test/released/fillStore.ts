@@ -1,6 +1,6 @@
 // Fills a new store through the routes, with invented people: what write.ts keeps as the store of a version.
 import { waitUntil } from '../support/processes.ts';
-import type { Answer, RunningStore } from './runningStore.ts';
+import { type RunningStore, successfulCalls } from './runningStore.ts';
 
 const writes =
   'view,intent_create_vm,intent_update_vm,intent_delete_vm,intent_create_lxc,intent_update_lxc,intent_delete_lxc,authorize_deletion_request';
@@ -16,20 +16,19 @@ export interface Filled {
 
 export async function fillStore(running: RunningStore): Promise<Filled> {
   const keys: Record<string, string> = {};
-  const call = async (
-    who: string,
-    method: string,
-    route: string,
-    body?: unknown,
-  ): Promise<Answer['body']> => {
-    const answer = await running.ask(keys[who] ?? '', method, route, body);
-    if (answer.status >= 300) throw new Error(`${method} ${route}: ${answer.status} ${answer.text}`);
-    return answer.body;
-  };
-  keys.admin = running.keys('bootstrap', '--actor', 'lena', '--label', 'first key');
-  keys.asker = running.keys('create', '--actor', 'nils', '--permissions', writes);
-  keys.decider = running.keys('create', '--actor', 'zoe', '--permissions', writes, '--label', 'Zoë · 木');
-  keys.reader = running.keys('create', '--actor', 'wall', '--permissions', 'view');
+  const call = successfulCalls(running, keys);
+  keys.admin = await running.keys('bootstrap', '--actor', 'lena', '--label', 'first key');
+  keys.asker = await running.keys('create', '--actor', 'nils', '--permissions', writes);
+  keys.decider = await running.keys(
+    'create',
+    '--actor',
+    'zoe',
+    '--permissions',
+    writes,
+    '--label',
+    'Zoë · 木',
+  );
+  keys.reader = await running.keys('create', '--actor', 'wall', '--permissions', 'view');
   const left = await call('admin', 'POST', '/auth/keys', { actor: 'left', permissions: ['view', 'admin'] });
   keys.revoked = left.raw_key;
   await call('admin', 'DELETE', `/auth/keys/${left.id}`);

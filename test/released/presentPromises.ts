@@ -1,6 +1,6 @@
 // What the product promises as it is now, one line a promise: asked of the running programs, read from the manifest and
 // the schemas. brokenPromises.ts compares two such lists.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
@@ -8,12 +8,17 @@ import { rootDir } from '../../scripts/lib/base.mjs';
 import { aggregatorConfigSchema } from '../../src/contract/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { Filled } from './fillStore.ts';
-import type { RunningStore } from './runningStore.ts';
+import { type RunningStore, runNode } from './runningStore.ts';
 import { type JsonSchema, schemaPromises } from './schemaPromises.ts';
 
 const readJson = (file: string) => JSON.parse(readFileSync(path.join(rootDir, file), 'utf8'));
 
+/** The same for every store, and a dozen processes to start. */
+let commandLinePromises: Promise<string[]> | undefined;
+
+/** Lists what the product promises, sorted. Changes the store of `running`: it adds keys and runs. */
 export async function presentPromises(running: RunningStore, filled: Filled): Promise<string[]> {
+  commandLinePromises ??= Promise.all([optionPromises(), exitPromises()]).then((lists) => lists.flat());
   const lines = [
     ...manifestPromises(),
     ...documentPromises(),
@@ -21,8 +26,8 @@ export async function presentPromises(running: RunningStore, filled: Filled): Pr
     ...(await permissionPromises(running, filled)),
     ...(await exportPromises(running, filled)),
     ...(await streamPromises(running, filled)),
-    ...commandLinePromises(running),
-    ...(await exitPromises()),
+    ...readyLinePromises(running),
+    ...(await commandLinePromises),
   ];
   return [...new Set(lines)].sort();
 }
@@ -87,7 +92,8 @@ async function routePromises(running: RunningStore, filled: Filled): Promise<str
   const [operations, document] = await operationsOf(running, filled);
   return operations.flatMap(([route, { parameters = [], requestBody, responses }]) => {
     const query = parameters.filter((parameter) => parameter.in === 'query');
-    const answer = responses['200']?.content?.['application/json']?.schema;
+    const success = Object.entries(responses).find(([status]) => status.startsWith('2'))?.[1];
+    const answer = success?.content?.['application/json']?.schema;
     const body = requestBody?.content['application/json']?.schema;
     return [
       `Route ${route}`,
@@ -206,31 +212,34 @@ async function streamPromises(running: RunningStore, { keys }: Filled): Promise<
   ];
 }
 
-function run(args: readonly string[]) {
-  return spawnSync(process.execPath, args, { cwd: rootDir, encoding: 'utf8', timeout: 120_000 });
-}
-
-/** Options that the help texts name, and the fields of the lines that programs print when they are ready. */
-function commandLinePromises(running: RunningStore): string[] {
+/** Options that the help texts name. */
+async function optionPromises(): Promise<string[]> {
   const helps = {
     'npm run aggregator': ['src/aggregator/cli.ts'],
     'npm run aggregator keys': ['src/aggregator/cli.ts', 'keys'],
+    'npm run aggregator sync': ['src/aggregator/cli.ts', 'sync'],
     'npm run simulator': ['src/simulator/cli.ts'],
     'npm start': ['scripts/start.mjs'],
     'npm test': ['scripts/test.mjs'],
     'npm run setup': ['scripts/setup.mjs'],
   };
+  const lines: string[] = [];
+  for (const [program, args] of Object.entries(helps)) {
+    const { stdout } = await runNode([...args, '--help']);
+    const options = stdout.matchAll(/--[a-z][\w-]*/g);
+    const words = program.endsWith('keys') ? stdout.matchAll(/^ {2}([a-z]+) {3}/gm) : [];
+    lines.push(
+      ...[...options].map(([option]) => `${program} has ${option}`),
+      ...[...words].map(([, word]) => `${program} has ${word}`),
+    );
+  }
+  return lines;
+}
+
+/** Fields of the lines that the programs print when they are ready. */
+function readyLinePromises(running: RunningStore): string[] {
   const { clusters, admin } = running.simulator;
   return [
-    ...Object.entries(helps).flatMap(([program, args]) => {
-      const { stdout } = run([...args, '--help']);
-      const options = stdout.matchAll(/--[a-z][\w-]*/g);
-      const words = program.endsWith('keys') ? stdout.matchAll(/^ {2}([a-z]+) {3}/gm) : [];
-      return [
-        ...[...options].map(([option]) => `${program} has ${option}`),
-        ...[...words].map(([, word]) => `${program} has ${word}`),
-      ];
-    }),
     ...fieldsOf(running.ready).map((field) => `The aggregator's first line has ${field}`),
     ...fieldsOf({ ready: true, clusters, admin }).map((field) => `The simulator's first line has ${field}`),
   ];
@@ -245,14 +254,15 @@ function fieldsOf(value: unknown, place = ''): string[] {
 }
 
 async function exitPromises(): Promise<string[]> {
-  const lines = [
-    ['without a configuration', []],
-    ['with an unknown option', ['--no-such-option']],
-    ['with a configuration that is not there', ['--config', '/nowhere.yaml']],
-  ].map(
-    ([when, args]) =>
-      `The aggregator ends with ${run(['src/aggregator/cli.ts', ...(args ?? [])]).status} ${when}`,
-  );
+  const lines: string[] = [];
+  for (const [when, ...args] of [
+    ['without a configuration'],
+    ['with an unknown option', '--no-such-option'],
+    ['with a configuration that is not there', '--config', '/nowhere.yaml'],
+  ])
+    lines.push(
+      `The aggregator ends with ${(await runNode(['src/aggregator/cli.ts', ...args])).status} ${when}`,
+    );
   const child = spawn(process.execPath, ['src/aggregator/cli.ts', '--embedded'], { cwd: rootDir });
   const ended = new Promise((resolve) => child.once('close', resolve));
   child.stdout.once('data', () => child.stdin.end());

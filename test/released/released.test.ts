@@ -6,11 +6,16 @@ import { DatabaseSync } from 'node:sqlite';
 import pg from 'pg';
 import { parseConfigText, resolveConfig } from '../../src/aggregator/config.ts';
 import { readIntent } from '../../src/console/intent/readIntent.ts';
+import { deletionRequestSchema } from '../../src/contract/intent/deletionRequest.ts';
+import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
+import type { Simulator } from '../../src/simulator/simulator.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';
 import { brokenPromises } from './brokenPromises.ts';
-import type { Filled } from './fillStore.ts';
+import { lastingRollback } from './fillOperations.ts';
 import { presentPromises } from './presentPromises.ts';
+import type { Recording } from './recordStore.ts';
+import { registrations } from './registeredServers.ts';
 import { losses, type RunningStore, readStore, type StorePlace, startOverStore } from './runningStore.ts';
 
 const here = import.meta.dirname;
@@ -19,6 +24,26 @@ const dayMs = 86_400_000;
 
 /** Requests end after a year at most. Stores are as old as their version, so theirs are prolonged, whatever day it is. */
 const prolong = `update deletion_requests set expires_at_ms = ${Date.now() + 365 * dayMs}`;
+/** Acknowledgements are shown for a month. */
+const renew = `update acknowledgements set at_ms = ${Date.now()}`;
+
+/** Every simulation gives its guests new identities. Restores those of the day on which a request was approved. */
+function restoreApprovedGuest(simulator: Simulator, request: unknown): void {
+  const { vmid, metadata_snapshot: approved, snapshot } = deletionRequestSchema.parse(request);
+  const guest = simulator.world.cluster('lab').world.guests.get(vmid);
+  assert.ok(guest);
+  const identity = Object.entries(approved?.config ?? {}).filter(([name]) =>
+    /^(smbios1|vmgenid|meta)$/.test(name),
+  );
+  for (const [name, value] of identity) guest.config.set(name, value);
+  const target = guest.snapshots.get(snapshot?.name ?? '');
+  if (target !== undefined && snapshot?.taken_at != null)
+    guest.snapshots.set(snapshot.name, {
+      ...target,
+      takenAtS: snapshot.taken_at,
+      config: new Map([...target.config, ...identity]),
+    });
+}
 
 for (const version of versions) {
   const folder = path.join(here, version);
@@ -37,20 +62,22 @@ for (const version of versions) {
       rmSync(temporary, { recursive: true, force: true });
     });
 
-    const places: Record<string, () => Promise<StorePlace>> = {
-      async sqlite() {
+    const places: Record<string, (updates: string) => Promise<StorePlace>> = {
+      async sqlite(updates) {
         const sqlite = path.join(temporary, 'store.db');
         copyFileSync(path.join(folder, 'store.sqlite'), sqlite);
         const database = new DatabaseSync(sqlite);
-        database.exec(prolong);
+        database.exec(updates);
         database.close();
         return { sqlite };
       },
-      async postgres() {
+      async postgres(updates) {
         const postgres = await server.createDatabase();
         const client = new pg.Client({ connectionString: postgres });
         await client.connect();
-        await client.query(`${read('store.postgres.sql')}\n;${prolong.replace('update ', 'update public.')}`);
+        await client.query(
+          `${read('store.postgres.sql')}\n;${updates.replaceAll('update ', 'update public.')}`,
+        );
         await client.end();
         return { postgres };
       },
@@ -58,18 +85,16 @@ for (const version of versions) {
 
     for (const [kind, place] of Object.entries(places)) {
       describe(`its ${kind} store`, () => {
-        const { keys, requests, contents }: Filled & { contents: Awaited<ReturnType<typeof readStore>> } =
-          JSON.parse(read(`${kind}.json`));
+        const { keys, requests, operations, killedDrain, contents }: Recording = JSON.parse(
+          read(`${kind}.json`),
+        );
         let running: RunningStore;
 
         before(async () => {
-          const approved = contents['deletion requests'][requests.executable]?.metadata_snapshot;
-          running = await startOverStore(await place(), (simulator) => {
-            // Guests of a new simulation are others than those of the day when one was approved.
-            const { vmid, config } = approved as { vmid: number; config: Record<string, string> };
-            const guest = simulator.world.cluster('lab').world.guests.get(vmid);
-            for (const name of ['smbios1', 'vmgenid', 'meta'])
-              if (config[name] !== undefined) guest?.config.set(name, config[name]);
+          const updates = operations === undefined ? prolong : `${prolong}; ${renew}`;
+          running = await startOverStore(await place(updates), (simulator) => {
+            for (const id of [requests.executable, operations?.rollbacks.approved])
+              if (id !== undefined) restoreApprovedGuest(simulator, contents['deletion requests'][id]);
           });
         });
         after(() => running.stop());
@@ -82,24 +107,81 @@ for (const version of versions) {
           assert.equal((await ask('asker', 'GET', '/audit/verify')).body.intact, true);
         });
 
-        it('lets what was approved be executed, and nobody approve a request of their own', async () => {
-          const target = { vmid: 901, node: 'pve1', kind: 'qemu' };
-          const own = `/intent/deletion-requests/${requests.pending}/approve`;
-          assert.equal((await ask('asker', 'POST', own, { ...target, vmid: 181 })).status, 403);
-          const request = `/intent/deletion-requests/${requests.executable}`;
+        const execute = async (id: number, target: object): Promise<string> => {
+          const request = `/intent/deletion-requests/${id}`;
           const { status, text } = await ask('decider', 'POST', `${request}/execute`, target);
           assert.equal(status, 200, text);
-          const ended = await waitUntil(
-            'the destroy to end',
+          return waitUntil(
+            'the request to end',
             async () => {
               const { state } = (await ask('asker', 'GET', request)).body;
               return state === 'executing' ? undefined : state;
             },
             50_000,
           );
-          assert.equal(ended, 'succeeded');
+        };
+
+        it('lets what was approved be executed, and nobody approve a request of their own', async () => {
+          const target = { vmid: 901, node: 'pve1', kind: 'qemu' };
+          const own = `/intent/deletion-requests/${requests.pending}/approve`;
+          assert.equal((await ask('asker', 'POST', own, { ...target, vmid: 181 })).status, 403);
+          assert.equal(await execute(requests.executable, target), 'succeeded');
           assert.equal((await ask('asker', 'GET', '/audit/verify')).body.intact, true);
         });
+
+        if (operations !== undefined) {
+          it('executes an approved rollback', async () => {
+            assert.equal(await execute(operations.rollbacks.approved, lastingRollback), 'succeeded');
+          });
+
+          it('returns the stored run for a repeated operation', async () => {
+            const { status, body } = await ask('operator', 'POST', '/operate', operations.finishedRequest);
+            assert.equal(status, 200);
+            assert.deepEqual(losses(contents.runs[operations.finishedRequest.run_uuid], body), []);
+          });
+
+          it('shows its acknowledgements', async () => {
+            const shown = await waitUntil(
+              'the acknowledgements',
+              async () => {
+                const { clusters } = fleetSnapshotSchema.parse((await ask('reader', 'GET', '/fleet')).body);
+                const { acknowledgements = [] } = clusters.find(({ key }) => key === 'lab') ?? {};
+                return acknowledgements.length > 0 ? acknowledgements : undefined;
+              },
+              50_000,
+            );
+            assert.deepEqual(
+              new Set(shown.map(({ alarm, by, guests }) => ({ alarm, by, guests }))),
+              new Set(operations.acknowledgements),
+            );
+          });
+
+          it('decrypts the credentials that the plugin registered', async () => {
+            const { credentials } = running.registered;
+            const { proxmox, netbox } = registrations;
+            await ask('reader', 'GET', '/netbox/objects');
+            await waitUntil(
+              'both servers to be called',
+              () => credentials.proxmox && credentials.netbox,
+              50_000,
+            );
+            assert.deepEqual(credentials, {
+              proxmox: `PVEAPIToken=${proxmox.username}!${proxmox.token_name}=${proxmox.token_value}`,
+              netbox: `Bearer ${netbox.token_key}.${netbox.token}`,
+            });
+          });
+        }
+
+        if (killedDrain !== undefined)
+          it('keeps the finished step of a killed drain, and does not repeat the step that was under way', async () => {
+            const [finished, underWay] = killedDrain.results;
+            const { results } = (await ask('operator', 'GET', `/intent/runs/${killedDrain.run_uuid}`)).body;
+            assert.deepEqual(losses(finished, results[0]), []);
+            assert.equal(results[1].proxmox_upid, underWay?.proxmox_upid);
+            assert.notEqual(results[1].status, 'succeeded');
+            const { guestNodes } = running.simulator.world.cluster('lab').world.store;
+            assert.equal(guestNodes.get(underWay?.vmid ?? 0), underWay?.node);
+          });
 
         if (kind === 'sqlite')
           it('is served with every route, field, option, setting and command it promised', async () => {
@@ -124,6 +206,8 @@ for (const version of versions) {
         NORTH_TOKEN: 'viewer@pve!wall=secret',
         SOUTH_PASSWORD: 'secret',
         WALL_KEY: 'w'.repeat(32),
+        NETBOX_TOKEN: 'secret',
+        NETBOX_CREDENTIALS_KEY: 'c'.repeat(32),
       };
       const examples = readdirSync(path.join(folder, 'examples')).map((name) => path.join('examples', name));
       assert.ok(examples.length >= 2);

@@ -1,11 +1,12 @@
 // An aggregator process over a store and the simulated cluster `lab`, and what its routes say of the store.
-import { spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { startProgram } from '../support/processes.ts';
+import { type RegisteredServers, startRegisteredServers } from './registeredServers.ts';
 
 const cli = 'src/aggregator/cli.ts';
 
@@ -22,10 +23,24 @@ export interface RunningStore {
   readonly url: string;
   readonly ready: unknown;
   readonly simulator: Simulator;
+  readonly registered: RegisteredServers;
   ask(key: string, method: string, route: string, body?: unknown): Promise<Answer>;
   /** `aggregator keys …` beside the running one; gives what it prints. */
-  keys(...args: readonly string[]): string;
+  keys(...args: readonly string[]): Promise<string>;
+  /** Ends the aggregator as a crash does. `stop` is still needed. */
+  kill(): Promise<void>;
   stop(): Promise<void>;
+}
+
+/** Runs a script to its end without blocking this process, which hosts the simulator and holds open connections. */
+export function runNode(
+  args: readonly string[],
+): Promise<{ status: unknown; stdout: string; stderr: string }> {
+  return new Promise((resolve) => {
+    execFile(process.execPath, args, { cwd: rootDir, timeout: 120_000 }, (error, stdout, stderr) =>
+      resolve({ status: error === null ? 0 : error.code, stdout, stderr }),
+    );
+  });
 }
 
 /** `prepare` may change the simulated cluster before anybody reads it. */
@@ -36,6 +51,7 @@ export async function startOverStore(
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-released-'));
   const simulator = await startSimulator({ clusters: ['lab'], calm: true, http: true, speed: 50, seed: 1 });
   prepare(simulator);
+  const registered = await startRegisteredServers();
   const config = path.join(folder, 'config.json');
   const endpoints = simulator.clusters.map(({ url, token }) => ({ url, token }));
   writeFileSync(
@@ -44,6 +60,7 @@ export async function startOverStore(
       clusters: [{ name: 'lab', endpoints }],
       store,
       history: { retentionDays: 3650, readAlways: true },
+      netboxPlugin: { encryptionKey: 'invented-key-for-credentials-of-the-plugin' },
       pollIntervalMs: 500,
       rateLimitPerMinute: 100_000,
     }),
@@ -54,6 +71,7 @@ export async function startOverStore(
     url,
     ready: program.ready,
     simulator,
+    registered,
     async ask(key, method, route, body) {
       const response = await fetch(`${url}${route}`, {
         method,
@@ -68,44 +86,60 @@ export async function startOverStore(
       const isJson = response.headers.get('content-type')?.includes('json') === true && text !== '';
       return { status: response.status, text, body: isJson ? JSON.parse(text) : undefined };
     },
-    keys(...args) {
-      const ran = spawnSync(
-        process.execPath,
-        [path.join(rootDir, cli), 'keys', ...args, '--config', config],
-        { encoding: 'utf8' },
-      );
+    async keys(...args) {
+      const ran = await runNode([cli, 'keys', ...args, '--config', config]);
       if (ran.status !== 0) throw new Error(`keys ${args.join(' ')}: ${ran.stderr}`);
       return ran.stdout.trim();
     },
+    async kill() {
+      program.process.child.kill('SIGKILL');
+      await program.process.exited;
+    },
     async stop() {
       await program.stop();
+      await registered.close();
       await simulator.close();
       rmSync(folder, { recursive: true, force: true });
     },
   };
 }
 
+/** Returns a function that sends a request with one of `keys` and throws unless it succeeds. */
+export function successfulCalls(running: RunningStore, keys: Record<string, string>) {
+  return async (who: string, method: string, route: string, body?: unknown): Promise<Answer['body']> => {
+    const answer = await running.ask(keys[who] ?? '', method, route, body);
+    if (answer.status >= 300) throw new Error(`${method} ${route}: ${answer.status} ${answer.text}`);
+    return answer.body;
+  };
+}
+
 /** Everything that a later version must still say of a store, by part. */
 export async function readStore(running: RunningStore, keys: Record<string, string>) {
-  const get = async (key: string, route: string) => {
-    const { status, body } = await running.ask(keys[key] ?? '', 'GET', route);
-    if (status !== 200) throw new Error(`GET ${route} answered ${status}`);
-    return body;
-  };
+  const call = successfulCalls(running, keys);
+  const get = (who: string, route: string) => call(who, 'GET', route);
   const whose: Record<string, number> = {};
   for (const [name, key] of Object.entries(keys)) whose[name] = (await running.ask(key, 'GET', '/me')).status;
+  // A later version finishes what is still under way, so only what has ended must stay the same.
+  const runs = (await get('asker', '/intent/runs')).runs.filter(({ state }: Row) => state === 'done');
+  const journal = (await get('asker', '/audit?limit=500')).entries.filter(
+    ({ result }: Row) => result !== 'open',
+  );
+  const registrations = async (route: string) =>
+    keys.plugin === undefined ? {} : byId(await get('plugin', route), 'id');
   return {
     'status of each key': whose,
     keys: byId((await get('admin', '/auth/keys')).keys, 'id', ['last_used_at']),
     settings: await get('admin', '/intent/settings'),
-    runs: byId((await get('asker', '/intent/runs')).runs, 'run_uuid'),
+    runs: byId(runs, 'run_uuid'),
     // Who may do what now, and whether the guest carries its tag, hangs on the cluster and not on the store.
-    'deletion requests': byId((await get('asker', '/intent/deletion-requests')).requests, 'id', [
+    'deletion requests': byId((await get('asker', '/intent/deletion-requests?action=any')).requests, 'id', [
       'may',
       'tagged',
       'expires_at',
     ]),
-    journal: byId((await get('asker', '/audit?limit=500')).entries, 'seq'),
+    journal: byId(journal, 'seq'),
+    'registered clusters': await registrations('/proxmox/endpoints'),
+    'registered NetBox': await registrations('/netbox/endpoint'),
     timeline: byId((await get('asker', '/fleet/events?limit=500')).events, 'id'),
   };
 }

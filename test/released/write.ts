@@ -1,63 +1,72 @@
-// Writes down what this version promises, and stores as it leaves them, into a folder named after the version:
-// `npm run promises`, once, when a version is released. Needs pg_dump.
+// `npm run promises`: records what this version promises, and stores that it wrote, in a new folder named after the version.
+// Run it once, when a version is released. Needs pg_dump. An argument names another parent folder than this one.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { fileURLToPath } from 'node:url';
+import { productVersion } from '../../src/base/productVersion.ts';
 import { startPostgres } from '../support/postgresServer.ts';
-import { fillStore } from './fillStore.ts';
 import { presentPromises } from './presentPromises.ts';
-import { readStore, type StorePlace, startOverStore } from './runningStore.ts';
+import { recordStore } from './recordStore.ts';
+import { startOverStore } from './runningStore.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-promises-'));
-const running = await startOverStore({ sqlite: path.join(folder, 'scratch.db') });
-let target: string;
-try {
-  const filled = await fillStore(running);
-  const { version } = (await running.ask(filled.keys.asker ?? '', 'GET', '/version')).body;
-  target = fileURLToPath(new URL(version, import.meta.url));
-  mkdirSync(target, { recursive: true });
-  const promises = await presentPromises(running, filled);
-  writeFileSync(path.join(target, 'promises.txt'), `${promises.join('\n')}\n`);
-  process.stdout.write(`${promises.length} promises\n`);
-} finally {
-  await running.stop();
+const target = path.join(process.argv[2] ?? import.meta.dirname, productVersion);
+const shownTarget = path.relative(process.cwd(), target);
+if (existsSync(target)) {
+  process.stderr.write(
+    `Release ${productVersion} is already recorded in ${shownTarget}, and a recorded release is never overwritten. Set a new version in package.json and src/base/productVersion.ts.\n`,
+  );
+  process.exit(1);
 }
 
-/** Fills a store and keeps beside it what must be found in it. */
-async function writeStore(name: string, place: StorePlace): Promise<void> {
-  const over = await startOverStore(place);
+const scratch = mkdtempSync(path.join(tmpdir(), 'proxbox-promises-'));
+// The folder is copied into place when it is complete, so that a failed run records nothing.
+const draft = path.join(scratch, productVersion);
+const save = (name: string, text: string): void => writeFileSync(path.join(draft, name), text);
+const saveJson = (name: string, value: unknown): void => save(name, `${JSON.stringify(value, null, 1)}\n`);
+
+async function recordSqliteAndPromises(): Promise<void> {
+  const sqlite = path.join(scratch, 'store.db');
+  const recording = await recordStore({ sqlite });
+  saveJson('sqlite.json', recording);
+  const database = new DatabaseSync(sqlite);
+  database.prepare('vacuum into ?').run(path.join(draft, 'store.sqlite'));
+  database.close();
+
+  const running = await startOverStore({ sqlite });
   try {
-    const filled = await fillStore(over);
-    const expected = { ...filled, contents: await readStore(over, filled.keys) };
-    writeFileSync(path.join(target, `${name}.json`), `${JSON.stringify(expected, null, 1)}\n`);
+    save('promises.txt', `${(await presentPromises(running, recording)).join('\n')}\n`);
   } finally {
-    await over.stop();
+    await running.stop();
   }
 }
 
-const sqlite = path.join(folder, 'store.db');
-await writeStore('sqlite', { sqlite });
-rmSync(path.join(target, 'store.sqlite'), { force: true });
-const database = new DatabaseSync(sqlite);
-database.exec(`vacuum into '${path.join(target, 'store.sqlite')}'`);
-database.close();
-
-const server = await startPostgres();
-try {
-  const postgres = await server.createDatabase();
-  await writeStore('postgres', { postgres });
-  const dump = execFileSync('pg_dump', ['--inserts', '--no-owner', '--no-privileges', postgres], {
-    encoding: 'utf8',
-  });
-  // Orders to psql and settings of one release of PostgreSQL have no place in what any client must take.
-  const plain = dump.replaceAll(/^(?:\\|SET |--).*\n/gm, '').replaceAll(/\n{2,}/g, '\n');
-  writeFileSync(path.join(target, 'store.postgres.sql'), plain);
-} finally {
-  await server.stop();
-  rmSync(folder, { recursive: true, force: true });
+async function recordPostgres(): Promise<void> {
+  const server = await startPostgres();
+  try {
+    const postgres = await server.createDatabase();
+    saveJson('postgres.json', await recordStore({ postgres }));
+    const dump = execFileSync('pg_dump', ['--inserts', '--no-owner', '--no-privileges', postgres], {
+      encoding: 'utf8',
+      maxBuffer: 64 * 1024 * 1024,
+    });
+    // Commands for psql and settings of one PostgreSQL release would keep other clients from loading the dump.
+    save('store.postgres.sql', dump.replaceAll(/^(?:\\|SET |--).*\n/gm, '').replaceAll(/\n{2,}/g, '\n'));
+  } finally {
+    await server.stop();
+  }
 }
-process.stdout.write(`written to ${path.relative(process.cwd(), target)}\n`);
+
+try {
+  mkdirSync(draft);
+  await recordSqliteAndPromises();
+  await recordPostgres();
+  cpSync(draft, target, { recursive: true });
+} finally {
+  rmSync(scratch, { recursive: true, force: true });
+}
+process.stdout.write(
+  `Recorded release ${productVersion} in ${shownTarget}. Add its example documents to examples/ there.\n`,
+);
 process.exit(0);

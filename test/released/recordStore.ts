@@ -1,0 +1,27 @@
+import type { IntentRun } from '../../src/contract/intent/run.ts';
+import { type FilledOperations, fillOperations, startUnfinishedDrain } from './fillOperations.ts';
+import { type Filled, fillStore } from './fillStore.ts';
+import { readStore, type StorePlace, startOverStore } from './runningStore.ts';
+
+/** What a later version must find in a recorded store. Release 0.1.0 had no operations. */
+export interface Recording extends Filled {
+  readonly operations?: FilledOperations;
+  /** The run of a drain, as it was when its aggregator was killed. */
+  readonly killedDrain?: IntentRun;
+  readonly contents: Awaited<ReturnType<typeof readStore>>;
+}
+
+/** Fills a new store through the routes, and kills its aggregator in the middle of a drain. */
+export async function recordStore(place: StorePlace): Promise<Recording> {
+  const running = await startOverStore(place);
+  try {
+    const filled = await fillStore(running);
+    const operations = await fillOperations(running, filled.keys);
+    const killedDrain = await startUnfinishedDrain(running, filled.keys);
+    const contents = await readStore(running, filled.keys);
+    await running.kill();
+    return { ...filled, operations, killedDrain, contents };
+  } finally {
+    await running.stop();
+  }
+}
