@@ -155,7 +155,13 @@ function configurations({ production, tests, outdir }) {
       const program = path.basename(folder);
       list.push({
         name: program,
-        options: { ...node, entryPoints: { [program]: `src/${folder}/cli.ts` }, outdir },
+        options: {
+          ...node,
+          entryPoints: { [program]: `src/${folder}/cli.ts` },
+          outdir,
+          // Optional native addons of ssh2, which falls back to Node's own crypto without them.
+          external: ['cpu-features', '*/sshcrypto.node'],
+        },
       });
     }
   }

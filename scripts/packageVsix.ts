@@ -11,7 +11,7 @@ try {
     process.stdout.write(`${sizeText(bytes).padStart(10)}  ${name}\n`);
   }
   process.stdout.write(`${sizeText(built.activationBytes)} loaded at activation (limit 300 kB)\n`);
-  process.stdout.write(`${sizeText(built.bytes)} ${path.basename(target)} (limit 2 MB)\n`);
+  process.stdout.write(`${sizeText(built.bytes)} ${path.basename(target)} (limit 4 MB)\n`);
 } catch (error) {
   announce(error instanceof Error ? error.message : String(error));
   process.exit(1);

@@ -32,8 +32,9 @@ import { findNode, setUpNode } from './node.mjs';
 import { makePartDir, putInPlace } from './partDir.mjs';
 import { setUpPostgres } from './postgres.mjs';
 import { setUpProxies } from './proxies.mjs';
+import { setUpSshd } from './sshd.mjs';
 
-const usualNeeds = ['dependencies', 'editor-host', 'browser', 'postgres', 'proxies'];
+const usualNeeds = ['dependencies', 'editor-host', 'browser', 'postgres', 'proxies', 'sshd'];
 export const allNeeds = [
   'dependencies',
   'editor-host',
@@ -41,6 +42,7 @@ export const allNeeds = [
   'browser',
   'postgres',
   'proxies',
+  'sshd',
   'netbox',
 ];
 
@@ -260,6 +262,7 @@ const steps = {
   'editor-host-oldest': () => setUpEditorHost(editorHost(hostOf['editor-host-oldest'])),
   postgres: setUpPostgres,
   proxies: setUpProxies,
+  sshd: setUpSshd,
   netbox: setUpNetBox,
 };
 

@@ -6,7 +6,7 @@ export const suiteNeeds = {
   simulator: [],
   contract: [],
   webview: ['browser'],
-  service: ['proxies'],
+  service: ['proxies', 'sshd'],
   'pve-simulated': [],
   host: ['editor-host', 'browser'],
   oldest: ['editor-host-oldest', 'browser'],

@@ -15,7 +15,7 @@ import path from 'node:path';
 import { announce, cacheDir, rootDir, secondsSince, withLock } from './base.mjs';
 
 const activationLimitBytes = 300_000;
-const vsixLimitBytes = 2_000_000;
+const vsixLimitBytes = 4_000_000;
 
 /** What the VSIX is made from. A change in any of these makes an existing one stale. */
 const sources = [

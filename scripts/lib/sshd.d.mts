@@ -1,0 +1,3 @@
+export const sshdDir: string;
+export function findSshd(): string | undefined;
+export function setUpSshd(): Promise<void>;
