@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { drainSteps, returnSteps } from '../../../src/console/operate/drainWords.ts';
+import { runListSchema } from '../../../src/contract/intent/run.ts';
+import { drainPlanSchema } from '../../../src/contract/operate/drain.ts';
+import { runningGuests } from '../support/clusterState.ts';
+import type { Guest } from '../support/guest.ts';
+import type { AcceptanceTests, Lab } from '../support/lab.ts';
+
+export default {
+  runningGuests: 3,
+  define: (lab) => describe('drain', () => defineTests(lab)),
+} satisfies AcceptanceTests;
+
+function defineTests(lab: Lab): void {
+  const { aggregator, settings, pve } = lab;
+  const { cluster } = aggregator;
+  const node = lab.layout.drainNode;
+  const guests: Guest[] = [];
+  after(() => lab.destroy(...guests));
+
+  it('migrates a cloud-init VM on local storage, a container and an HA guest, and brings them back', async function () {
+    await lab.requireFreeDrainNode(this);
+    const haVm = await lab.createVm(node);
+    const local = {
+      scsi0: await lab.newDisk(settings.localStorage),
+      ide2: `${settings.localStorage}:cloudinit`,
+    };
+    guests.push(haVm, await lab.createVm(node, local), await lab.createContainer(node));
+    await Promise.all(guests.map((guest) => guest.ensure('running')));
+    await haVm.ensureHa('started');
+    await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
+    await lab.requireFreeDrainNode(this);
+
+    const plan = drainPlanSchema.parse(
+      await aggregator.ok('GET', `/operate/clusters/${cluster}/nodes/${node}/drain`),
+    );
+    assert.deepEqual(
+      plan.steps.map(({ vmid, verb }) => `${vmid} ${verb}`).sort(),
+      guests.map(({ vmid }) => `${vmid} migrate`).sort(),
+      JSON.stringify(plan),
+    );
+    await aggregator.succeed(drainSteps(plan), 2);
+    assert.deepEqual(await runningGuests(pve, node), []);
+    for (const guest of guests) {
+      const target = plan.steps.find(({ vmid }) => vmid === guest.vmid)?.target;
+      assert.deepEqual(await guest.state(), { node: target, status: 'running' });
+    }
+
+    await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
+    const { runs } = runListSchema.parse(await aggregator.ok('GET', '/intent/runs'));
+    await aggregator.succeed(returnSteps(runs, cluster, node), 2);
+    for (const guest of guests) assert.deepEqual(await guest.state(), { node, status: 'running' });
+  });
+}

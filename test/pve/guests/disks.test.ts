@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import type { Guest } from '../support/guest.ts';
+import type { AcceptanceTests, Lab } from '../support/lab.ts';
+
+export default {
+  runningGuests: 0,
+  define: (lab) => describe('snapshots and disks', () => defineTests(lab)),
+} satisfies AcceptanceTests;
+
+function defineTests(lab: Lab): void {
+  const { aggregator, layout, settings } = lab;
+  let guest: Guest | undefined;
+  afterEach(() => lab.destroy(guest));
+
+  it('takes and deletes a snapshot', async () => {
+    guest = await lab.createVm(layout.nodeB);
+    const { vmid } = guest;
+    await aggregator.succeed({ verb: 'snapshot', vmid, options: { name: 'first', description: 'Zähler' } });
+    assert.deepEqual(await guest.snapshots(), ['first']);
+    await aggregator.succeed({ verb: 'delete_snapshot', vmid, options: { name: 'first' } });
+    assert.deepEqual(await guest.snapshots(), []);
+  });
+
+  for (const [label, disk] of [
+    ['VM', 'scsi0'],
+    ['container', 'rootfs'],
+  ] as const) {
+    it(`moves the disk of a ${label} to another storage`, async () => {
+      guest = await (label === 'VM' ? lab.createVm(layout.nodeB) : lab.createContainer(layout.nodeB));
+      await aggregator.succeed({
+        verb: 'move_disk',
+        vmid: guest.vmid,
+        options: { disk, storage: settings.localStorage },
+      });
+      const config = await guest.config();
+      assert.equal(String(config[disk]).split(':')[0], settings.localStorage);
+      assert.equal(config.unused0, undefined);
+    });
+  }
+}

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import type { Guest } from '../support/guest.ts';
+import type { AcceptanceTests, Lab } from '../support/lab.ts';
+
+export default {
+  runningGuests: 1,
+  define: (lab) => describe('VM power', () => defineTests(lab)),
+} satisfies AcceptanceTests;
+
+function defineTests(lab: Lab): void {
+  const { aggregator, layout, settings } = lab;
+  let vm: Guest;
+  before(async () => {
+    vm = await lab.createVm(layout.nodeB);
+  });
+  after(() => lab.destroy(vm));
+
+  it('starts a VM', async () => {
+    await vm.ensure('stopped');
+    await aggregator.succeed({ verb: 'start', vmid: vm.vmid });
+    assert.equal(await vm.status(), 'running');
+  });
+
+  it('pauses and resumes a VM', async () => {
+    await vm.ensure('running');
+    await aggregator.succeed({ verb: 'suspend', vmid: vm.vmid });
+    assert.equal(await vm.status(), 'paused');
+    await aggregator.succeed({ verb: 'resume', vmid: vm.vmid });
+    assert.equal(await vm.status(), 'running');
+  });
+
+  it('resets a VM once for each step', async () => {
+    await vm.ensure('running');
+    const before = await vm.tasks();
+    const step = { verb: 'reset', vmid: vm.vmid } as const;
+    await aggregator.succeed([step, step]);
+    const resets = (await vm.tasks()).filter((upid) => !before.includes(upid) && upid.includes(':qmreset:'));
+    assert.deepEqual(await Promise.all(resets.map((upid) => lab.pve.taskResult(upid))), ['OK', 'OK']);
+    assert.equal(await vm.status(), 'running');
+  });
+
+  it('reverts a pending change', async () => {
+    await vm.ensure('running');
+    const pendingCores = async () =>
+      (await vm.get<{ key: string; pending?: unknown }[]>('/pending')).find(({ key }) => key === 'cores')
+        ?.pending;
+    await vm.write('PUT', '/config', { cores: 2 });
+    assert.equal(Number(await pendingCores()), 2);
+    await aggregator.succeed({ verb: 'revert', vmid: vm.vmid, options: { settings: ['cores'] } });
+    assert.equal(await pendingCores(), undefined);
+  });
+
+  it('reboots a VM', async () => {
+    await vm.ensure('running');
+    await vm.waitForBoot(settings.bootSeconds);
+    const pid = await vm.pid();
+    await aggregator.succeed({ verb: 'reboot', vmid: vm.vmid });
+    assert.equal(await vm.status(), 'running');
+    assert.notEqual(await vm.pid(), pid);
+  });
+
+  it('shuts down a VM', async () => {
+    await vm.ensure('running');
+    await vm.waitForBoot(settings.bootSeconds);
+    await aggregator.succeed({ verb: 'shutdown', vmid: vm.vmid });
+    assert.equal(await vm.status(), 'stopped');
+  });
+
+  it('stops a VM', async () => {
+    // If a VM is started right after a shutdown, Proxmox's own cleanup can hold its lock for 30 seconds.
+    await lab.destroy(vm);
+    vm = await lab.createVm(layout.nodeB);
+    await vm.ensure('running');
+    await aggregator.succeed({ verb: 'stop', vmid: vm.vmid });
+    assert.equal(await vm.status(), 'stopped');
+  });
+}

@@ -1,0 +1,149 @@
+// Runs the acceptance suite. Usage: node run.ts (cluster | simulator) [--grep TEXT] [--clean] [TEST FILES…]
+import assert from 'node:assert/strict';
+import { EventEmitter } from 'node:events';
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import JsonLinesReporter from '../../scripts/lib/reporter.mjs';
+import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { verbNames } from '../../src/contract/operate/verbs.ts';
+import { armHa, findLeftoverTags, removeRun } from './support/cleanup.ts';
+import { Lab } from './support/lab.ts';
+import { checkUnused, inspectCluster } from './support/preflight.ts';
+import { Proxmox } from './support/proxmox.ts';
+import { runFile, runFilesConcurrently } from './support/runFiles.ts';
+import { RefusedError, readSettings, type Settings } from './support/settings.ts';
+import { simulatedSettings, startSimulatedClusters } from './support/simulatedClusters.ts';
+import {
+  type Launcher,
+  launchAccelerated,
+  launchCommand,
+  startAggregator,
+} from './support/startAggregator.ts';
+
+interface Target {
+  readonly settings: Settings;
+  readonly timing: { readonly pollMs: number; readonly waitMs: number };
+  readonly launch: Launcher;
+  /** Names of test files that do not apply. */
+  readonly without?: readonly string[];
+}
+
+const { values: flags, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { grep: { type: 'string', short: 'g' }, clean: { type: 'boolean' } },
+});
+const [mode, ...namedFiles] = positionals;
+const selected = namedFiles.map((file) => path.resolve(file));
+
+// Each of the concurrent mocha instances listens for uncaught errors.
+process.setMaxListeners(100);
+const results = new EventEmitter();
+new JsonLinesReporter(results as Mocha.Runner, {});
+const interruption = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
+
+function filesIn(folder: 'guests' | 'cluster'): string[] {
+  const directory = path.join(import.meta.dirname, folder);
+  return readdirSync(directory)
+    .filter((name) => name.endsWith('.test.ts'))
+    .sort()
+    .map((name) => path.join(directory, name));
+}
+
+/** Reports a step outside the test files like a test. */
+async function check(title: string, body: () => Promise<void> | void): Promise<void> {
+  const startedAt = performance.now();
+  const test = () => ({ titlePath: () => [title], duration: performance.now() - startedAt });
+  try {
+    await body();
+    results.emit('pass', test());
+  } catch (error) {
+    results.emit('fail', test(), error);
+  }
+}
+
+/** Runs the selected tests on one cluster, and then removes what they created, whatever happened. */
+async function testCluster({ settings, timing, launch, without = [] }: Target): Promise<Lab> {
+  const { signal } = interruption;
+  const pve = new Proxmox({ ...settings, ...timing, signal });
+  const layout = await inspectCluster(pve, settings);
+  await checkUnused(pve, settings, layout);
+  const aggregator = await startAggregator(settings, launch);
+  const lab = new Lab({ pve, settings, layout }, aggregator, signal);
+  const options = { results, signal, grep: flags.grep, title: `PVE ${layout.version}` };
+  const isWanted = (file: string): boolean =>
+    (selected.length === 0 || selected.includes(file)) && !without.includes(path.basename(file, '.test.ts'));
+  try {
+    await lab.aggregator.ok('PATCH', '/intent/settings', {
+      netbox_to_proxmox_enabled: true,
+      netbox_to_proxmox_typed_confirmation: writesPhrase,
+      endpoints: [{ cluster: settings.clusterName, allow_writes: true }],
+    });
+    await runFilesConcurrently(filesIn('guests').filter(isWanted), lab, options);
+    for (const file of filesIn('cluster').filter(isWanted)) await runFile(file, lab, options);
+  } finally {
+    await aggregator.stop();
+    // This client ignores the interruption.
+    const cleaner = new Proxmox({ ...settings, ...timing });
+    try {
+      if (lab.mustArmHa) await armHa(cleaner);
+      await removeRun({ pve: cleaner, settings, layout }, lab.tag);
+    } catch (error) {
+      results.emit('fail', { titlePath: () => [options.title, 'cleanup'] }, error);
+    }
+  }
+  return lab;
+}
+
+async function checkCoverage(labs: readonly Lab[]): Promise<void> {
+  if (selected.length > 0 || flags.grep !== undefined || interruption.signal.aborted) return;
+  await check('every operation has succeeded in a test, or its test was skipped', () => {
+    const isCovered = (verb: string): boolean =>
+      labs.some((lab) => lab.aggregator.succeeded.has(verb) || lab.skippedOperations.has(verb));
+    assert.deepEqual(
+      verbNames.filter((verb) => !isCovered(verb)),
+      [],
+    );
+  });
+}
+
+async function testRealCluster(): Promise<void> {
+  const settings = readSettings(process.env);
+  const timing = { pollMs: 1_500, waitMs: 10 * 60_000 };
+  if (flags.clean !== true)
+    return checkCoverage([await testCluster({ settings, timing, launch: launchCommand })]);
+  const pve = new Proxmox({ ...settings, ...timing, signal: interruption.signal });
+  const target = { pve, settings, layout: await inspectCluster(pve, settings) };
+  await check('removes what earlier runs left behind', async () => {
+    for (const tag of await findLeftoverTags(target)) await removeRun(target, tag);
+  });
+}
+
+async function testSimulator(): Promise<void> {
+  const simulator = await startSimulatedClusters(['9.2', '8.4']);
+  try {
+    const labs = simulator.clusters.map((cluster) =>
+      testCluster({
+        settings: simulatedSettings(cluster),
+        timing: { pollMs: 100, waitMs: 150_000 },
+        launch: launchAccelerated,
+        without: cluster.version === '8.4' ? ['haRules', 'disarm'] : ['haGroups'],
+      }),
+    );
+    await checkCoverage(await Promise.all(labs));
+  } finally {
+    await simulator.close();
+  }
+}
+
+try {
+  const known = [...filesIn('guests'), ...filesIn('cluster')];
+  const unknown = selected.find((file) => !known.includes(file));
+  if (unknown !== undefined) throw new RefusedError(`${unknown} is not a test file of this suite.`);
+  await (mode === 'cluster' ? testRealCluster() : testSimulator());
+} catch (error) {
+  const shown = error instanceof RefusedError ? { message: error.message } : error;
+  results.emit('fail', { titlePath: () => ['the acceptance suite did not start'] }, shown);
+}
+results.emit('end');

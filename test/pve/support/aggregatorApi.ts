@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { type IntentRun, type RunItem, runSchema } from '../../../src/contract/intent/run.ts';
+import type { OperateStep } from '../../../src/contract/operate/operateRoutes.ts';
+import type { Proxmox } from './proxmox.ts';
+
+/** The two people who have a key. */
+export type Person = 'requester' | 'approver';
+
+export interface Reply {
+  readonly status: number;
+  readonly body: unknown;
+}
+
+export interface AggregatorAccess {
+  readonly url: string;
+  readonly keys: Readonly<Record<Person, string>>;
+  readonly cluster: string;
+}
+
+interface Dependencies {
+  readonly pve: Proxmox;
+  readonly signal: AbortSignal;
+  readonly ownsGuest: (vmid: number) => boolean;
+}
+
+/** The aggregator's HTTP API, as a script would use it. */
+export class AggregatorApi {
+  readonly cluster: string;
+  /** Operations that have succeeded at least once. */
+  readonly succeeded = new Set<string>();
+  readonly #access: AggregatorAccess;
+  readonly #dependencies: Dependencies;
+
+  constructor(access: AggregatorAccess, dependencies: Dependencies) {
+    this.cluster = access.cluster;
+    this.#access = access;
+    this.#dependencies = dependencies;
+  }
+
+  async send(method: string, route: string, body?: object, person: Person = 'requester'): Promise<Reply> {
+    const reply = await fetch(this.#access.url + route, {
+      method,
+      headers: { 'x-proxbox-api-key': this.#access.keys[person], 'content-type': 'application/json' },
+      signal: AbortSignal.any([this.#dependencies.signal, AbortSignal.timeout(120_000)]),
+      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    });
+    return { status: reply.status, body: await reply.json() };
+  }
+
+  /** Sends a request that must be accepted, and returns the body of the reply. */
+  async ok(method: string, route: string, body?: object, person?: Person): Promise<unknown> {
+    const reply = await this.send(method, route, body, person);
+    assert.ok(reply.status < 300, `${method} ${route}: ${reply.status} ${JSON.stringify(reply.body)}`);
+    return reply.body;
+  }
+
+  /** Waits for a run to end. */
+  async finished(uuid: string): Promise<IntentRun> {
+    let progress = '';
+    const run = await this.#dependencies.pve
+      .until(`run ${uuid} to end`, async () => {
+        const current = runSchema.parse(await this.ok('GET', `/intent/runs/${uuid}`));
+        progress = current.results.map(describeItem).join('\n');
+        return current.state === 'done' ? current : null;
+      })
+      .catch((error: Error) => assert.fail(`${error.message}\n${progress}`));
+    for (const { op, status } of run.results) if (status === 'succeeded') this.succeeded.add(op);
+    return run;
+  }
+
+  /** Runs steps and returns their results, whatever they are. */
+  async run(steps: readonly OperateStep[], atOnce = 1): Promise<readonly RunItem[]> {
+    const request = this.#request(steps, atOnce);
+    await this.ok('POST', '/operate', request);
+    return (await this.finished(request.run_uuid)).results;
+  }
+
+  /** Runs one step and returns its result, whatever it is. */
+  async attempt(step: OperateStep): Promise<RunItem> {
+    const [item] = await this.run([step]);
+    assert.ok(item);
+    return item;
+  }
+
+  /** Runs steps that must all succeed. */
+  async succeed(steps: OperateStep | readonly OperateStep[], atOnce = 1): Promise<void> {
+    const list = [steps].flat();
+    const results = await this.run(list, atOnce);
+    assert.equal(results.length, list.length);
+    assertSucceeded(results);
+  }
+
+  /** Runs a step that must be refused, as a request or as a step, without a task in Proxmox. */
+  async refuse(step: OperateStep): Promise<void> {
+    const request = this.#request([step], 1);
+    const { status, body } = await this.send('POST', '/operate', request);
+    if (status === 409 || status === 422) return;
+    assert.ok(status < 300, `POST /operate: ${status} ${JSON.stringify(body)}`);
+    const [item] = (await this.finished(request.run_uuid)).results;
+    assert.ok(item);
+    // A step that was never sent has no outcome.
+    assert.deepEqual(
+      { status: item.status, outcome: item.outcome ?? 'refused', upid: item.proxmox_upid },
+      { status: 'failed', outcome: 'refused', upid: null },
+      describeItem(item),
+    );
+  }
+
+  #request(steps: readonly OperateStep[], atOnce: number) {
+    for (const { vmid } of steps)
+      assert.ok(
+        vmid === undefined || this.#dependencies.ownsGuest(vmid),
+        `guest ${vmid} was not created by this run`,
+      );
+    return { run_uuid: randomUUID(), cluster: this.cluster, steps, at_once: atOnce };
+  }
+}
+
+export function describeItem({ op, vmid, status, outcome, reason, message }: RunItem): string {
+  return `${op} ${vmid ?? ''}: ${status} (${outcome}, ${reason}) ${message}`;
+}
+
+export function assertSucceeded(results: readonly RunItem[]): void {
+  assert.ok(
+    results.length > 0 && results.every(({ status }) => status === 'succeeded'),
+    results.map(describeItem).join('\n'),
+  );
+}

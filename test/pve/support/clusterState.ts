@@ -1,0 +1,76 @@
+import type { Proxmox } from './proxmox.ts';
+
+export type GuestKind = 'qemu' | 'lxc';
+
+export interface ListedGuest {
+  readonly vmid: number;
+  readonly type: GuestKind;
+  readonly node: string;
+}
+
+export interface NodeStatus {
+  readonly name: string;
+  readonly ip: string;
+  readonly online: number;
+  /** 1 for the node that answered. */
+  readonly local: number;
+}
+
+/** A resource as the HA manager tracks it. */
+export interface HaService {
+  readonly state: string;
+  readonly node: string;
+}
+
+/** Lists all guests. Only ID, type and node are current in this list; its other fields lag by up to 10 seconds. */
+export function listGuests(pve: Proxmox): Promise<ListedGuest[]> {
+  return pve.get('/cluster/resources', { type: 'vm' });
+}
+
+export function guestPath({ node, type, vmid }: ListedGuest): string {
+  return `/nodes/${node}/${type}/${vmid}`;
+}
+
+export async function listNodes(pve: Proxmox): Promise<NodeStatus[]> {
+  const rows = await pve.get<(NodeStatus & { type: string })[]>('/cluster/status');
+  return rows.filter(({ type }) => type === 'node').sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/** Returns the VMIDs of the guests that are running on a node. */
+export async function runningGuests(pve: Proxmox, node: string): Promise<number[]> {
+  const lists = ['qemu', 'lxc'].map((kind) =>
+    pve.get<{ vmid: number | string; status: string }[]>(`/nodes/${node}/${kind}`),
+  );
+  return (await Promise.all(lists))
+    .flat()
+    .filter(({ status }) => status !== 'stopped')
+    .map(({ vmid }) => Number(vmid));
+}
+
+/** Returns the HA manager's resources by their ID, such as `vm:100`. */
+export async function haServices(pve: Proxmox): Promise<Partial<Record<string, HaService>>> {
+  const status = await pve.get<{ manager_status?: { service_status?: Record<string, HaService> } }>(
+    '/cluster/ha/status/manager_status',
+  );
+  return status.manager_status?.service_status ?? {};
+}
+
+/** Returns `armed`, `standby`, `disarming` or `disarmed`; `undefined` on versions that cannot disarm HA. */
+export async function haArmedState(pve: Proxmox): Promise<string | undefined> {
+  const rows = await pve.get<{ type: string; 'armed-state'?: string }[]>('/cluster/ha/status/current');
+  return rows.find(({ type }) => type === 'fencing')?.['armed-state'];
+}
+
+/** Lists the backups on a storage, as one node sees it. */
+export function listBackups(
+  pve: Proxmox,
+  node: string,
+  storage: string,
+): Promise<{ volid: string; vmid?: number }[]> {
+  return pve.get(`/nodes/${node}/storage/${storage}/content`, { content: 'backup' });
+}
+
+export async function listBridges(pve: Proxmox, node: string): Promise<string[]> {
+  const rows = await pve.get<{ iface: string }[]>(`/nodes/${node}/network`, { type: 'any_bridge' });
+  return rows.map(({ iface }) => iface);
+}
