@@ -69,10 +69,11 @@ export class ClusterSet {
   }
 }
 
-function toIntentCluster({ key, addresses, endpoints }: PveClusterReader): IntentCluster {
+function toIntentCluster({ key, addresses, users, endpoints }: PveClusterReader): IntentCluster {
   return {
     key,
     endpointIds: addresses.map(({ endpointId }) => endpointId),
+    users,
     api: endpoints.forChanges,
     destroyer: endpoints,
   };

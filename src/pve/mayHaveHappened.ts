@@ -30,6 +30,11 @@ export function mayHaveStartedTask(failure: HttpFailure): boolean {
   return code === 'httpError' && httpStatus !== null && httpStatus >= 500 && httpStatus !== 501;
 }
 
+/** Whether an error is about Proxmox's own task list, which it writes only after the task has started. */
+export function saysTaskNotRecorded(failure: HttpFailure): boolean {
+  return /\/var\/log\/pve\/tasks\/|\.active\.lock/.test(failure.message);
+}
+
 /**
  * Whether a write that failed this way may have been done all the same. Such a write is never sent again; what became of
  * it has to be looked up. pveproxy answers 595 when it could not connect to the node in charge; its other codes around

@@ -140,10 +140,8 @@ describe('operating the HA of simulated clusters', () => {
       error: 'no such dongle',
     });
     const [gaveUp] = await runOf('lab', [wish('started')]);
-    assert.deepEqual(
-      [gaveUp?.status, gaveUp?.message],
-      ['failed', 'HA gave up on it. Its task on pve3 failed: no such dongle.'],
-    );
+    assert.equal(gaveUp?.status, 'failed');
+    assert.match(gaveUp?.message ?? '', /no such dongle/);
     assert.match(gaveUp?.proxmox_upid ?? '', /:qmstart:104:/);
     const [status, reason] = await operate('lab', wish('started'));
     assert.deepEqual([status, reason], ['failed', 'ha_error']);

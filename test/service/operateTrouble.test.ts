@@ -114,12 +114,7 @@ describe('operating guests when something is in the way', () => {
     const run = await endOf(uuid);
     const [first, second] = run.results;
     // The stop ends the task first, and the guest a moment later.
-    assert.match(
-      first?.message ?? '',
-      first?.status === 'succeeded'
-        ? /^Shut down\. Its task ended with an error all the same/
-        : /^Proxmox: .*It is running/,
-    );
+    assert.deepEqual([first?.status, first?.outcome], ['succeeded', 'done_with_warnings']);
     assert.equal(second?.status, 'cancelled');
     assert.equal(service.guest(250)?.status, 'running');
   });

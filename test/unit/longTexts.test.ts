@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { followTask } from '../../src/aggregator/intent/apply/followTask.ts';
 import type { ClusterApi } from '../../src/aggregator/intent/intentCluster.ts';
 import { proxmoxSays } from '../../src/aggregator/intent/operate/proxmoxSays.ts';
 import { linkedClones } from '../../src/aggregator/intent/probe/linkedClones.ts';
+import { followTask } from '../../src/aggregator/intent/tasks/followTask.ts';
 import { redactText } from '../../src/base/redact.ts';
 import { isPveTokenId, parsePveToken } from '../../src/contract/pveToken.ts';
 import { configuredTies } from '../../src/pve/guestTies.ts';
@@ -29,7 +29,7 @@ describe('a long text from outside is read once', () => {
         : { status: 'stopped', exitstatus: 'migration aborted' },
     );
     const upid = 'UPID:pve1:0001:0002:69200000:qmigrate:105:root@pam:';
-    const end = await followTask(api, upid, { clock: new FakeClock(), pauseMs: 1_000, patienceMs: 1_000 });
+    const end = await followTask(api, upid, { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 });
     assert.match(end.state === 'failed' ? end.message : '', /^migration aborted: no route\.{200}/);
   });
 

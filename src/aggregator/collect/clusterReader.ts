@@ -36,6 +36,8 @@ const paths: Readonly<Record<PveListName, string>> = {
 export interface PveClusterReaderOptions {
   readonly key: string;
   readonly addresses: readonly EndpointAddress[];
+  /** The Proxmox users and token ids of the endpoints. */
+  readonly users?: readonly string[];
   readonly endpoints: EndpointSet;
   readonly clock: Clock;
   /** Deadline of one call, milliseconds; a list that usually takes long gets more, see {@link ListTimes}. */
@@ -56,6 +58,7 @@ export type ListAnswer = {
 export class PveClusterReader implements ClusterReader {
   readonly key: string;
   readonly addresses: readonly EndpointAddress[];
+  readonly users: readonly string[];
   readonly endpoints: EndpointSet;
   readonly #clock: Clock;
   readonly #flights: SingleFlight<Reading>;
@@ -76,6 +79,7 @@ export class PveClusterReader implements ClusterReader {
   constructor(options: PveClusterReaderOptions) {
     this.key = options.key;
     this.addresses = options.addresses;
+    this.users = options.users ?? [];
     this.endpoints = options.endpoints;
     this.#clock = options.clock;
     this.#flights = new SingleFlight();

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { ClusterEndpoint } from '../../contract/model/cluster.ts';
+import { parsePveToken } from '../../contract/pveToken.ts';
 import { NoAuthorities, readAuthorities } from '../../http/authorities.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { normalizeFingerprint, type TlsTrust } from '../../http/tlsConnect.ts';
@@ -53,11 +54,18 @@ export function createReaders(
     return new PveClusterReader({
       key: cluster.name,
       addresses: slots.map(({ endpointId: id, host, port }) => ({ endpointId: id, host, port })),
+      users: cluster.endpoints.flatMap(userOf),
       endpoints: new EndpointSet(slots, clock),
       clock,
       callDeadlineMs: config.callDeadlineMs,
     });
   });
+}
+
+function userOf({ credential }: ResolvedEndpoint): string[] {
+  if (credential.kind === 'password') return [credential.username];
+  const token = credential.kind === 'token' ? parsePveToken(credential.token) : null;
+  return token === null ? [] : [token.id];
 }
 
 /**

@@ -12,9 +12,15 @@ const nodeTime = z.object({ time: z.number() });
 const maxAsked = 3;
 
 /** What time a node has, milliseconds since the epoch; `null` when it cannot be known. */
-export async function timeOfNode(api: Reader, node: string): Promise<number | null> {
+async function timeOfNode(api: Reader, node: string): Promise<number | null> {
   const parsed = nodeTime.safeParse(await answerOf(api, `/nodes/${encodeURIComponent(node)}/time`));
   return parsed.success ? parsed.data.time * 1000 : null;
+}
+
+/** Returns what a node's clock showed `ageS` seconds ago, rounded down; `null` if the node does not report its time. */
+export async function nodeTimeBefore(api: Reader, node: string, ageS: number): Promise<number | null> {
+  const nodeMs = await timeOfNode(api, node);
+  return nodeMs === null ? null : Math.floor(nodeMs / 1000 - ageS);
 }
 
 /**

@@ -12,6 +12,8 @@ export interface IntentCluster {
   readonly key: string;
   /** Numbers of its endpoints (contract, endpoint selectors). */
   readonly endpointIds: readonly number[];
+  /** The Proxmox users and tokens of its endpoints, as they appear in task ids. */
+  readonly users: readonly string[];
   readonly api: ClusterApi;
   /** Only handed on to what destroys guests (`intent/destroy`) and removes settings (`operate/sendRemoval.ts`). */
   readonly destroyer: PveDestroyer;

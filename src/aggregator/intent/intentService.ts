@@ -18,6 +18,7 @@ import type { ReadIntentSettings } from './intentSettings.ts';
 import { OperateService } from './operate/operateService.ts';
 import { makePlan, planSummary, seenOf } from './plan/makePlan.ts';
 import { readTaskLog } from './readTaskLog.ts';
+import { TaskRunner } from './tasks/taskRunner.ts';
 
 export interface IntentServiceOptions {
   readonly clusters: readonly IntentCluster[];
@@ -67,10 +68,13 @@ export class IntentService {
     this.settings = options.settings;
     const { store, journal, settings, clock, logger, owner } = options;
     const shared = { journal, settings, clock, logger, owner };
-    const tasks = {
-      taskPauseMs: options.taskPauseMs ?? 1_000,
-      taskPatienceMs: options.taskPatienceMs ?? 120_000,
-    };
+    const taskRunner = new TaskRunner({
+      clock,
+      pollMs: options.taskPauseMs ?? 1_000,
+      timeoutMs: options.taskPatienceMs ?? 120_000,
+      isClaimed: (upid) => store.runs.isTaskClaimed(upid),
+    });
+    const tasks = { taskRunner };
     const clusterOf = (key: string): IntentCluster | null => this.clusterOf(key);
     const onDidChangeRun = (uuid: string): void => this.#runChanged.fire(uuid);
     this.deletions = new DeletionService({ ...shared, store: store.deletions, clusterOf });

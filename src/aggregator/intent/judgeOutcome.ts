@@ -28,8 +28,9 @@ export function judgeOutcome(seen: Seen, said: Said): Outcome {
 
 /** How a change ended: its outcome, and what the published statuses make of it. */
 export interface ChangeEnd {
-  readonly outcome: Outcome;
-  readonly status: 'succeeded' | 'failed' | 'outcome_unknown';
+  /** `null` if the step was skipped. */
+  readonly outcome: Outcome | null;
+  readonly status: 'succeeded' | 'failed' | 'outcome_unknown' | 'skipped' | 'cancelled';
   readonly reason: string | null;
   readonly message: string;
 }

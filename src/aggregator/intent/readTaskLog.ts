@@ -6,9 +6,9 @@ import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { pveTaskLogLine, pveTaskStatus } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
-import { nodeOfUpid } from './apply/followTask.ts';
 import type { IntentCluster } from './intentCluster.ts';
 import { IntentRefusal } from './intentRefusal.ts';
+import { taskPath } from './tasks/upid.ts';
 
 const linesPerCall = 1_000;
 /** Of a longer log the end is reported: that is where a task says why it failed. */
@@ -38,7 +38,7 @@ export async function readTaskLog(cluster: IntentCluster, upid: string, clock: C
       readAtMostMs,
     );
   });
-  const path = `/nodes/${encodeURIComponent(nodeOfUpid(upid) ?? '')}/tasks/${encodeURIComponent(upid)}`;
+  const path = taskPath(upid);
   try {
     // The state is read first: what is reported as ended has its whole log reported as well.
     return await Promise.race([late, read(cluster, upid, path, clock)]);

@@ -14,6 +14,7 @@ import type { IntentActor } from '../intent/intentActor.ts';
 import { IntentRefusal } from '../intent/intentRefusal.ts';
 import type { IntentService } from '../intent/intentService.ts';
 import { asNetBoxMeans } from '../intent/netBoxWish.ts';
+import { defaultConcurrency } from '../intent/operate/concurrency.ts';
 import { diffsHash } from '../intent/plan/planHash.ts';
 import type { PluginChanges } from '../plugin/changes/pluginChanges.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
@@ -117,7 +118,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       const started = await intent.operate.start(intent.chooseCluster(body), actorOf(request), {
         runUuid: body.run_uuid,
         steps: body.steps,
-        atOnce: body.at_once ?? 1,
+        atOnce: body.at_once ?? defaultConcurrency(body.steps),
       });
       if (started.run.state === 'running') reply.code(202);
       return toWireRun(started);

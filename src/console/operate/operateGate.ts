@@ -2,9 +2,9 @@ import { plainText } from '../../base/text.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { GuestVerbDeclaration } from '../../contract/operate/guest/guestVerb.ts';
 import { declarationOf, type GuestVerb } from '../../contract/operate/guest/guestVerbs.ts';
 import { type HaResourceVerb, haResourceVerbNames } from '../../contract/operate/haVerbNames.ts';
+import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
 import type { Rights } from './rights.ts';
 
 /** Why something cannot be done now. `unfit`: it makes no sense for what it would be done to, and waiting does not help. */
@@ -14,6 +14,7 @@ export type OffReason =
   | 'noQuorum'
   | 'nodeLost'
   | 'inError'
+  | 'haDisarmed'
   | 'locked'
   | 'unfit';
 
@@ -84,19 +85,11 @@ export function guestRefusal(verb: GuestRowVerb, guest: Guest): string | null {
 }
 
 /** Where a guest is: its cluster, and whether its node is out of reach. */
-export interface GuestPlace extends Pick<Cluster, 'quorum'> {
+export interface GuestPlace extends Pick<Cluster, 'quorum'>, Partial<Pick<Cluster, 'fencing'>> {
   readonly isNodeLost: boolean;
 }
 
 export const noQuorum: OperateRefusal = refusal('noQuorum', 'The cluster has no quorum.');
-
-/** What HA does without asking the node of a guest. */
-const withoutNode: ReadonlySet<GuestRowVerb> = new Set([
-  'add_to_ha',
-  'remove_from_ha',
-  'set_ha_state',
-  'change_ha_resource',
-]);
 
 /** Why a verb cannot work on a guest now; `null` when it may, or when only the server can tell. */
 export function guestOff(
@@ -117,28 +110,36 @@ export function guestOff(
 export function guestHindrance(
   verb: GuestRowVerb,
   guest: Guest,
-  { quorum, isNodeLost }: GuestPlace,
+  { quorum, fencing, isNodeLost }: GuestPlace,
 ): OperateRefusal | null {
   const unfit = guestRefusal(verb, guest);
   if (unfit !== null) return refusal('unfit', `It ${unfit}.`);
   const { lock, haManaged, haState } = guest;
-  if (isNodeLost && !withoutNode.has(verb)) return refusal('nodeLost', 'Its node is lost.');
-  const { needsQuorum, isRefusedInHaError, despiteLock } = isHaVerb(verb)
-    ? haOrder(verb)
-    : declarationOf(verb);
-  const needs = needsQuorum === undefined || (needsQuorum === 'ofHa' && haManaged === 'managed');
-  if (quorum.state === 'notQuorate' && needs) return noQuorum;
-  if (haState === 'error' && isRefusedInHaError === true)
-    return refusal('inError', 'HA has it in error. Recover it first.');
-  return lock === null || despiteLock === 'any' || despiteLock === lock
-    ? null
-    : refusal('locked', `It is locked (${plainText(lock, 40)}).`);
+  const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
+  const blocker = operationBlocker(verb, {
+    isQuorate: quorum.state === 'notQuorate' ? false : null,
+    disarmed: isDisarmed ? { state: fencing.state, mode: fencing.resourceMode } : null,
+    guest: {
+      offlineNode: isNodeLost ? (guest.node ?? '') : null,
+      lock,
+      isHaManaged: haManaged === 'managed',
+      haState,
+    },
+  });
+  return blocker === null ? null : refusalFor(blocker);
 }
 
-type Hindrances = Pick<GuestVerbDeclaration, 'needsQuorum' | 'isRefusedInHaError' | 'despiteLock'>;
-
-/** What holds for orders to HA, as the others declare it. They are no task of the guest, so that a lock does not matter. */
-function haOrder(verb: HaResourceVerb): Hindrances {
-  const isMove = verb === 'migrate_with_ha' || verb === 'relocate_with_ha';
-  return { despiteLock: 'any', ...(isMove ? { isRefusedInHaError: true } : {}) };
+function refusalFor(blocker: OperationBlocker): OperateRefusal {
+  switch (blocker.code) {
+    case 'no_quorum':
+      return noQuorum;
+    case 'node_offline':
+      return refusal('nodeLost', 'Its node is lost.');
+    case 'ha_error':
+      return refusal('inError', 'HA has it in error. Recover it first.');
+    case 'ha_disarmed':
+      return refusal('haDisarmed', `HA is ${blocker.state}. Arm it first.`);
+    case 'guest_locked':
+      return refusal('locked', `It is locked (${plainText(blocker.lock, 40)}).`);
+  }
 }

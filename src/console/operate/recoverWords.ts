@@ -10,11 +10,15 @@ import { nameText, resourceLabel } from '../tree/rowWords.ts';
 const linesShown = 5;
 const guestsShown = 8;
 
+/** These tasks only pass a request to HA. They fail because of the error state, so they are never its cause. */
+const haRequests: ReadonlySet<string> = new Set(['hastart', 'hastop', 'hamigrate']);
+
 /** The newest task of a guest that failed, which is why HA gave up; `null` when none is reported. */
 export function failedTask(tasks: readonly GuestTask[]): GuestTask | null {
   return (
     [...tasks]
       .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))
+      .filter(({ type }) => !haRequests.has(type))
       .find(({ status }) => status !== null && status !== 'OK' && !status.startsWith('WARNINGS')) ?? null
   );
 }

@@ -40,7 +40,11 @@ export function gateOf(model: FleetModel, id: string): Gate {
     model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : missingGuest(resource));
   if (guest === null) return () => ha;
   const closed = operateRefusal(rights, record.key);
-  const place = { quorum: record.quorum, isNodeLost: model.isLost(entry.id, guest.node) };
+  const place = {
+    quorum: record.quorum,
+    fencing: record.fencing,
+    isNodeLost: model.isLost(entry.id, guest.node),
+  };
   return (order) => {
     if (isGuestVerb(order)) return closed ?? guestHindrance(order, guest, place);
     if (isHaVerb(order)) return ha ?? guestHindrance(order, guest, place);

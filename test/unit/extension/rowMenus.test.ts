@@ -163,7 +163,7 @@ describe('the menu of a row shows what cannot be done now, and lets nobody press
 
   it('without quorum, but for what works then', () => {
     const without = guest({}, { quorum: { state: 'notQuorate' } });
-    assert.match(without, /^migrate snapshot .*add_to_ha.*: off\.noQuorum$/);
+    assert.match(without, /^reboot migrate snapshot .*add_to_ha.*: off\.noQuorum$/);
     assert.doesNotMatch(without, /shutdown/);
   });
 

@@ -1,8 +1,8 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveTaskLogLine } from '../../../pve/tasks.ts';
 import { parsePveRows } from '../../../pve/values.ts';
-import { nodeOfUpid } from '../apply/followTask.ts';
 import type { ClusterApi } from '../intentCluster.ts';
+import { taskPath } from '../tasks/upid.ts';
 
 /** A destroy writes a few lines for each disk. */
 const logLines = 1_000;
@@ -12,11 +12,8 @@ const logLines = 1_000;
  * task ends with `OK`. `null` when the log cannot be read.
  */
 export async function notRemoved(api: ClusterApi, upid: string): Promise<readonly string[] | null> {
-  const node = encodeURIComponent(nodeOfUpid(upid) ?? '');
   try {
-    const data = await api.get(
-      `/nodes/${node}/tasks/${encodeURIComponent(upid)}/log?start=0&limit=${logLines}`,
-    );
+    const data = await api.get(`${taskPath(upid)}/log?start=0&limit=${logLines}`);
     if (!Array.isArray(data)) return null;
     return parsePveRows(pveTaskLogLine, data).rows.flatMap(
       ({ t }) => /Could not remove disk '([^']+)'/i.exec(t ?? '')?.[1] ?? [],

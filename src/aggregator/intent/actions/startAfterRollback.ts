@@ -1,9 +1,9 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { pveTaskStatus } from '../../../pve/tasks.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { failedHaTask, haTaskOf } from '../operate/haTasks.ts';
-import { type OperatedGuest, readOperatedGuest } from '../operate/operatedGuest.ts';
+import { failedHaTask } from '../operate/haTasks.ts';
+import { readOperatedGuest } from '../operate/operatedGuest.ts';
+import { listRunningTasks } from '../tasks/listTasks.ts';
 import type { GoodEnd } from './guardedAction.ts';
 
 /** Seconds after which a start begins no more: HA does so some rounds later. One that has begun is waited for. */
@@ -31,19 +31,13 @@ export async function leftAfterStart(
     const failed = await failedHaTask(api, guest, startTasks, sinceSentS);
     // HA tries again by itself.
     if (!isLate && (failed === null || guest.isManaged !== false)) return null;
-    if (failed === null && (await isStarting(guest, sinceSentS, api))) return null;
+    if (failed === null && (await listRunningTasks(api, { ...guest, types: startTasks })).length > 0)
+      return null;
     return [notRunning(record, guest.state), ...(failed === null ? [] : [failed.message])];
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return isLate ? [`It ran before, and whether it runs again cannot be read: ${error.message}.`] : null;
   }
-}
-
-async function isStarting(guest: OperatedGuest, sinceSentS: number, api: ClusterApi): Promise<boolean> {
-  const upid = await haTaskOf(api, guest, startTasks, sinceSentS);
-  if (upid === null) return false;
-  const path = `/nodes/${encodeURIComponent(guest.node)}/tasks/${encodeURIComponent(upid)}/status`;
-  return pveTaskStatus.safeParse(await api.get(path)).data?.status === 'running';
 }
 
 /** How a guest is that does not run after its rollback. */

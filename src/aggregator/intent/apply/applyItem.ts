@@ -8,6 +8,7 @@ import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
 import { makePlan, type PlannedChange, seenOf } from '../plan/makePlan.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { toAnnouncedText } from './announcedChange.ts';
 import { makeCalls } from './applyCalls.ts';
 import { doJournaled, endItem } from './journaledItem.ts';
@@ -23,8 +24,7 @@ export interface ApplyItemOptions extends RunControl {
   readonly settings: ReadIntentSettings;
   readonly deletions: DeletionService;
   readonly clock: Clock;
-  readonly taskPauseMs: number;
-  readonly taskPatienceMs: number;
+  readonly taskRunner: TaskRunner;
   /** What the plan saw of this change; `null` for a run that is not bound to one. */
   readonly seen: string | null;
 }
@@ -101,15 +101,9 @@ export async function applyItem(
   };
   const settled = now.prepared.settled ?? diff;
   item = { ...item, options_json: toAnnouncedText(settled, now.prepared.calls) };
+  const { cluster, isStopped, taskRunner } = options;
   return doJournaled(item, deed, options, (onTask) =>
-    makeCalls(settled, now.prepared.calls, {
-      api: options.cluster.api,
-      clock,
-      pauseMs: options.taskPauseMs,
-      patienceMs: options.taskPatienceMs,
-      isStopped: options.isStopped,
-      onTask,
-    }),
+    makeCalls(settled, now.prepared.calls, taskRunner, { cluster, isStopped, onTask }),
   );
 }
 

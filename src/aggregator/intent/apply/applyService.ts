@@ -14,6 +14,7 @@ import { IntentRefusal } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { makePlan, type Plan, seenOf } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyItem } from './applyItem.ts';
 import { queuedItem } from './queuedItem.ts';
 import type { RunEngine } from './runEngine.ts';
@@ -25,10 +26,7 @@ export interface ApplyServiceOptions {
   readonly deletions: DeletionService;
   readonly clock: Clock;
   readonly runs: RunEngine;
-  /** Pause between looks at a task, milliseconds. */
-  readonly taskPauseMs: number;
-  /** How long a task may be out of sight before its end counts as unknown, milliseconds. */
-  readonly taskPatienceMs: number;
+  readonly taskRunner: TaskRunner;
 }
 
 export interface ApplyCommand {

@@ -1,72 +1,86 @@
-import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
+import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
 import type { AnnouncedChange } from './announcedChange.ts';
-import { afterCreation, type CallsOptions, endOfCreation, lookUpTask, watchChange } from './applyCalls.ts';
+import { afterCreation } from './applyCalls.ts';
+import { creationJob, readSettings } from './changeJobs.ts';
 import { changeEnd } from './changeOutcome.ts';
-import { settleMs } from './findTask.ts';
 
 const stopped = 'The server stopped while this was under way';
 
 /**
- * How a change ended whose process died after it was announced: by its task where there is one, and by the guest as it is now.
- * Sends nothing, so a new guest whose settings were to follow stays without them.
+ * Determines the result of a change whose process died after recording it, from its task and the guest's current state. Sends
+ * nothing, so a new guest whose settings were to follow stays without them.
  */
 export async function endOfInterrupted(
   announced: AnnouncedChange,
-  { upid: known, started_at_ms: startedMs }: Pick<RunItemRecord, 'upid' | 'started_at_ms'>,
-  options: CallsOptions,
+  { upid, started_at_ms: startedMs }: Pick<RunItemRecord, 'upid' | 'started_at_ms'>,
+  taskRunner: TaskRunner,
+  context: TaskContext,
 ): Promise<ChangeEnd> {
   const { diff, path, keys, hidden } = announced;
-  // Nobody waits at the screen, and it may take minutes.
-  const slowly = { ...options, pauseMs: options.pauseMs * 5 };
-  if (path === null) return endOfSettings(announced, slowly, settleMs);
-  const { clock } = options;
-  const lost = { diff, path, sentMs: startedMs ?? clock.now() };
-  const upid = known ?? (await lookUpTask(slowly, lost, Math.ceil(settleMs / slowly.pauseMs)));
-  if (upid === null) return endWithoutTask(diff, options);
-  let looks = 0;
-  const made = await endOfCreation(diff, upid, known === null, {
-    ...options,
-    onTask: (...task) => {
-      looks += 1;
-      return options.onTask(...task);
+  const { api } = context.cluster;
+  const interrupted = {
+    state: 'interrupted',
+    reason: 'the server stopped',
+    sent: { sentMs: startedMs ?? 0, earlierTasks: null },
+  } as const;
+  const settings = async (mayBeSent: boolean): Promise<ChangeEnd> => {
+    if (keys.length === 0)
+      return interruptedUnknown(`${hidden.join(', ')} cannot be compared: it may hold a secret`);
+    const job: TaskJob<ChangeEnd> = {
+      task: null,
+      searchMs: mayBeSent ? undefined : 0,
+      // The search has already waited for the guest.
+      timeoutMs: mayBeSent ? 0 : undefined,
+      isEffectVisible: async () => (await readSettings(api, diff, keys, null)).missing.length === 0,
+      async verify() {
+        const end = await readSettings(api, diff, keys, null);
+        return end.missing.length === keys.length
+          ? notDone(`guest ${diff.payload.vmid} has none of it (${keys.join(', ')}). Nothing was changed`)
+          : changeEnd(end, null);
+      },
+      unverified: () => interruptedUnknown(`guest ${diff.payload.vmid} cannot be read`),
+    };
+    // The settings may have been sent long after the step began, so the search starts now.
+    const sent = { sentMs: Number.POSITIVE_INFINITY, earlierTasks: null };
+    return taskRunner.finish(job, { ...interrupted, sent }, context);
+  };
+  if (path === null) return settings(true);
+
+  const { vmid } = diff.payload;
+  const creation = creationJob(api, diff, path);
+  let hasTask = upid !== null;
+  let wasRunning = false;
+  const made = await taskRunner.finish<ChangeEnd>(
+    {
+      ...creation,
+      async verify(call, waiting) {
+        if (hasTask) return creation.verify(call, waiting);
+        return (await isNumberFree(api, vmid))
+          ? notDone(`nobody has VMID ${vmid}. No guest was made`)
+          : interruptedUnknown(
+              `there is a guest ${vmid}, and no task can be identified as the one that made it`,
+            );
+      },
+      unverified: (_call, reason) =>
+        interruptedUnknown(`whether there is a guest ${vmid} cannot be read: ${reason}`),
     },
-  });
+    upid === null ? interrupted : { state: 'accepted', upid, isAdopted: false },
+    {
+      ...context,
+      onTask(...task) {
+        wasRunning = hasTask;
+        hasTask = true;
+        return context.onTask(...task);
+      },
+    },
+  );
   if (made.status !== 'succeeded' || keys.length + hidden.length === 0) return made;
   // The settings are sent after the task, so a server that died during the task did not send them.
-  const settings = await endOfSettings(announced, slowly, looks > 1 ? 0 : settleMs);
-  return afterCreation(made, settings);
-}
-
-async function endOfSettings(
-  { diff, keys, hidden }: AnnouncedChange,
-  options: CallsOptions,
-  atMostMs: number,
-): Promise<ChangeEnd> {
-  if (keys.length === 0)
-    return interruptedUnknown(`${hidden.join(', ')} cannot be compared: it may hold a secret`);
-  const end = await watchChange(diff, keys, null, options, atMostMs);
-  if (end === null) return interruptedUnknown(`guest ${diff.payload.vmid} cannot be read`);
-  return end.missing.length === keys.length
-    ? notDone(`guest ${diff.payload.vmid} has none of it (${keys.join(', ')}). Nothing was changed`)
-    : changeEnd(end, null);
-}
-
-async function endWithoutTask(
-  { payload }: AnnouncedChange['diff'],
-  { api }: CallsOptions,
-): Promise<ChangeEnd> {
-  const { vmid } = payload;
-  try {
-    return (await isNumberFree(api, vmid))
-      ? notDone(`nobody has VMID ${vmid}. No guest was made`)
-      : interruptedUnknown(`there is a guest ${vmid}, and no task can be identified as the one that made it`);
-  } catch (error) {
-    if (!(error instanceof HttpFailure)) throw error;
-    return interruptedUnknown(`whether there is a guest ${vmid} cannot be read: ${error.message}`);
-  }
+  return afterCreation(made, await settings(!wasRunning));
 }
 
 function notDone(what: string): ChangeEnd {

@@ -44,10 +44,20 @@ export function endItem(
   };
 }
 
+const journalResults: Readonly<Partial<Record<RunItemRecord['status'], AuditCompletion['result']>>> = {
+  succeeded: 'succeeded',
+  failed: 'failed',
+  cancelled: 'failed',
+  skipped: 'skipped',
+};
+
 /** What the journal says of an item that ended. */
 export function completionOf({ status, upid, outcome, message }: RunItemRecord): AuditCompletion {
-  const result = status === 'failed' || status === 'succeeded' ? status : 'outcome_unknown';
-  return { result, message, outcome: { upid, outcome, message } };
+  return {
+    result: journalResults[status] ?? 'outcome_unknown',
+    message,
+    outcome: { upid, outcome, message },
+  };
 }
 
 /** Does what changes Proxmox for an item: written down before, and completed after. Without the first nothing is sent. */
@@ -55,7 +65,7 @@ export async function doJournaled(
   begun: RunItemRecord,
   { details, ...deed }: ItemDeed,
   options: JournaledItemOptions,
-  work: (onTask: OnTask) => Promise<ChangeEnd>,
+  work: (onTask: OnTask, update: (patch: Partial<RunItemRecord>) => Promise<void>) => Promise<ChangeEnd>,
 ): Promise<RunItemRecord> {
   const { journal, actor, cluster, runUuid, clock, patiently, save } = options;
   let entry: string;
@@ -80,11 +90,14 @@ export async function doJournaled(
   }
   let item: RunItemRecord = { ...begun, audit_entry_id: entry };
   await save(item);
-  const { status, reason, message, outcome } = await work(async (upid, progress) => {
-    if (item.upid === upid && item.progress === progress) return;
-    item = { ...item, upid, progress };
-    await save(item);
-  });
+  const update = (patch: Partial<RunItemRecord>): Promise<void> => {
+    item = { ...item, ...patch };
+    return save(item);
+  };
+  const onTask: OnTask = async (upid, progress) => {
+    if (item.upid !== upid || item.progress !== progress) await update({ upid, progress });
+  };
+  const { status, reason, message, outcome } = await work(onTask, update);
   const ended = { ...endItem(item, clock, status, reason, message), outcome };
   try {
     await patiently(() => journal.complete(entry, completionOf(ended)));

@@ -1,13 +1,12 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { pveTaskLogLine } from '../../../pve/tasks.ts';
-import { parsePveRows } from '../../../pve/values.ts';
 import { wantedName } from '../guest/guestParams.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
-import { findTasks } from './findTask.ts';
+import { identifyCloneTask } from '../tasks/cloneTask.ts';
+import type { TaskQuery } from '../tasks/listTasks.ts';
 
 /*
  * Whose a guest is when the answer to its creation was lost. The task of a clone bears the number of the template, so
@@ -15,52 +14,30 @@ import { findTasks } from './findTask.ts';
  * taken a moment before. A guest that is not surely ours is never called ours, and nothing is ever written to it.
  */
 
-/** Task types that a creation starts. */
-const creationTasks: Readonly<Record<'qemu' | 'lxc', readonly string[]>> = {
-  qemu: ['qmcreate', 'qmclone'],
-  lxc: ['vzcreate', 'vzclone'],
-};
-
-/** Lines of a task's log that are read; it names the volumes it makes at its beginning. */
-const logLines = 200;
-
-export interface LostCreation {
-  readonly diff: ReadDiff;
-  /** Of the call whose answer was lost. */
-  readonly path: string;
-  /** When it was sent, by our clock, milliseconds. */
-  readonly sentMs: number;
+/** Returns the task that a creation call starts. The task of a clone carries the VMID of the template. */
+export function creationTask(diff: ReadDiff, path: string): TaskQuery {
+  const template = templateOf(path);
+  return {
+    node: decodeURIComponent(path.split('/')[2] ?? ''),
+    vmid: template ?? diff.payload.vmid,
+    types: [`${diff.kind === 'qemu' ? 'qm' : 'vz'}${template === null ? 'create' : 'clone'}`],
+  };
 }
 
-/**
- * The task that a creation whose answer was lost started; `null` when none can be told to be it. Rejects with
- * `HttpFailure` when tasks cannot be read.
- */
-export async function findCreationTask(
+function templateOf(path: string): number | null {
+  const vmid = /\/(\d+)\/clone$/.exec(path)?.[1];
+  return vmid === undefined ? null : Number(vmid);
+}
+
+/** Picks the task of a creation among the candidates; `null` if none can be identified. Rejects with `HttpFailure`. */
+export async function identifyCreationTask(
   api: ClusterApi,
-  { diff, path, sentMs }: LostCreation,
-  nowMs: number,
+  diff: ReadDiff,
+  path: string,
+  upids: readonly string[],
 ): Promise<string | null> {
-  const node = /^\/nodes\/([^/]+)\//.exec(path)?.[1];
-  if (node === undefined) return null;
-  const template = /\/(\d+)\/clone$/.exec(path)?.[1];
-  const call = {
-    node: decodeURIComponent(node),
-    vmid: Number(template ?? diff.payload.vmid),
-    types: creationTasks[diff.kind].filter((type) =>
-      type.endsWith(template === undefined ? 'create' : 'clone'),
-    ),
-    sentMs,
-  };
-  const { upids } = await findTasks(api, call, nowMs);
-  const [first, ...others] = upids;
-  if (first === undefined) return null;
-  if (template === undefined) return others.length === 0 ? first : null;
-  const named: string[] = [];
-  for (const upid of upids) if (await namesNumber(api, call.node, upid, diff.payload.vmid)) named.push(upid);
-  if (named.length > 0) return named.length === 1 ? (named[0] ?? null) : null;
-  // Some storages name no volume in the log. A lone clone that runs while our number is being made is ours.
-  return others.length === 0 && (await isBeingMade(api, diff)) ? first : null;
+  if (templateOf(path) === null) return upids.length === 1 ? (upids[0] ?? null) : null;
+  return identifyCloneTask(api, { ...diff.payload, kind: diff.kind }, upids);
 }
 
 /** What stands in the way of taking the guest that was made for ours; `null` when it is ours. */
@@ -119,26 +96,5 @@ export async function leftOfCreation(
       'error',
       `Proxmox: ${why}. Whether something is left of guest ${vmid} could not be read: ${error.message}. Look at it on ${node} before you try again.`,
     );
-  }
-}
-
-/** Whether a task's log names the number: in a volume such as `vm-140-disk-0`, or by itself. */
-async function namesNumber(api: ClusterApi, node: string, upid: string, vmid: number): Promise<boolean> {
-  const path = `/nodes/${encodeURIComponent(node)}/tasks/${encodeURIComponent(upid)}/log?start=0&limit=${logLines}`;
-  const data = await api.get(path);
-  const number = new RegExp(`\\b(?:vm|subvol|basevol|base)-${vmid}-|\\bID ${vmid}\\b|\\bto ${vmid}\\b`);
-  return parsePveRows(pveTaskLogLine, Array.isArray(data) ? data : []).rows.some(({ t }) =>
-    number.test(t ?? ''),
-  );
-}
-
-/** Whether a guest of our number is locked by its making: it was free right before the call was sent. */
-async function isBeingMade(api: ClusterApi, { kind, payload }: ReadDiff): Promise<boolean> {
-  try {
-    const { values } = await readGuestConfig(api, payload.node, kind, payload.vmid);
-    return values.lock === (kind === 'qemu' ? 'clone' : 'create');
-  } catch (error) {
-    if (error instanceof HttpFailure) return false;
-    throw error;
   }
 }

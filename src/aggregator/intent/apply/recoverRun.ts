@@ -7,6 +7,7 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { OwnRun, RunItemRecord, RunRecord } from '../../store/runRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { readAnnounced } from './announcedChange.ts';
 import { endOfInterrupted, interruptedUnknown } from './interruptedChange.ts';
 import { completionOf, endItem } from './journaledItem.ts';
@@ -21,8 +22,7 @@ export interface RecoverRunOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly owner: string;
-  readonly taskPauseMs: number;
-  readonly taskPatienceMs: number;
+  readonly taskRunner: TaskRunner;
   /** How a verb ended that was announced; `null` for what is none. */
   readonly endOfVerb: (
     item: RunItemRecord,
@@ -140,15 +140,12 @@ async function endOf(
     now = { ...now, upid, progress };
     await save(now);
   };
-  const { isStopped, taskPauseMs: pauseMs, taskPatienceMs: patienceMs } = options;
+  const { isStopped, taskRunner } = options;
   const announced = readAnnounced(item);
   const end =
     announced === null
       ? await options.endOfVerb(item, cluster, { isStopped, onTask })
-      : await endOfInterrupted(announced, item, {
-          ...{ api: cluster.api, clock, pauseMs, patienceMs },
-          ...{ isStopped, onTask },
-        });
+      : await endOfInterrupted(announced, item, taskRunner, { cluster, isStopped, onTask });
   if (end === null) return unknown('what it was to do was not written down');
   return endedWith(end);
 }

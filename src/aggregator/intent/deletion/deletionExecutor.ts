@@ -2,23 +2,22 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
-import { HttpFailure } from '../../../http/httpFailure.ts';
-import { mayHaveHappened, mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStep, DeletionStore } from '../../store/deletionRepository.ts';
 import { actionOf } from '../actions/guardedActions.ts';
-import { nodeOfUpid } from '../apply/followTask.ts';
 import type { IntentActor, MayAct } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
+import type { Dispatch } from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { decidePermission, hasApproval, mayExecute } from './allowances.ts';
 import type { DeletionService, JournalActor } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { lookBeforeOrder, passesByItself } from './lastLook.ts';
-import { OrderFollower } from './orderFollower.ts';
 import { orderTakenBack } from './orderTakenBack.ts';
 import { requireTarget } from './requestGuards.ts';
+import { RequestTakenOver, RequestTask } from './requestTask.ts';
 import { byItself, takenBy } from './stepTaker.ts';
 
 export interface DeletionExecutorOptions {
@@ -32,7 +31,7 @@ export interface DeletionExecutorOptions {
   /** Names this process among those that share the store. */
   readonly owner: string;
   readonly leaseMs: number;
-  readonly taskPauseMs: number;
+  readonly taskRunner: TaskRunner;
 }
 
 /** A request about to be sent, and its guest at the last look. */
@@ -60,14 +59,13 @@ const orderStandsMs = 15 * 60_000;
  */
 export class DeletionExecutor {
   readonly #options: DeletionExecutorOptions;
-  readonly #follower: OrderFollower;
   readonly #running = new Map<number, Promise<void>>();
   /** Requests between their claim and Proxmox's answer. */
   readonly #sending = new Set<number>();
+  #isDisposed = false;
 
   constructor(options: DeletionExecutorOptions) {
     this.#options = options;
-    this.#follower = new OrderFollower(options);
   }
 
   /** Gives the order and answers with its job once Proxmox took it. Its end is seen in the request. */
@@ -199,12 +197,14 @@ export class DeletionExecutor {
     });
     if (record === null) return;
     if (record.destroy_sent_at_ms === null) return this.#takeUp(record);
-    const cluster = requests.clusterOf(record);
+    const task = this.#taskOf(record, requests.clusterOf(record));
     this.#keep(
       record,
-      record.upid === null
-        ? this.#follower.lookUp(record, cluster, 'the server stopped before it got the answer')
-        : this.#follower.follow(record, cluster, record.upid),
+      task.finish(
+        record.upid === null
+          ? task.unconfirmed('the server stopped before it got the answer')
+          : { state: 'accepted', upid: record.upid, isAdopted: false },
+      ),
     );
     await this.settled(record.id);
   }
@@ -216,7 +216,7 @@ export class DeletionExecutor {
 
   /** Stops following; what Proxmox was asked goes on there and is taken up again after the next start. */
   async dispose(): Promise<void> {
-    this.#follower.stop();
+    this.#isDisposed = true;
     await Promise.all(this.#running.values());
   }
 
@@ -296,40 +296,30 @@ export class DeletionExecutor {
 
   async #send({ record, live }: Announced, cluster: IntentCluster): Promise<DeletionRecord> {
     const action = actionOf(record);
-    let answer: unknown;
+    const task = this.#taskOf(record, cluster);
+    let dispatch: Dispatch;
     try {
-      answer = await action.send(record, live, cluster);
+      dispatch = await task.dispatch(() => action.send(record, live, cluster));
     } catch (error) {
-      const failure = error instanceof HttpFailure ? error : null;
-      const why = failure?.message ?? 'unexpected failure';
-      const isRefusal =
-        failure !== null &&
-        !mayHaveHappened(failure) &&
-        (!mayHaveStartedTask(failure) || (await this.#follower.hasNotBegun(record, cluster)));
-      if (isRefusal) {
-        await this.#follower.takeBack(record, `Proxmox refused: ${why}. Nothing was ${action.done}.`);
-        throw new IntentRefusal(
-          502,
-          'proxmox_error',
-          `${record.cluster}: guest ${record.vmid} was not ${action.done}. Proxmox: ${why}. The request stays approved.`,
-        );
-      }
-      this.#keep(record, this.#follower.lookUp(record, cluster, why));
-      return record;
+      if (error instanceof RequestTakenOver) return this.#options.requests.find(record.id);
+      throw error;
     }
-    const upid = typeof answer === 'string' && nodeOfUpid(answer) !== null ? answer : null;
-    if (upid === null) {
-      this.#keep(record, this.#follower.lookUp(record, cluster, 'Proxmox named no task'));
-      return record;
+    if (dispatch.state === 'refused') {
+      const reason = dispatch.failure.message;
+      await task.leaveApproved(`Proxmox refused: ${reason}. Nothing was ${action.done}.`);
+      throw new IntentRefusal(
+        502,
+        'proxmox_error',
+        `${record.cluster}: guest ${record.vmid} was not ${action.done}. Proxmox: ${reason}. The request stays approved.`,
+      );
     }
-    const started = await this.#options.store.change(record, {
-      upid,
-      lease_expires_at_ms: this.#options.clock.now() + this.#options.leaseMs,
-    });
-    // Whoever took the request over meanwhile finds the task as well, so its record is the answer.
-    if (started === null) return this.#options.requests.find(record.id);
-    this.#keep(started, this.#follower.follow(started, cluster, upid));
-    return started;
+    const sent = task.record;
+    this.#keep(sent, task.finish(dispatch));
+    return sent;
+  }
+
+  #taskOf(record: DeletionRecord, cluster: IntentCluster): RequestTask {
+    return new RequestTask(record, cluster, { ...this.#options, isStopped: () => this.#isDisposed });
   }
 
   /** Names this piece of work, so that it is told from an earlier one of the same process. */

@@ -1,20 +1,18 @@
 import type { GuestCall, GuestVerbDeclaration } from '../../../contract/operate/guest/guestVerb.ts';
 import type { OptionsOf, VerbTakes } from '../../../contract/operate/verbOption.ts';
-import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { guestPath } from '../intentCluster.ts';
 import { guests, type OperatedGuest } from './operatedGuest.ts';
 import type { VerbCall } from './sendVerb.ts';
-import type { Verb, VerbObstacle } from './verb.ts';
+import type { CallContext, Verb, VerbObstacle } from './verb.ts';
 
 /** What a call carries. */
 type Carried<Parameter extends string> = Readonly<Partial<Record<Parameter, string | number>>>;
 
 /** What the declaration of a verb leaves open, because somebody has to look at the cluster for it. */
 export interface GuestConduct<Options, Parameter extends string>
-  extends Partial<
-    Pick<Verb<OperatedGuest, Options>, 'isSo' | 'obstacle' | 'isNoted' | 'isUnderWay' | 'wayOut' | 'choices'>
-  > {
+  extends Partial<Omit<Verb<OperatedGuest, Options>, 'on' | 'done' | 'already' | 'taskTypes' | 'call'>> {
   /** What the call carries besides. Rejects with `HttpFailure` when it has to ask first and gets no answer. */
-  more?(guest: OperatedGuest, options: Options, api: ClusterApi): Promise<Carried<Parameter>>;
+  more?(guest: OperatedGuest, options: Options, context: CallContext): Promise<Carried<Parameter>>;
 }
 
 /**
@@ -25,44 +23,43 @@ export function guestVerb<Takes extends VerbTakes, Parameter extends string>(
   declared: GuestVerbDeclaration<Takes, Parameter>,
   { more, ...conduct }: GuestConduct<OptionsOf<Takes>, Parameter> = {},
 ): Verb<OperatedGuest, OptionsOf<Takes>> {
-  const { call, lock, isCancellable = false } = declared;
+  const { call, isCancellable = false } = declared;
   return {
     on: guests,
     done: (options) => declared.done(options),
     ...(declared.already === undefined ? {} : { already: declared.already }),
     taskTypes: call.tasks,
     isCancellable,
-    wayOut: (guest) =>
-      lock !== undefined && guest.lock === lock
-        ? 'Read the log of its task, then unlock the guest in Proxmox before you try again.'
-        : null,
+    wayOut: (guest) => leftLocked(declared, guest),
     isJudgedByTask: conduct.isSo === undefined,
     isSo: () => false,
     obstacle: (guest) => misfit(declared, guest),
-    call: async (guest, options, api) => callFor(call, guest, options, await more?.(guest, options, api)),
+    call: async (guest, options, context) =>
+      callFor(call, guest, options, await more?.(guest, options, context)),
     ...conduct,
   };
 }
 
-/** Why a verb makes no sense for a guest as it is, or has to wait; `null` when it may be tried. */
+/** What to do about a guest that a failed operation left locked; `null` if it did not. */
+export function leftLocked({ lock }: GuestVerbDeclaration, guest: OperatedGuest): string | null {
+  return lock !== undefined && guest.lock === lock
+    ? 'Read the log of its task, then unlock the guest in Proxmox before you try again.'
+    : null;
+}
+
+/** Why a verb makes no sense for a guest as it is; `null` when it may be tried. */
 export function misfit(
-  { notForContainers, isForTemplates, from, notFrom, despiteLock }: GuestVerbDeclaration,
+  { notForContainers, isForTemplates, from, notFrom }: GuestVerbDeclaration,
   guest: OperatedGuest,
 ): VerbObstacle | null {
-  const { kind, vmid, isTemplate, status, lock } = guest;
+  const { kind, vmid, isTemplate, status } = guest;
   if (kind === 'lxc' && notForContainers !== undefined)
     return { code: 'not_for_containers', message: notForContainers };
   if (isTemplate && isForTemplates !== true)
     return { code: 'guest_is_template', message: `Guest ${vmid} is a template.` };
   const isFit =
     status === null || ((from?.includes(status) ?? true) && !(notFrom?.includes(status) ?? false));
-  if (!isFit) return { code: 'guest_state', message: `Guest ${vmid} is ${status}.` };
-  return lock === null || despiteLock === 'any' || despiteLock === lock
-    ? null
-    : {
-        code: 'guest_locked',
-        message: `Guest ${vmid} is locked (${lock}). Wait until that has ended, or unlock it in Proxmox.`,
-      };
+  return isFit ? null : { code: 'guest_state', message: `Guest ${vmid} is ${status}.` };
 }
 
 function callFor<Takes, Parameter extends string>(

@@ -1,19 +1,19 @@
+import type { OperationConditions } from '../../../contract/operate/preconditions.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type PveHaStatusRow, pveHaStatusRow } from '../../../pve/haStatus.ts';
 import { parsePveRows } from '../../../pve/values.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import type { VerbObstacle } from './verb.ts';
 
 /** What HA says of itself and of its resources at this moment. */
 export interface HaSight {
-  /** `null` when not reported. */
-  readonly isQuorate: boolean | null;
   /** `armed`, `standby`, `disarming` or `disarmed`; `null` on versions that cannot be disarmed. */
   readonly arming: string | null;
   /** What it does with guests while it is disarmed: `freeze` or `ignore`. */
   readonly disarmMode: string | null;
   /** Rows of resources by their ids. */
   readonly services: ReadonlyMap<string, PveHaStatusRow>;
+  /** When the LRM of each node last finished a round, by its own clock. */
+  readonly lrmTimes: ReadonlyMap<string | null, number | null>;
 }
 
 /** Asks HA how it is. Rejects with `HttpFailure`. */
@@ -26,34 +26,21 @@ export async function readHaSight(api: ClusterApi): Promise<HaSight> {
       'the status of HA has another form than expected',
     );
   const { rows } = parsePveRows(pveHaStatusRow, reported);
-  const ofType = (type: string): PveHaStatusRow | undefined => rows.find((row) => row.type === type);
-  const fencing = ofType('fencing');
+  const fencing = rows.find((row) => row.type === 'fencing');
   return {
-    isQuorate: ofType('quorum')?.quorate ?? null,
     arming: fencing?.['armed-state'] ?? null,
     disarmMode: fencing?.resource_mode ?? null,
+    lrmTimes: new Map(rows.flatMap((row) => (row.type === 'lrm' ? [[row.node, row.timestamp]] : []))),
     services: new Map(
       rows.flatMap((row) => (row.type === 'service' && row.sid !== null ? [[row.sid, row]] : [])),
     ),
   };
 }
 
-/** Why nothing can be changed in the configuration of HA; `null` when it can. */
-export function haLocked({ isQuorate }: Pick<HaSight, 'isQuorate'>): VerbObstacle | null {
-  return isQuorate === false
-    ? {
-        code: 'no_quorum',
-        message: 'The cluster has no quorum, so nobody can change HA. Bring nodes back first.',
-      }
-    : null;
-}
-
-/** Why HA would note a wish and do nothing about it; `null` when it acts. */
-export function haIdle({ arming, disarmMode }: Pick<HaSight, 'arming' | 'disarmMode'>): VerbObstacle | null {
-  return arming === 'disarmed' || arming === 'disarming'
-    ? {
-        code: 'ha_disarmed',
-        message: `HA is ${arming}${disarmMode === null ? '' : ` (${disarmMode})`} and would not act. Arm it first.`,
-      }
-    : null;
+/** Returns how HA is disarmed, or `null` if it is armed. */
+export function disarmedOf({
+  arming,
+  disarmMode,
+}: HaSight): NonNullable<OperationConditions['disarmed']> | null {
+  return arming === 'disarmed' || arming === 'disarming' ? { state: arming, mode: disarmMode } : null;
 }

@@ -18,21 +18,21 @@ import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
+import type { TaskContext } from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import type { ReadStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
 import { readOperatedGuest } from './operatedGuest.ts';
-import { operateStep, type ReadStep } from './operateStep.ts';
-import { findOrder, followOrder, type OrderOptions } from './order.ts';
+import { operateStep, recoverStep } from './operateStep.ts';
 import { verbOf } from './verbTable.ts';
+import { VmidAllocator } from './vmidAllocator.ts';
 
 export interface OperateServiceOptions {
   readonly runs: RunEngine;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly clock: Clock;
-  /** Pause between looks at a task, milliseconds. */
-  readonly taskPauseMs: number;
-  /** How long a task may be out of sight, and HA behind, milliseconds. */
-  readonly taskPatienceMs: number;
+  readonly taskRunner: TaskRunner;
 }
 
 export interface OperateCommand {
@@ -52,6 +52,7 @@ export interface OptionQuestion {
 /** Begins runs that do something to guests, and ends what a dead process left of them. */
 export class OperateService {
   readonly #options: OperateServiceOptions;
+  readonly #vmids = new VmidAllocator();
 
   constructor(options: OperateServiceOptions) {
     this.#options = options;
@@ -95,7 +96,14 @@ export class OperateService {
       async (item, control) => {
         const step = steps[item.item_index];
         if (step === undefined) throw new Error('an item has its step');
-        return operateStep(item, step, { ...this.#options, ...control, cluster, actor, runUuid });
+        return operateStep(item, step, {
+          ...this.#options,
+          ...control,
+          cluster,
+          actor,
+          runUuid,
+          vmids: this.#vmids,
+        });
       },
     );
   }
@@ -144,24 +152,19 @@ export class OperateService {
   async endOf(
     item: RunItemRecord,
     cluster: IntentCluster,
-    options: Pick<OrderOptions, 'isStopped' | 'onTask'>,
+    options: Pick<TaskContext, 'isStopped' | 'onTask'>,
   ): Promise<ChangeEnd | null> {
-    const { vmid, upid, node, name, started_at_ms: startedMs } = item;
+    const { vmid, node, name, started_at_ms: startedMs } = item;
     if (!isVerb(item.op) || startedMs === null) return null;
-    const { clock, taskPauseMs: pauseMs, taskPatienceMs: patienceMs } = this.#options;
-    const { verb, options: wanted } = readStep({
+    const { clock, taskRunner } = this.#options;
+    const step = readStep({
       verb: item.op,
       ...(vmid === null ? {} : { vmid }),
       ...(node === null ? {} : { node }),
       ...(name === null ? {} : { name }),
       options: item.options_json === null ? {} : (JSON.parse(item.options_json) as Record<string, unknown>),
     });
-    const isCancelled = (): Promise<boolean> => Promise.resolve(false);
-    const how: OrderOptions = { ...options, cluster, clock, pauseMs, patienceMs, isCancelled };
-    const order = { subject: { vmid, node, name }, sentMs: startedMs };
-    return upid === null
-      ? findOrder(verb, wanted, { ...order, why: 'the server stopped', heard: 'stopped' }, how)
-      : followOrder(verb, wanted, { ...order, upid }, how);
+    return recoverStep(item, step, { ...options, cluster, clock, taskRunner });
   }
 }
 

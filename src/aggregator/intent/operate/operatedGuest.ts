@@ -1,8 +1,10 @@
 import { guestPermission } from '../../../contract/operate/guest/guestVerb.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ClusterApi } from '../intentCluster.ts';
+import { haSid } from '../plan/haConsequences.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
 import { findGuest, readGuestStatus } from '../probe/guestState.ts';
+import { disarmedOf, readHaSight } from './haSight.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** A guest as it is at this moment. */
@@ -20,11 +22,26 @@ export interface OperatedGuest extends Subject {
   readonly uptimeS: number | null;
 }
 
+/** A guest cannot be read because its node has left the cluster. */
+export class NodeOffline extends Error {
+  readonly node: string;
+
+  constructor(node: string) {
+    super(`node ${node} is offline`);
+    this.name = 'NodeOffline';
+    this.node = node;
+  }
+}
+
 /**
  * Finds a guest by its number and asks it how it is; `null` when nobody has the number. Rejects with `HttpFailure` when it
  * cannot be read, which includes a guest that is there and is not shown to us.
  */
-export async function readOperatedGuest(api: ClusterApi, vmid: number): Promise<OperatedGuest | null> {
+export async function readOperatedGuest(
+  api: ClusterApi,
+  vmid: number,
+  offlineNodes?: ReadonlySet<string>,
+): Promise<OperatedGuest | null> {
   const row = await findGuest(api, vmid);
   if (row === null || row.node === null) {
     if (row === null && (await isNumberFree(api, vmid))) return null;
@@ -35,6 +52,7 @@ export async function readOperatedGuest(api: ClusterApi, vmid: number): Promise<
     );
   }
   const { node, type: kind } = row;
+  if (offlineNodes?.has(node) === true) throw new NodeOffline(node);
   const data = await readGuestStatus(api, node, kind, vmid);
   const status = data.status === 'running' ? (data.qmpstatus ?? data.status) : data.status;
   const state = status ?? 'in an unknown state';
@@ -58,5 +76,14 @@ export async function readOperatedGuest(api: ClusterApi, vmid: number): Promise<
 export const guests: SubjectKind<OperatedGuest> = {
   permission: guestPermission,
   label: ({ vmid }) => (vmid === null ? null : `guest ${vmid}`),
-  read: (api, { vmid }) => (vmid === null ? Promise.resolve(null) : readOperatedGuest(api, vmid)),
+  read: async (api, { vmid }, offlineNodes) =>
+    vmid === null ? null : readOperatedGuest(api, vmid, offlineNodes),
+  async conditions({ kind, vmid, lock, isManaged }, api) {
+    const ha = isManaged === true ? await readHaSight(api) : null;
+    const haState = ha?.services.get(haSid(kind, vmid))?.state ?? null;
+    return {
+      disarmed: ha === null ? null : disarmedOf(ha),
+      guest: { offlineNode: null, lock, isHaManaged: isManaged, haState },
+    };
+  },
 };

@@ -4,7 +4,7 @@ import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../plan/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
-import { type HaSight, readHaSight } from './haSight.ts';
+import { disarmedOf, type HaSight, readHaSight } from './haSight.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** A guest as HA has it at this moment, or as it could have it. */
@@ -15,6 +15,8 @@ export interface OperatedResource extends Subject {
   readonly entry: PveHaResource | null;
   /** What HA says it does with it: `started`, `error`, `migrate`, …; `null` when it has not taken notice. */
   readonly haState: string | null;
+  /** Whether the HA manager still has it in its own state. */
+  readonly isInManager: boolean;
   readonly isTemplate: boolean;
   /** Its node is gone, so that nobody can ask the guest itself. */
   readonly isNodeDown: boolean;
@@ -59,6 +61,7 @@ async function readOperatedResource(api: ClusterApi, vmid: number): Promise<Oper
     sid,
     entry,
     haState: service?.state ?? null,
+    isInManager: service?.crm_state != null,
     isTemplate: guest?.template === true,
     isNodeDown: facts.nodes.some(({ name, online }) => name === node && online === false),
     ha,
@@ -70,4 +73,9 @@ export const haResources: SubjectKind<OperatedResource> = {
   permission: 'manage_ha',
   label: ({ vmid }) => (vmid === null ? null : `guest ${vmid}`),
   read: (api, { vmid }) => (vmid === null ? Promise.resolve(null) : readOperatedResource(api, vmid)),
+  conditions: async ({ ha, node, isNodeDown, entry, haState }) => ({
+    disarmed: disarmedOf(ha),
+    // The lock in the cluster's list is up to ten seconds old. The operations that it blocks ask the guest.
+    guest: { offlineNode: isNodeDown ? node : null, lock: null, isHaManaged: entry !== null, haState },
+  }),
 };

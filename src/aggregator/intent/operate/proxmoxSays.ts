@@ -2,6 +2,10 @@
 const nextSteps: readonly (readonly [RegExp, string])[] = [
   [/^can't lock file '.*lock-\d+\.conf'/, 'Another task is at work on the guest: wait until that has ended.'],
   [
+    /There is a max backup limit/,
+    'No backup was deleted. Delete an old one in Proxmox, choose another storage, or use the option `protected`, which the limit does not count.',
+  ],
+  [
     /^No wake on LAN MAC address defined/,
     'Enter it in Proxmox among the options of the node, or press its power button.',
   ],

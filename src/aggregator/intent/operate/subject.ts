@@ -1,4 +1,5 @@
 import type { Permission } from '../../../contract/intent/permissions.ts';
+import type { OperationConditions } from '../../../contract/operate/preconditions.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
 /** What a step is done to, as it is at this moment. */
@@ -9,6 +10,8 @@ export interface Subject {
   readonly name: string | null;
   /** How it is, as one or two words: "running". */
   readonly state: string;
+  /** The run state of a guest, if its node was asked for it. */
+  readonly status?: string | null;
   /** The same as a sentence: "It is running on pve1." */
   readonly standing: string;
   /** Its name in the journal: "qemu/105". */
@@ -29,6 +32,11 @@ export interface SubjectKind<Of extends Subject> {
   readonly permission: Permission;
   /** "guest 105"; `null` when the step does not name one. */
   label(name: SubjectName): string | null;
-  /** Reads it now; `null` when it is gone. Rejects with `HttpFailure` when it cannot be read. */
-  read(api: ClusterApi, name: SubjectName): Promise<Of | null>;
+  /**
+   * Reads it now; `null` when it is gone. Rejects with `HttpFailure` when it cannot be read, and with `NodeOffline` when that
+   * would take one of the `offlineNodes`.
+   */
+  read(api: ClusterApi, name: SubjectName, offlineNodes?: ReadonlySet<string>): Promise<Of | null>;
+  /** Reads what the shared preconditions need to know about it. Rejects with `HttpFailure`. */
+  conditions?(subject: Of, api: ClusterApi): Promise<Omit<OperationConditions, 'isQuorate'>>;
 }

@@ -9,11 +9,11 @@ export interface VerbObstacle {
   readonly message: string;
 }
 
-/** An order that Proxmox took and gave up. */
+/** Why an accepted operation will not reach its intended state. */
 export interface GivenUp {
   /** Whole sentences. */
   readonly message: string;
-  /** Task whose log reports more; `null` when there is none. */
+  /** The task whose log has the details; `null` to keep the step's own. */
   readonly upid: string | null;
 }
 
@@ -25,63 +25,97 @@ export interface ChoiceQuestion {
   readonly nowMs: number;
 }
 
-/** Something that can be done. Looking, sending once, following and judging are the same for all. */
+/** What is known about an operation after its call was sent. */
+export interface SentOperation {
+  /** Seconds since the call. */
+  readonly sinceS: number;
+  /** The run state of the guest before the call; `null` if it is not known. */
+  readonly statusBefore: string | null;
+  /** The VMID that was reserved for the call, if any. */
+  readonly newVmid: number | null;
+  /** Whether Proxmox reported success for this very call. */
+  readonly isConfirmed: boolean;
+}
+
+/** What building a call may use. */
+export interface CallContext {
+  readonly api: ClusterApi;
+  /** Reserves a free VMID until the step ends. */
+  reserveVmid(): Promise<number>;
+}
+
+/** What the progress of an accepted operation is read from. */
+export interface Progress {
+  /** Types of the tasks that do the work, whoever starts them. */
+  readonly taskTypes: readonly string[];
+}
+
+/** An operation. The task runner sends and follows all of them alike; this is what differs. Methods reject with `HttpFailure`. */
 export interface Verb<Of extends Subject, Options> {
   readonly on: SubjectKind<Of>;
-  /** What was done: "Started." */
+  /** The message for success: "Started." */
   done(options: Options): string;
-  /** What is said of what is as wanted before anything was done. Left out: its state. */
+  /** The message when there was nothing to do. Default: the subject's state. */
   already?(options: Options): string;
-  /** Types of the tasks that it starts; none for what Proxmox does without a task. HA passes on orders in a task of its own. */
+  /** Types of the tasks that the call starts; none if Proxmox does the work before it replies. */
   readonly taskTypes: readonly string[];
-  /**
-   * Whether it is as wanted.
-   *
-   * @param sinceS seconds since it was ordered; `null` before
-   */
-  isSo(subject: Of, options: Options, api: ClusterApi, sinceS: number | null): boolean | Promise<boolean>;
-  /** What stands against it, for what is not as wanted; `null` when nothing does. */
+  /** Whether the subject is in the intended state. `sent` is `null` before the call. */
+  isSo(
+    subject: Of,
+    options: Options,
+    api: ClusterApi,
+    sent: SentOperation | null,
+  ): boolean | Promise<boolean>;
+  /** What prevents it, besides the shared preconditions; `null` if nothing does. */
   obstacle(
     subject: Of,
     options: Options,
     api: ClusterApi,
   ): VerbObstacle | null | Promise<VerbObstacle | null>;
-  /** What is sent. Rejects with `HttpFailure` when it has to ask first and gets no answer. */
-  call(subject: Of, options: Options, api: ClusterApi): VerbCall | Promise<VerbCall>;
+  /** Builds the call. */
+  call(subject: Of, options: Options, context: CallContext): VerbCall | Promise<VerbCall>;
+  /** Picks its own task among candidates after a lost reply. Default: the only candidate. */
+  identify?(
+    upids: readonly string[],
+    subject: Of,
+    options: Options,
+    api: ClusterApi,
+    sent: SentOperation,
+  ): Promise<string | null>;
   /**
-   * Whether the order is written down in Proxmox, where that happens before it answers: an order whose answer was lost and that
-   * is not there was never taken. `null`: that cannot be known any more.
-   *
-   * @param sinceS seconds since it was ordered
+   * Whether Proxmox has stored the request, for calls that store it before they reply. `false` proves that a call with a lost
+   * reply was not accepted. `null`: this can no longer be determined.
    */
-  isNoted?(subject: Of, options: Options, sinceS: number): boolean | null;
-  /** Whether it is on its way there; it gets as long as it takes then. */
-  isUnderWay?(subject: Of): boolean;
-  /** Types of the tasks that HA begins for it meanwhile; their progress is reported. */
-  readonly haTaskTypes?: readonly string[];
-  /**
-   * Why it will not come to be as wanted any more; `null` while it may.
-   *
-   * @param sinceS seconds since it was ordered
-   */
+  isNoted?(subject: Of, options: Options, sent: SentOperation): boolean | null;
+  /** Whether HA, or another task, is still working toward the intended state; `null` if not. */
+  progress?(subject: Of, api: ClusterApi): Progress | null | Promise<Progress | null>;
+  /** Whether another operation has interrupted its task and is about to reach the same state. */
+  isOverruled?(subject: Of, api: ClusterApi): Promise<boolean>;
+  /** Whether the intended state is safe to rely on yet. `first` is the subject when that state was first seen. */
+  isSettled?(subject: Of, first: Of, options: Options): boolean;
+  /** Why the intended state will not be reached any more; `null` while it may be. */
   whyGivenUp?(
     subject: Of,
     options: Options,
     api: ClusterApi,
-    sinceS: number,
+    sent: SentOperation,
   ): GivenUp | null | Promise<GivenUp | null>;
-  /** Whether it is as wanted once there is nothing left of what it was done to. */
+  /** What to do about a subject that a failure left halfway, as whole sentences; `null` if it is unchanged. */
+  wayOut?(subject: Of, options: Options, sent: SentOperation): string | null;
+  /** Whether the intended state is that the subject no longer exists. */
   readonly isSoWhenGone?: boolean;
-  /** Whether nothing can be seen of it, so that the end of its task decides. */
+  /** Whether it leaves no state to check, so that its task alone decides. */
   readonly isJudgedByTask?: boolean;
-  /** What to do about a guest that Proxmox left in the middle of it, as whole sentences; `null` for one that it did not. */
-  wayOut?(subject: Of): string | null;
-  /** Whether its task can be ended in the middle without harm. */
+  /** Whether a second, identical call has no further effect. Such a step is sent again if a restart left no trace of it. */
+  readonly isIdempotent?: boolean;
+  /** Whether its task can be stopped without harm. */
   readonly isCancellable?: boolean;
-  /** What there is to choose from, for options whose values are listed. Rejects with `HttpFailure`. */
+  /** What a stopped task may leave behind, as a whole sentence. */
+  readonly afterCancel?: string;
+  /** What there is to choose from, for options whose values are listed. */
   readonly choices?: Readonly<
     Record<string, (subject: Of, question: ChoiceQuestion) => Promise<OptionChoices>>
   >;
-  /** How long it may take after Proxmox took it, milliseconds. Left out: as long as a task may be out of sight. */
-  readonly patienceMs?: number;
+  /** How long it may take after Proxmox accepted it. Default: the task runner's timeout. */
+  readonly timeoutMs?: number;
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { parseResources } from '../../../pve/clusterResources.ts';
-import { isStandalone, parseClusterStatus } from '../../../pve/clusterStatus.ts';
+import { parseClusterStatus } from '../../../pve/clusterStatus.ts';
 import {
   type PveHaGroup,
   type PveHaResource,
@@ -11,6 +11,7 @@ import {
 } from '../../../pve/haConfig.ts';
 import { pveManagerStatus } from '../../../pve/managerStatus.ts';
 import { parsePveRows, pveFlag, pveNumber, pveText } from '../../../pve/values.ts';
+import { toMembership } from './membership.ts';
 
 /** A node as a probe sees it. */
 export interface NodeFacts {
@@ -110,12 +111,11 @@ export function isOnZfs(row: unknown): boolean {
 
 /** Facts from raw answers. Rows that make no sense are left out. */
 export function toClusterFacts(raw: RawFacts): ClusterFacts {
-  const { rows: status, dropped } = parseClusterStatus(raw.status);
+  const { rows: status } = parseClusterStatus(raw.status);
   const rows = list(raw.resources) ?? [];
   const resources = parseResources(rows);
   const nodeRows = new Map(resources.nodes.rows.map((row) => [row.node, row]));
   const members = status.filter((row) => row.type === 'node' && row.name !== null);
-  const clusterRow = status.find((row) => row.type === 'cluster');
   const manager = raw.managerStatus === undefined ? null : pveManagerStatus.safeParse(raw.managerStatus);
   const nodeStates = manager?.success === true ? manager.data.manager_status.node_status : null;
   const groups = list(raw.haGroups);
@@ -127,8 +127,7 @@ export function toClusterFacts(raw: RawFacts): ClusterFacts {
     ),
   );
   return {
-    // What is left of a cluster's rows is no node that stands alone and needs no quorum.
-    quorate: clusterRow === undefined ? (isStandalone(status, dropped) ? true : null) : clusterRow.quorate,
+    quorate: toMembership(raw.status).isQuorate,
     nodes: members.map((row) => {
       const name = row.name ?? '';
       const load = nodeRows.get(name);

@@ -5,13 +5,14 @@ export const clone = guestVerb({
   doing: 'Cloning',
   icon: 'copy',
   command: 'proxbox.guest.clone',
+  privileges: ['VM.Clone'],
   menu: '3_upkeep@2',
   hasButton: true,
   takes: {
     name: {
       type: 'text',
       means:
-        'Name of the new guest. It gets the next free number, a copy of the disks, and the same settings inside: addresses as well.',
+        'Name of the new guest. It gets the next free number, a copy of the disks, and the same settings, including static addresses and start at boot.',
       fault: (name) =>
         /^(?=.{1,253}$)[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?$/.test(name)
           ? null

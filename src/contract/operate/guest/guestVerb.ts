@@ -64,8 +64,10 @@ export interface GuestVerbDeclaration<
   readonly despiteLock?: 'any' | 'suspended';
   /** `never`: its node does it alone; `ofHa`: only where HA has a say in it. Left out: always. */
   readonly needsQuorum?: 'never' | 'ofHa';
-  /** HA refuses it until an error is dealt with. */
-  readonly isRefusedInHaError?: true;
+  /** Proxmox hands it to HA for an HA guest, so it cannot work while HA is frozen or has the guest in the error state. */
+  readonly isHandedToHa?: true;
+  /** The token needs one of these Proxmox privileges on the guest. */
+  readonly privileges: readonly string[];
   /** Several are done from the highest number down, because what others need is mostly made first. */
   readonly isLastFirst?: true;
 

@@ -6,6 +6,7 @@ export const moveDisk = guestVerb({
   doing: 'Moving a disk of',
   icon: 'move',
   command: 'proxbox.guest.moveDisk',
+  privileges: ['VM.Config.Disk'],
   menu: '3_upkeep@4',
   takes: {
     disk: {

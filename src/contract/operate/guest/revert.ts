@@ -6,6 +6,9 @@ export const revert = guestVerb({
   doing: 'Reverting pending changes of',
   icon: 'discard',
   command: 'proxbox.guest.revert',
+  privileges: ['Options', 'CPU', 'Memory', 'Disk', 'CDROM', 'Network', 'HWType', 'Cloudinit'].map(
+    (part) => `VM.Config.${part}`,
+  ),
   menu: null,
   takes: {
     settings: {

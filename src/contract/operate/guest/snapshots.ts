@@ -18,6 +18,7 @@ export const snapshot = guestVerb({
   doing: 'Taking a snapshot of',
   icon: 'device-camera',
   command: 'proxbox.guest.snapshot',
+  privileges: ['VM.Snapshot'],
   menu: '3_snapshots@1',
   hasButton: true,
   takes: {
@@ -58,6 +59,7 @@ export const deleteSnapshot = guestVerb({
   doing: 'Deleting a snapshot of',
   icon: 'trash',
   command: 'proxbox.guest.deleteSnapshot',
+  privileges: ['VM.Snapshot'],
   menu: '3_snapshots@4',
   takes: { name: { ...snapshotName, isListed: true } },
   stops: 'Nobody can go back to it any more. The guest itself stays as it is.',

@@ -425,6 +425,7 @@ describe('applying', () => {
 
   describe('when an answer is lost', () => {
     it('finds the task of a creation and follows it', async () => {
+      cluster.tasksStartWithNextCall = true;
       cluster.onWrite = () => Promise.reject(lost());
       cluster.set('/nodes/pve1/tasks', [
         { upid: createUpid, type: 'qmcreate', starttime: clock.now() / 1000 },

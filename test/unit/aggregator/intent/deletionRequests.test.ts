@@ -573,6 +573,7 @@ describe('deletion requests', () => {
     });
 
     it('are followed by their task when there is one', async () => {
+      cluster.tasksStartWithNextCall = true;
       cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmdestroy', starttime: clock.now() / 1000 }]);
       assert.equal((await service.executor.execute(1, tom, target)).upid, null);
       taskEnds('OK');

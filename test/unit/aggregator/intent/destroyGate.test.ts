@@ -63,10 +63,10 @@ describe('the way to destroy', () => {
       // Deletes the original of what it has copied.
       '{guest}/move_disk {guest}/move_volume disk volume storage delete',
       '{guest}/snapshot snapname description vmstate',
-      ...['reboot', 'reset', 'resume', 'shutdown', 'start'].map((verb) => `{guest}/status/${verb}`),
+      ...['reboot', 'reset', 'resume', 'shutdown timeout', 'start'].map((verb) => `{guest}/status/${verb}`),
       '{guest}/status/stop overrule-shutdown',
       '{guest}/status/suspend',
-      '{node}/vzdump vmid storage mode',
+      '{node}/vzdump vmid storage mode remove protected',
     ]);
     const cluster = new FakeCluster();
     for (const [path, params] of [

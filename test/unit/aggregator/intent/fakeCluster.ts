@@ -21,12 +21,15 @@ const gib = 1024 ** 3;
 export class FakeCluster implements IntentCluster {
   readonly key = 'lab';
   readonly endpointIds = [1];
+  readonly users = ['root@pam'];
   readonly answers = new Map<string, unknown>();
   readonly writes: SeenWrite[] = [];
   readonly destroys: string[] = [];
   readonly gets: string[] = [];
   /** Guests that exist and that our token may not see. */
   readonly hidden = new Set<number>();
+  /** Whether the tasks that a test has listed are those of the next call, and so are hidden until it arrives. */
+  tasksStartWithNextCall = false;
   /** What the next writes and destroys do; the last one stays. */
   onWrite: (write: SeenWrite) => Promise<unknown> = (write) => Promise.resolve(this.take(write));
   onDestroy: (path: string) => Promise<unknown> = () =>
@@ -175,6 +178,7 @@ export class FakeCluster implements IntentCluster {
   readonly api = {
     get: async (path: string): Promise<unknown> => {
       this.gets.push(path);
+      if (this.tasksStartWithNextCall && /\/tasks\?/.test(path)) return [];
       const answer =
         this.answers.get(path) ?? this.#byPrefix(path) ?? this.#number(path) ?? this.#guest(path);
       if (answer instanceof Error) throw answer;
@@ -185,6 +189,7 @@ export class FakeCluster implements IntentCluster {
     write: async (method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> => {
       const write = { method, path, params };
       this.writes.push(write);
+      this.tasksStartWithNextCall = false;
       return this.onWrite(write);
     },
   };
@@ -192,6 +197,7 @@ export class FakeCluster implements IntentCluster {
   readonly destroyer = {
     [sendDestroy]: (path: string): Promise<unknown> => {
       this.destroys.push(path);
+      this.tasksStartWithNextCall = false;
       return this.onDestroy(path);
     },
   };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { followTask, taskProgress } from '../../../../src/aggregator/intent/apply/followTask.ts';
+import { followTask } from '../../../../src/aggregator/intent/tasks/followTask.ts';
+import { taskProgress } from '../../../../src/aggregator/intent/tasks/taskLog.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
@@ -12,7 +13,7 @@ describe('the end of a task', () => {
         write: () => Promise.reject(new Error('following writes nothing')),
       },
       upid,
-      { clock: new FakeClock(), pauseMs: 1_000, patienceMs: 1_000 },
+      { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 },
     );
 
   it('is good with OK and with warnings', async () => {
@@ -42,7 +43,7 @@ describe('the end of a task', () => {
           write: () => Promise.reject(new Error('following writes nothing')),
         },
         upid,
-        { clock: new FakeClock(), pauseMs: 1_000, patienceMs: 1_000 },
+        { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 },
       );
     const at = '2026-12-18 23:42:21';
     for (const [exitstatus, lines, message] of [

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { failedHaTask, haTaskOf } from '../../../../src/aggregator/intent/operate/haTasks.ts';
+import { failedHaTask } from '../../../../src/aggregator/intent/operate/haTasks.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCluster } from './fakeCluster.ts';
 
@@ -27,7 +27,6 @@ describe('the task that HA began for an order', () => {
   it('is not one that failed shortly before', async () => {
     failedAgo(25);
     assert.equal(await failedHaTask(cluster.api, guest, ['qmigrate'], 5), null);
-    assert.equal(await haTaskOf(cluster.api, guest, ['qmigrate'], 5), null);
   });
 
   it('is one that failed since, also when HA took the order up late', async () => {
@@ -36,6 +35,5 @@ describe('the task that HA began for an order', () => {
       (await failedHaTask(cluster.api, guest, ['qmigrate'], 35))?.message ?? '',
       /no route to host/,
     );
-    assert.equal(await haTaskOf(cluster.api, guest, ['qmigrate'], 35), upid);
   });
 });

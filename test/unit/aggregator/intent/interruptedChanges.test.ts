@@ -170,6 +170,7 @@ describe('an order whose server was stopped', () => {
     const { cluster, store } = world;
     cluster.tellsTime('pve1', clock);
     const start = 'UPID:pve1:0001:0002:69200000:qmstart:105:root@pam:';
+    cluster.tasksStartWithNextCall = true;
     const mortal = new Mortal(Number.POSITIVE_INFINITY, true);
     cluster.onWrite = async () => {
       mortal.isDead = true;

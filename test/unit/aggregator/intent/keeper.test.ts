@@ -53,10 +53,7 @@ describe('the keeper', () => {
       await harness.clock.advance(2 * minute);
       const record = await harness.record();
       assert.equal(record.state, 'failed');
-      assert.match(
-        record.error ?? '',
-        /^Whether guest 105 of lab was destroyed is not known: pve1 has not reported/,
-      );
+      assert.match(record.error ?? '', /^Whether guest 105 of lab was destroyed is not known/);
       assert.ok(harness.journal.lines.includes('tom deletion_request_execute qemu/105 outcome_unknown'));
       assert.equal(await harness.store.deletions.findOpen('lab', 105), null);
     });

@@ -32,6 +32,7 @@ describe('a creation whose answer is lost', () => {
     clock = new FakeClock();
     cluster.tellsTime('pve1', clock);
     cluster.set('/nodes/pve1/tasks', []);
+    cluster.tasksStartWithNextCall = true;
     cluster.onWrite = async (write) => {
       if (write.method === 'POST') throw lost();
       return cluster.take(write);

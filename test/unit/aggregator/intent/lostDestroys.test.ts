@@ -9,6 +9,7 @@ describe('a destroy whose answer is lost', () => {
     harness = new DeletionHarness();
     await harness.approved();
     harness.cluster.onDestroy = () => Promise.reject(lost());
+    harness.cluster.tasksStartWithNextCall = true;
   });
 
   const execute = () => harness.service.executor.execute(1, tom, target);
@@ -117,6 +118,7 @@ describe('a destroy whose answer is lost', () => {
   });
 
   it('is not taken for the destroy of an earlier guest of that number', async () => {
+    harness.cluster.tasksStartWithNextCall = false;
     const before = Math.floor(harness.clock.now() / 1000) - 3600;
     harness.tasksAre([], [{ upid: destroyUpid, type: 'qmdestroy', starttime: before, endtime: before + 1 }]);
     await execute();

@@ -75,6 +75,7 @@ export function startProcess(
       {
         key: world.cluster.key,
         endpointIds: world.cluster.endpointIds,
+        users: world.cluster.users,
         api: wrap(world.cluster.api),
         destroyer: wrap(world.cluster.destroyer),
       },

@@ -91,8 +91,14 @@ describe('an order that was under way when the server was killed', () => {
   const mira = actorNamed('mira');
   const revert = { verb: 'revert', vmid: 106, options: { settings: ['cores'] } } as const;
 
+  const reset = { verb: 'reset', vmid: 106 } as const;
+
   /** Kills the server while Proxmox has a call and has not answered, and starts another one. */
-  const killed = async (world: World, step: (typeof steps)[number] | typeof revert, thenMs: number) => {
+  const killed = async (
+    world: World,
+    step: (typeof steps)[number] | typeof revert | typeof reset,
+    thenMs: number,
+  ) => {
     const { clock, cluster, store } = world;
     const mortal = new Mortal(10_000, false);
     const first = startProcess('first', world, mortal);
@@ -113,24 +119,23 @@ describe('an order that was under way when the server was killed', () => {
       async after(ms: number) {
         await clock.advance(ms);
         const [item] = (await store.runs.find('run-1'))?.items ?? [];
-        return [item?.status, item?.message];
+        return [item?.status, item?.message, item?.reason];
       },
     };
   };
 
   it('is not called undone as long as Proxmox may still begin with it', async () => {
-    const run = await killed(worldOf(new FakeClock()), steps[0], 6 * 60_000);
+    const run = await killed(worldOf(new FakeClock()), reset, 6 * 60_000);
     const [status, message] = await run.after(60_000);
     assert.equal(status, 'running');
     assert.match(message ?? '', /is being looked up/);
-    assert.deepEqual(await run.after(9 * 60_000), ['succeeded', 'Started.']);
+    assert.deepEqual(await run.after(9 * 60_000), ['succeeded', 'Reset.', null]);
   });
 
   it('is called undone once it can no longer begin', async () => {
-    const run = await killed(worldOf(new FakeClock()), steps[0], 24 * 3600_000);
-    const [status, message] = await run.after(12 * 60_000);
-    assert.equal(status, 'failed');
-    assert.match(message ?? '', /Proxmox has no task for it: nothing was done/);
+    const run = await killed(worldOf(new FakeClock()), reset, 24 * 3600_000);
+    const [status, , reason] = await run.after(12 * 60_000);
+    assert.deepEqual([status, reason], ['failed', 'not_sent']);
   });
 
   it('is called unknown in the same time when the clock has gone back by a day', async () => {
@@ -157,9 +162,8 @@ describe('an order that was under way when the server was killed', () => {
       await clock.advance(1_000);
       return run.after(15 * 60_000);
     };
-    const [status, message] = await storyOf(null);
-    assert.equal(status, 'failed');
-    assert.match(message ?? '', /Proxmox has noted nothing/);
+    const [status, , reason] = await storyOf(null);
+    assert.deepEqual([status, reason], ['failed', 'not_sent']);
     const [started, words] = await storyOf(5);
     assert.equal(started, 'outcome_unknown');
     assert.match(words ?? '', /Whether this was done is not known/);

@@ -50,7 +50,7 @@ describe('the outcome of a change', () => {
       owner: 'one',
     });
     await service.apply.start(cluster, actorNamed('mira'), { runUuid: 'r', planHash: null, diffs: [diff] });
-    await clock.advance(30_000);
+    await clock.advance(130_000);
     const item = (await store.runs.find('r'))?.items[0];
     assert.ok(item);
     return item;
@@ -199,6 +199,7 @@ describe('the outcome of a change', () => {
   });
 
   it('of a new guest follows the task that Proxmox began before it answered with an error', async () => {
+    cluster.tasksStartWithNextCall = true;
     taskEnds('OK');
     cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmcreate' }]);
     cluster.onWrite = async () => {
@@ -368,10 +369,11 @@ describe('the outcome of a destroy', () => {
     await harness.clock.advance(15 * 60_000);
     const record = await harness.record();
     assert.deepEqual([record.state, record.outcome], ['failed', 'unknown']);
-    assert.match(record.error ?? '', /for 15 minutes/);
+    assert.match(record.error ?? '', /got timeout/);
   });
 
   it('is followed when it runs although Proxmox answered with an error', async () => {
+    harness.cluster.tasksStartWithNextCall = true;
     harness.cluster.onDestroy = () => Promise.reject(error('got lock timeout'));
     harness.tasksAre([{ upid: destroyUpid, type: 'qmdestroy', starttime: harness.clock.now() / 1000 }]);
     const execution = harness.service.executor.execute(1, tom, target);

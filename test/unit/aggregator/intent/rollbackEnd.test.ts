@@ -42,6 +42,8 @@ describe('the end of a rollback', () => {
     const status = `/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`;
     cluster.set(status, { status: 'running' });
     assert.equal(await rollBackGuest.endWell(record, seen(500), cluster), null);
+    const starttime = clock.now() / 1000;
+    cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmstart', starttime, endtime: starttime }]);
     cluster.set(status, { status: 'stopped', exitstatus: 'got timeout' });
     assert.match(
       (await rollBackGuest.endWell(record, seen(500), cluster))?.message ?? '',

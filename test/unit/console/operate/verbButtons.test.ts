@@ -71,7 +71,7 @@ describe('the buttons of a guest', () => {
     );
     const free = (haManaged: string) =>
       buttons({ status: 'running', haManaged }, noQuorum).filter((label) => !label.includes(':'));
-    assert.deepEqual(free('notManaged'), ['Shut Down…', 'Reboot…', 'Stop…', 'Pause…', 'Reset…']);
+    assert.deepEqual(free('notManaged'), ['Shut Down…', 'Stop…', 'Pause…', 'Reset…']);
     assert.deepEqual(free('managed'), ['Pause…', 'Reset…']);
   });
 

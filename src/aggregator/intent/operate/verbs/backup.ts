@@ -1,7 +1,33 @@
 import { backup as declared } from '../../../../contract/operate/guest/backup.ts';
-import { guestVerb } from '../guestVerb.ts';
+import { readLogLines } from '../../tasks/taskLog.ts';
+import { guestVerb, misfit } from '../guestVerb.ts';
 import { listStorages } from '../storageChoices.ts';
 
+/** The log of a backup begins with its command line. */
+const commandLines = 5;
+
 export const backup = guestVerb(declared, {
+  afterCancel: 'No backup was made.',
+
+  async identify(upids, _guest, { storage }, api) {
+    const matching: string[] = [];
+    for (const upid of upids) {
+      const named = /--storage '?([\w.-]+)/.exec(
+        (await readLogLines(api, upid, commandLines)).join(' '),
+      )?.[1];
+      if (named === undefined || named === storage) matching.push(upid);
+    }
+    return matching.length === 1 ? (matching[0] ?? null) : null;
+  },
+
+  obstacle: (guest, { mode }) =>
+    misfit(declared, guest) ??
+    (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
+      ? {
+          code: 'ha_managed',
+          message: `Proxmox cannot stop guest ${guest.vmid} for a backup, because HA keeps it running. Use the mode snapshot, or shut it down first.`,
+        }
+      : null),
+
   choices: { storage: ({ node }, { api }) => listStorages(api, node, 'backup') },
 });

@@ -1,11 +1,14 @@
 import type { HaResourceVerbOptions } from '../../../../contract/operate/haVerbs.ts';
+import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
-import { haIdle, haLocked } from '../haSight.ts';
-import { failedHaTask } from '../haTasks.ts';
+import { haProgress, isHaWorking, whyHaGaveUp } from '../haProgress.ts';
+import { disarmedOf } from '../haSight.ts';
+import { whyMoveFailed } from '../moveResult.ts';
 import { readOperatedGuest } from '../operatedGuest.ts';
 import { haResources, type OperatedResource, wishOf } from '../operatedResource.ts';
-import type { Verb, VerbObstacle } from '../verb.ts';
+import type { SentOperation, Verb, VerbObstacle } from '../verb.ts';
+import { hasComment } from './haComment.ts';
 import { migrate } from './migrate.ts';
 
 /** What HA says of a resource that is as requested. */
@@ -16,31 +19,28 @@ const fulfils: Readonly<Record<string, readonly string[]>> = {
   ignored: ['ignored', 'ignore'],
 };
 
-/** What HA says while it works on a resource. */
-const working: ReadonlySet<string | null> = new Set([
-  'request_start',
-  'request_start_balance',
-  'starting',
-  'request_stop',
-  'stopping',
-  'migrate',
-  'relocate',
-]);
+/** What all operations on an HA resource have in common: the call only edits HA's configuration or queue. */
+const resourceVerb = {
+  on: haResources,
+  taskTypes: [],
+  isIdempotent: true,
+  progress: ({ haState }: OperatedResource) => haProgress(haState),
+} as const;
 
-/** Tasks by which the node of a resource does what HA wants. */
-const haTaskTypes = [
-  ...['qmstart', 'qmshutdown', 'qmstop', 'qmigrate'],
-  ...['vzstart', 'vzshutdown', 'vzstop', 'vzmigrate'],
-];
-
-const isUnderWay = ({ haState }: OperatedResource): boolean => working.has(haState);
+/** After the manager has dropped a resource, its node may still carry out the last order for one more round. */
+function hasNodeLetGo({ ha, node, isNodeDown }: OperatedResource, first: OperatedResource): boolean {
+  const roundAt = ha.lrmTimes.get(node) ?? null;
+  return isNodeDown || disarmedOf(ha) !== null || roundAt === null || roundAt !== first.ha.lrmTimes.get(node);
+}
 
 /** Whether HA does as requested, and the guest as well. */
 async function isAsWished(resource: OperatedResource, api: ClusterApi): Promise<boolean> {
   const { entry, haState, vmid, isNodeDown } = resource;
   const wish = entry === null ? null : wishOf(entry);
   if (wish === null || haState === null || fulfils[wish]?.includes(haState) !== true) return false;
-  if (wish === 'ignored' || isNodeDown) return true;
+  // The status says `ignored` as soon as the configuration does.
+  if (wish === 'ignored') return !resource.isInManager || disarmedOf(resource.ha) !== null;
+  if (isNodeDown) return true;
   const guest = await readOperatedGuest(api, vmid);
   return wish === 'started' ? guest?.status === 'running' : guest === null || guest.status === 'stopped';
 }
@@ -49,29 +49,6 @@ function notManaged({ entry, vmid }: OperatedResource): VerbObstacle | null {
   return entry === null
     ? { code: 'not_ha_managed', message: `HA does not manage guest ${vmid}. Add it to HA first.` }
     : null;
-}
-
-function inError({ haState, vmid }: OperatedResource): VerbObstacle | null {
-  return haState === 'error'
-    ? {
-        code: 'ha_error',
-        message: `HA gave up on guest ${vmid} and takes no order but to disable it. Recover it.`,
-      }
-    : null;
-}
-
-/** Why HA gave up on what it was to start. */
-async function whyInError(
-  { haState, vmid, node }: OperatedResource,
-  api: ClusterApi,
-  sinceS: number,
-): ReturnType<typeof failedHaTask> {
-  if (haState !== 'error') return null;
-  const task = node === null ? null : await failedHaTask(api, { node, vmid }, ['qmstart', 'vzstart'], sinceS);
-  return {
-    upid: task?.upid ?? null,
-    message: `HA gave up on it. ${task?.message ?? 'Look at its last tasks.'}`,
-  };
 }
 
 type Settings = HaResourceVerbOptions<'change_ha_resource'>;
@@ -83,26 +60,23 @@ function settingsParams({ max_restart, max_relocate, group, failback, comment }:
     ...(max_relocate === undefined ? {} : { max_relocate }),
     ...(group === undefined || group === '' ? {} : { group }),
     ...(failback === undefined ? {} : { failback: failback ? 1 : 0 }),
-    ...(comment === undefined || comment === '' ? {} : { comment }),
+    ...(comment === undefined || comment.trim() === '' ? {} : { comment: comment.trim() }),
   };
 }
 
 export const addToHa: Verb<OperatedResource, HaResourceVerbOptions<'add_to_ha'>> = {
-  on: haResources,
+  ...resourceVerb,
   done: () => 'HA manages it now.',
   already: () => 'HA manages it already.',
-  taskTypes: [],
   isNoted: ({ entry }) => entry !== null,
-  isUnderWay,
-  haTaskTypes,
-  whyGivenUp: (resource, _options, api, sinceS) => whyInError(resource, api, sinceS),
-  isSo: (resource, _options, api, sinceS) =>
-    sinceS === null ? resource.entry !== null : isAsWished(resource, api),
-  obstacle: ({ isTemplate, vmid, ha }) =>
+  whyGivenUp: (resource, _options, api, sent) => whyHaGaveUp(resource, resource.haState, api, sent),
+  isSo: (resource, _options, api, sent) =>
+    sent === null ? resource.entry !== null : isAsWished(resource, api),
+  obstacle: ({ isTemplate, vmid }) =>
     isTemplate
       ? { code: 'guest_is_template', message: `Guest ${vmid} is a template. HA has nothing to start there.` }
-      : (haLocked(ha) ?? haIdle(ha)),
-  async call({ sid, vmid }, { state, ...settings }, api) {
+      : null,
+  async call({ sid, vmid }, { state, ...settings }, { api }) {
     // HA would stop a guest that runs and is added as stopped, and start one that is off.
     const runs = state === undefined && (await readOperatedGuest(api, vmid))?.status !== 'stopped';
     return {
@@ -113,36 +87,34 @@ export const addToHa: Verb<OperatedResource, HaResourceVerbOptions<'add_to_ha'>>
 };
 
 export const removeFromHa: Verb<OperatedResource, HaResourceVerbOptions<'remove_from_ha'>> = {
-  on: haResources,
+  ...resourceVerb,
   done: () => 'HA leaves it alone now.',
   already: () => 'HA does not manage it.',
-  taskTypes: [],
   isNoted: ({ entry }) => entry === null,
   isSoWhenGone: true,
   // While HA is disarmed nobody takes the row of the resource away.
-  isSo: ({ entry, haState, ha }) => entry === null && (haState === null || haIdle(ha) !== null),
-  obstacle: ({ ha }) => haLocked(ha),
+  isSo: ({ entry, haState, ha }) => entry === null && (haState === null || disarmedOf(ha) !== null),
+  isSettled: hasNodeLetGo,
+  obstacle: () => null,
   call: ({ sid }) => ({ removes: `/cluster/ha/resources/${sid}` }),
 };
 
 export const setHaState: Verb<OperatedResource, HaResourceVerbOptions<'set_ha_state'>> = {
-  on: haResources,
+  ...resourceVerb,
   done: ({ state }) => `HA has it ${state}.`,
   already: ({ state }) => `HA has it ${state} already.`,
-  taskTypes: [],
   isNoted: ({ entry }, { state }) => entry !== null && wishOf(entry) === state,
-  isUnderWay,
-  haTaskTypes,
-  whyGivenUp: (resource, { state }, api, sinceS) =>
+  whyGivenUp: (resource, { state }, api, sent) =>
     // The error that it is to leave is there until the next round of the manager.
-    state === 'disabled' ? null : whyInError(resource, api, sinceS),
+    state === 'disabled' ? null : whyHaGaveUp(resource, resource.haState, api, sent),
+  isSettled: (resource, first, { state }) => state !== 'ignored' || hasNodeLetGo(resource, first),
   isSo: (resource, { state }, api) =>
     resource.entry !== null && wishOf(resource.entry) === state && isAsWished(resource, api),
   obstacle: (resource, { state }) =>
     notManaged(resource) ??
-    haLocked(resource.ha) ??
-    (state === 'disabled' ? null : inError(resource)) ??
-    haIdle(resource.ha),
+    (state === 'disabled' || resource.haState !== 'error'
+      ? null
+      : { code: 'ha_error', message: blockerMessage({ code: 'ha_error' }, resource.vmid) }),
   call: ({ sid }, { state }) => ({
     method: 'PUT',
     path: `/cluster/ha/resources/${sid}`,
@@ -158,6 +130,7 @@ function setTo<T>(value: T | null | undefined, byDefault: T): T | null {
 function hasSettings(
   { entry }: OperatedResource,
   { max_restart, max_relocate, group, failback, comment }: Settings,
+  sent: SentOperation | null,
 ): boolean {
   return (
     entry !== null &&
@@ -165,21 +138,20 @@ function hasSettings(
     (max_relocate === undefined || setTo(entry.max_relocate, 1) === max_relocate) &&
     (group === undefined || (entry.group ?? '') === group) &&
     (failback === undefined || setTo(entry.failback, true) === failback) &&
-    (comment === undefined || (entry.comment ?? '') === comment)
+    (comment === undefined || hasComment(entry.comment, comment, sent))
   );
 }
 
 export const changeHaResource: Verb<OperatedResource, Settings> = {
-  on: haResources,
+  ...resourceVerb,
   done: () => 'Its HA settings are changed.',
   already: () => 'Its HA settings are so already.',
-  taskTypes: [],
   isNoted: hasSettings,
-  isSo: hasSettings,
-  obstacle: (resource) => notManaged(resource) ?? haLocked(resource.ha),
+  isSo: (resource, options, _api, sent) => hasSettings(resource, options, sent),
+  obstacle: notManaged,
   call({ sid, entry }, options) {
     const emptied = (['group', 'comment'] as const).filter(
-      (key) => options[key] === '' && entry?.[key] != null,
+      (key) => options[key]?.trim() === '' && entry?.[key] != null,
     );
     return {
       method: 'PUT',
@@ -196,25 +168,29 @@ function moveByHa(
   order: 'migrate' | 'relocate',
 ): Verb<OperatedResource, HaResourceVerbOptions<'migrate_with_ha'>> {
   return {
-    on: haResources,
+    ...resourceVerb,
     done: ({ target }) => `Moved to ${target}.`,
     already: ({ target }) => `Already on ${target}.`,
-    taskTypes: [],
-    isUnderWay,
-    haTaskTypes,
-    // The manager drops what it cannot do without a word; what its node tried and could not do has a task.
-    whyGivenUp: ({ haState, node, vmid }, { target }, api, sinceS) =>
-      node === null || node === target || working.has(haState)
-        ? null
-        : failedHaTask(api, { node, vmid }, ['qmigrate', 'vzmigrate'], sinceS),
-    isSo: ({ node, haState }, { target }) => node === target && !working.has(haState),
+    // A second relocation would restart the guest again.
+    isIdempotent: order === 'migrate',
+    whyGivenUp: (resource, { target }, api, sent) =>
+      whyMoveFailed(resource, resource.haState, target, api, sent),
+    wayOut: ({ haState }) => (haState === 'error' ? 'It is not running.' : null),
+    async isSo({ node, haState, vmid }, { target }, api, sent) {
+      if (node !== target || isHaWorking(haState)) return false;
+      if (sent === null) return true;
+      const guest = await readOperatedGuest(api, vmid);
+      return (
+        guest?.node === target && haState !== 'error' && (haState !== 'started' || guest.status !== 'stopped')
+      );
+    },
     async obstacle(resource, options, api) {
       const { vmid, haState, entry } = resource;
-      const first = notManaged(resource) ?? haLocked(resource.ha) ?? inError(resource) ?? haIdle(resource.ha);
+      const first = notManaged(resource);
       if (first !== null) return first;
       if (entry !== null && wishOf(entry) === 'ignored')
         return { code: 'ha_ignored', message: `HA is told to ignore guest ${vmid}. Migrate it without HA.` };
-      if (working.has(haState))
+      if (isHaWorking(haState))
         return {
           code: 'ha_busy',
           message: `HA is at work on guest ${vmid} (${haState}) and would drop another order. Wait until that has ended.`,

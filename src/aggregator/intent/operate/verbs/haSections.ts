@@ -66,14 +66,11 @@ export const groupVerbs: SectionVerbs<PveHaGroup, HaGroupOptions> = sectionVerbs
   on: haGroups,
   path: '/cluster/ha/groups',
   notOffered: 'This cluster has HA rules, and no groups any more.',
-  isSame: (entry, { nodes, restricted = false, nofailback = false, comment = '' }) =>
-    sameNodes(entry.nodes, nodes) &&
-    entry.restricted === restricted &&
-    entry.nofailback === nofailback &&
-    (entry.comment ?? '') === comment,
+  isSame: (entry, { nodes, restricted = false, nofailback = false }) =>
+    sameNodes(entry.nodes, nodes) && entry.restricted === restricted && entry.nofailback === nofailback,
   params: ({ nodes, restricted, nofailback, comment }, entry) => ({
     nodes: nodesText(nodes),
-    ...switchParams({ restricted, nofailback, comment }, entry),
+    ...switchParams({ restricted, nofailback, comment: comment?.trim() }, entry),
   }),
   misfit: (group, { nodes }) => strangers(group, nodes),
   keeps({ facts, name }) {
@@ -97,12 +94,12 @@ export const ruleVerbs: SectionVerbs<PveHaRule, HaRuleOptions> = sectionVerbs({
     entry.type === options.type &&
     splitList(entry.resources).sort().join() === [...options.resources].sort().join() &&
     entry.disable === (options.disabled ?? false) &&
-    (entry.comment ?? '') === (options.comment ?? '') &&
     (options.type === 'node-affinity'
       ? sameNodes(entry.nodes, options.nodes) && entry.strict === (options.strict ?? false)
       : entry.affinity === options.affinity),
   params(options, entry) {
-    const { type, resources, disabled: disable, comment } = options;
+    const { type, resources, disabled: disable } = options;
+    const comment = options.comment?.trim();
     return {
       type,
       resources: resources.join(','),

@@ -1,5 +1,4 @@
 import type { HaStackVerbOptions } from '../../../../contract/operate/haVerbs.ts';
-import { haLocked } from '../haSight.ts';
 import { haStacks, type OperatedHaStack } from '../operatedHaStack.ts';
 import type { Verb, VerbObstacle } from '../verb.ts';
 
@@ -14,7 +13,7 @@ export const armHa: Verb<OperatedHaStack, HaStackVerbOptions<'arm_ha'>> = {
   already: () => 'HA is armed already.',
   taskTypes: [],
   isSo: ({ arming }) => arming === 'armed' || arming === 'standby',
-  obstacle: (stack) => (stack.arming === null ? notOffered : haLocked(stack)),
+  obstacle: (stack) => (stack.arming === null ? notOffered : null),
   call: () => ({ path: '/cluster/ha/status/arm-ha', params: {} }),
 };
 
@@ -24,7 +23,7 @@ export const disarmHa: Verb<OperatedHaStack, HaStackVerbOptions<'disarm_ha'>> = 
   already: ({ mode }) => `HA is disarmed already (${mode}).`,
   taskTypes: [],
   // It waits for moves and recoveries to end.
-  isUnderWay: ({ arming }) => arming === 'disarming',
+  progress: ({ arming }) => (arming === 'disarming' ? { taskTypes: [] } : null),
   isSo: ({ arming, disarmMode }, { mode }) => arming === 'disarmed' && disarmMode === mode,
   obstacle(stack, { mode }) {
     const { arming, disarmMode } = stack;
@@ -34,7 +33,7 @@ export const disarmHa: Verb<OperatedHaStack, HaStackVerbOptions<'disarm_ha'>> = 
           code: 'ha_disarmed',
           message: `HA is ${arming} already, and in the mode ${disarmMode}. Arm it before you choose another.`,
         }
-      : haLocked(stack);
+      : null;
   },
   call: (_stack, { mode }) => ({
     path: '/cluster/ha/status/disarm-ha',

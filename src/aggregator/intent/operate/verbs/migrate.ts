@@ -1,17 +1,42 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { migrate as declared } from '../../../../contract/operate/guest/migrate.ts';
-import { guestVerb, misfit } from '../guestVerb.ts';
+import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
+import { guestVerb, leftLocked, misfit } from '../guestVerb.ts';
+import { haProgress, isHaWorking, readHaState } from '../haProgress.ts';
 import { readMigration } from '../migrationTargets.ts';
+import { afterFailedMove, isLeftOff, whyMoveFailed } from '../moveResult.ts';
 
 export const migrate = guestVerb(declared, {
-  isSo: (guest, { target }) => guest.node === target && guest.lock !== 'migrate',
-  // HA only notes the order, and moves the guest in a task of its own.
-  isUnderWay: ({ isManaged, lock }) => isManaged === true && lock === 'migrate',
+  isIdempotent: true,
+  afterCancel: 'A partial copy of its local disks may be left on the target node: check the storages there.',
+
+  async isSo(guest, { target }, api, sent) {
+    if (guest.node !== target || guest.lock === 'migrate') return false;
+    const haState = await readHaState(guest, api);
+    if (sent === null) return haState !== 'migrate' && haState !== 'relocate';
+    return !isLeftOff(guest, sent) && !isHaWorking(haState) && haState !== 'error';
+  },
+
+  progress: async (guest, api) => haProgress(await readHaState(guest, api)),
+
+  async whyGivenUp(guest, { target }, api, sent) {
+    const givenUp = await whyMoveFailed(guest, await readHaState(guest, api), target, api, sent);
+    // Clients of the published routes follow a migration by the id of its first task.
+    return givenUp === null ? null : { ...givenUp, upid: null };
+  },
+
+  wayOut: (guest, _options, sent) => leftLocked(declared, guest) ?? afterFailedMove(guest, sent),
 
   async obstacle(guest, { target }, api) {
+    const { vmid, lock } = guest;
+    if (lock !== null)
+      return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, vmid) };
+    const haState = await readHaState(guest, api);
+    if (haState === 'migrate' || haState === 'relocate')
+      return { code: 'ha_busy', message: `HA is already moving guest ${vmid}. Wait until that has ended.` };
     const unfit = misfit(declared, guest);
     if (unfit !== null) return unfit;
-    const { obstacle, targets } = await readMigration(api, guest);
+    const { obstacle, targets } = await readMigration(api, guest, { target });
     if (obstacle !== null) return obstacle;
     const to = targets.find(({ node }) => node === target);
     if (to?.obstacle === null) return null;
@@ -21,8 +46,10 @@ export const migrate = guestVerb(declared, {
     };
   },
 
-  more: async (guest, _options, api) =>
-    guest.kind === 'qemu' && guest.status !== 'stopped' && (await readMigration(api, guest)).hasLocalDisks
+  more: async (guest, { target }, { api }) =>
+    guest.kind === 'qemu' &&
+    guest.status !== 'stopped' &&
+    (await readMigration(api, guest, { target })).hasLocalDisks
       ? { 'with-local-disks': 1 }
       : {},
 
@@ -42,10 +69,10 @@ export const migrate = guestVerb(declared, {
               Number(a.obstacle !== null) - Number(b.obstacle !== null) ||
               (b.memoryFreeAfterBytes ?? -1) - (a.memoryFreeAfterBytes ?? -1),
           )
-          .map(({ node, obstacle: against, memoryFreeAfterBytes: free }) => ({
+          .map(({ node, obstacle: against, memoryFreeAfterBytes: free, caution }) => ({
             value: node,
-            detail: [memoryWords(free), ...how].join(' · '),
-            is_doubtful: free !== null && free < 0,
+            detail: [memoryWords(free), ...how, ...(caution === null ? [] : [caution])].join(' · '),
+            is_doubtful: (free !== null && free < 0) || caution !== null,
             obstacle: against,
           })),
       };

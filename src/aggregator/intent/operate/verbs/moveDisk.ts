@@ -16,6 +16,8 @@ interface Disk {
   readonly storage: string | null;
   /** "nas:vm-105-disk-0" */
   readonly volume: string;
+  /** A VM's disk that is declared to be attached to several guests. */
+  readonly isMarkedShared: boolean;
 }
 
 async function readConfig(
@@ -29,9 +31,11 @@ async function readConfig(
 async function readDisks(api: ClusterApi, guest: OperatedGuest): Promise<readonly Disk[]> {
   const config = await readConfig(api, guest, 'current=1');
   const volumes = volumesOf(config);
+  const lines = new Map(Object.entries(config ?? {}).map(([key, value]) => [key, String(value)]));
   return (configuredParts(guest.kind, config)?.disks ?? []).map((disk) => ({
     ...disk,
     volume: volumes.get(disk.key) ?? '',
+    isMarkedShared: guest.kind === 'qemu' && /,shared=(?:1|on|yes|true)\b/.test(lines.get(disk.key) ?? ''),
   }));
 }
 
@@ -69,7 +73,16 @@ function listTargets(api: ClusterApi, { node, kind }: OperatedGuest, disk?: Disk
   return listStorages(api, node, kind === 'lxc' ? 'rootdir' : 'images', disk?.sizeBytes);
 }
 
+/** Proxmox deletes the original without checking who else uses it. */
+function isShared({ volume, isMarkedShared }: Disk, vmid: number): boolean {
+  const owner = /(?:vm|base|subvol)-(\d+)-[^/]*$/.exec(volume)?.[1];
+  return isMarkedShared || (owner !== undefined && Number(owner) !== vmid);
+}
+
 export const moveDisk = guestVerb(declared, {
+  isIdempotent: true,
+  afterCancel: 'The disk stays where it was. Check the target storage for a partial copy.',
+
   isSo: async (guest, { disk, storage }, api) =>
     guest.lock === null &&
     (await readDisks(api, guest)).some((one) => one.key === disk && one.storage === storage),
@@ -80,6 +93,11 @@ export const moveDisk = guestVerb(declared, {
     const disk = (await readDisks(api, guest)).find((one) => one.key === key);
     if (disk === undefined)
       return { code: 'disk_unknown', message: `Guest ${guest.vmid} has no disk ${key}.` };
+    if (isKept !== true && isShared(disk, guest.vmid))
+      return {
+        code: 'disk_shared',
+        message: `Disk ${key} of guest ${guest.vmid} belongs to, or is shared with, another guest, and moving it would delete the original. Move it with the option keep_original.`,
+      };
     const snapshot = isKept === true ? undefined : (await readUses(api, guest)).get(disk.volume);
     if (snapshot !== undefined)
       return {

@@ -6,7 +6,7 @@ import type { Verb, VerbObstacle } from '../verb.ts';
 type Plain = Verb<OperatedNode, Readonly<Record<string, never>>>;
 
 /** A node shuts its guests down first, and checks its memory when it starts. */
-const patienceMs = 15 * 60_000;
+const timeoutMs = 15 * 60_000;
 
 function call({ node }: OperatedNode, path: string, params: PveParams = {}): VerbCall {
   return { path: `/nodes/${encodeURIComponent(node)}/${path}`, params };
@@ -22,9 +22,9 @@ export const rebootNode: Plain = {
   on: nodes,
   done: () => 'Rebooted.',
   taskTypes: [],
-  patienceMs,
-  isSo: ({ isOnline, uptimeS }, _options, _api, sinceS) =>
-    sinceS !== null && isOnline === true && uptimeS !== null && uptimeS <= sinceS,
+  timeoutMs,
+  isSo: ({ isOnline, uptimeS }, _options, _api, sent) =>
+    sent !== null && isOnline === true && uptimeS !== null && uptimeS <= sent.sinceS,
   obstacle: offline,
   call: (node) => call(node, 'status', { command: 'reboot' }),
 };
@@ -33,7 +33,7 @@ export const shutDownNode: Plain = {
   on: nodes,
   done: () => 'Shut down.',
   taskTypes: [],
-  patienceMs,
+  timeoutMs,
   isSo: ({ isOnline }) => isOnline === false,
   obstacle: offline,
   call: (node) => call(node, 'status', { command: 'shutdown' }),
@@ -43,7 +43,7 @@ export const wakeNode: Plain = {
   on: nodes,
   done: () => 'Awake.',
   taskTypes: [],
-  patienceMs,
+  timeoutMs,
   isSo: ({ isOnline }) => isOnline === true,
   obstacle: () => null,
   call: (node) => call(node, 'wakeonlan'),

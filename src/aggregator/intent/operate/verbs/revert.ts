@@ -4,21 +4,22 @@ import { pendingSettings } from '../../../model/pendingSettings.ts';
 import { readGuestState } from '../../probe/guestState.ts';
 import { guestVerb } from '../guestVerb.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
+import type { SentOperation } from '../verb.ts';
 
 /** Whether a guest was started since it was ordered: what waited may have been applied then, rather than taken back. */
-function hasStarted({ status, uptimeS }: OperatedGuest, sinceS: number | null): boolean {
-  return sinceS !== null && status !== 'stopped' && uptimeS !== null && uptimeS < sinceS - 1;
+function hasStarted({ status, uptimeS }: OperatedGuest, sent: SentOperation | null): boolean {
+  return sent !== null && status !== 'stopped' && uptimeS !== null && uptimeS < sent.sinceS - 1;
 }
 
 const isDisk = /^(?:scsi|virtio|ide|sata|efidisk|tpmstate)\d+$/;
 
 export const revert = guestVerb(declared, {
-  async isSo(guest, { settings }, api, sinceS) {
+  async isSo(guest, { settings }, api, sent) {
     const waiting = pendingKeys(await readGuestState(api, guest.node, guest.kind, guest.vmid));
-    return !settings.some((key) => waiting.includes(key)) && !hasStarted(guest, sinceS);
+    return !settings.some((key) => waiting.includes(key)) && !hasStarted(guest, sent);
   },
   // What it takes back waits no longer, so an order was never taken while that still waits.
-  isNoted: (guest, _options, sinceS) => (hasStarted(guest, sinceS) ? null : false),
+  isNoted: (guest, _options, sent) => (hasStarted(guest, sent) ? null : false),
   choices: {
     async settings({ node, kind, vmid }, { api }) {
       const pending = pendingSettings(await readGuestState(api, node, kind, vmid));

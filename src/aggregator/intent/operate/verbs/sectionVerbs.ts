@@ -1,13 +1,17 @@
 import { haSectionName } from '../../../../contract/operate/haVerbs.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
-import { haLocked } from '../haSight.ts';
 import type { OperatedSection } from '../operatedHaSection.ts';
 import type { SubjectKind } from '../subject.ts';
-import type { Verb, VerbObstacle } from '../verb.ts';
+import type { SentOperation, Verb, VerbObstacle } from '../verb.ts';
+import { hasComment } from './haComment.ts';
 
 /** The content of the file when somebody decided. */
 export interface Seen {
   readonly digest?: string | null | undefined;
+}
+
+interface Commented {
+  readonly comment?: string | null | undefined;
 }
 
 /** What differs between groups and rules. */
@@ -16,6 +20,7 @@ export interface SectionWords<Entry, Options extends Seen> {
   readonly on: SubjectKind<OperatedSection<Entry>>;
   readonly path: string;
   readonly notOffered: string;
+  /** Compares everything but the comment. */
   isSame(entry: Entry, options: Options): boolean;
   /** Everything that it is to have. `entry`: what it has now, which has to be taken away by name. */
   params(options: Options, entry: Entry | null): PveParams;
@@ -32,15 +37,15 @@ export interface SectionVerbs<Entry, Options> {
 }
 
 /** Creating, changing and deleting sections of one of HA's files. */
-export function sectionVerbs<Entry, Options extends Seen>(
+export function sectionVerbs<Entry extends Commented, Options extends Seen & Commented>(
   words: SectionWords<Entry, Options>,
 ): SectionVerbs<Entry, Options> {
   const { word, on, path } = words;
   type Section = OperatedSection<Entry>;
-  const closed = ({ name, isOffered, facts }: Section): VerbObstacle | null => {
+  const closed = ({ name, isOffered }: Section): VerbObstacle | null => {
     if (!isOffered) return { code: 'not_offered', message: words.notOffered };
     return haSectionName.safeParse(name).success
-      ? haLocked({ isQuorate: facts.quorate })
+      ? null
       : {
           code: 'name_invalid',
           message: `${name} is no name of a ${word}: it begins with a letter and has letters, digits, dash and underscore.`,
@@ -54,13 +59,15 @@ export function sectionVerbs<Entry, Options extends Seen>(
           code: 'changed_since',
           message: `Somebody has changed the HA ${word}s since you looked at them. Look again, then decide.`,
         };
-  const isWritten = ({ entry }: Section, options: Options): boolean =>
-    entry !== null && words.isSame(entry, options);
+  const isWritten = ({ entry }: Section, options: Options, sent: SentOperation | null): boolean =>
+    entry !== null && words.isSame(entry, options) && hasComment(entry.comment, options.comment ?? '', sent);
   const isGone = ({ entry, isOffered }: Section): boolean => isOffered && entry === null;
   const common = {
     on,
     taskTypes: [],
-    isSo: isWritten,
+    isIdempotent: true,
+    isSo: (section: Section, options: Options, _api: unknown, sent: SentOperation | null) =>
+      isWritten(section, options, sent),
     isNoted: isWritten,
   };
   const itemPath = (name: string): string => `${path}/${encodeURIComponent(name)}`;
@@ -104,6 +111,7 @@ export function sectionVerbs<Entry, Options extends Seen>(
       taskTypes: [],
       done: () => 'Deleted.',
       already: () => `There is no such ${word}.`,
+      isIdempotent: true,
       isSo: isGone,
       isNoted: isGone,
       obstacle: (section, seen) => closed(section) ?? overtaken(section, seen) ?? words.keeps(section),

@@ -4,16 +4,23 @@ import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { canDo } from '../../probe/guestState.ts';
 import { guestVerb, misfit } from '../guestVerb.ts';
 
+const reservedNames = { qemu: /^(?:current|pending)$/i, lxc: /^(?:current|vzdump)$/ } as const;
+
 export const snapshot = guestVerb(declared.snapshot, {
   // Before it is ordered, a snapshot of this name is another one.
-  isSo: async (guest, { name }, api, sinceS) =>
-    sinceS !== null &&
+  isSo: async (guest, { name }, api, sent) =>
+    sent !== null &&
     (await readSnapshots(api, guest)).some((one) => one.name === name && one.snapstate === null),
 
   async obstacle(guest, { name, with_memory: withMemory }, api) {
     const { vmid, kind } = guest;
     const unfit = misfit(declared.snapshot, guest);
     if (unfit !== null) return unfit;
+    if (reservedNames[kind].test(name))
+      return {
+        code: 'name_reserved',
+        message: `Proxmox reserves the snapshot name ${name}. Choose another name.`,
+      };
     if (withMemory === true && kind === 'lxc')
       return { code: 'not_for_containers', message: 'Snapshots of containers have no memory.' };
     const [taken, can] = await Promise.all([readSnapshots(api, guest), canDo(api, 'snapshot', guest)]);

@@ -1,0 +1,52 @@
+import type { ClusterApi } from '../intentCluster.ts';
+import { readHaSight } from './haSight.ts';
+import { failedHaTask, haWorkerTasks } from './haTasks.ts';
+import type { OperatedGuest } from './operatedGuest.ts';
+import type { GivenUp, Progress, SentOperation } from './verb.ts';
+
+const workingStates: ReadonlySet<string | null> = new Set([
+  'request_start',
+  'request_start_balance',
+  'starting',
+  'request_stop',
+  'stopping',
+  'migrate',
+  'relocate',
+]);
+
+/** Whether HA is starting, stopping or moving a resource in this state. */
+export function isHaWorking(haState: string | null): boolean {
+  return workingStates.has(haState);
+}
+
+/** The progress of a resource in this state; `null` unless HA is working on it. */
+export function haProgress(haState: string | null): Progress | null {
+  return isHaWorking(haState) ? { taskTypes: haWorkerTasks } : null;
+}
+
+/** Reads the state that HA reports for a guest; `null` if HA does not control it now. Rejects with `HttpFailure`. */
+export async function readHaState(
+  { kind, vmid, isManaged }: OperatedGuest,
+  api: ClusterApi,
+): Promise<string | null> {
+  if (isManaged !== true) return null;
+  const { services, disarmMode } = await readHaSight(api);
+  return disarmMode === 'ignore'
+    ? null
+    : (services.get(`${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`)?.state ?? null);
+}
+
+/** Returns why HA gave up on a resource, or `null` if it has not. Rejects with `HttpFailure`. */
+export async function whyHaGaveUp(
+  { node, vmid }: { readonly node: string | null; readonly vmid: number },
+  haState: string | null,
+  api: ClusterApi,
+  { sinceS }: SentOperation,
+): Promise<GivenUp | null> {
+  if (haState !== 'error') return null;
+  const task = node === null ? null : await failedHaTask(api, { node, vmid }, haWorkerTasks, sinceS);
+  return {
+    upid: task?.upid ?? null,
+    message: `HA gave up on it. ${task?.message ?? 'Look at its last tasks.'} Fix the cause, then run Recover.`,
+  };
+}

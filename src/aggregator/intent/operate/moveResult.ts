@@ -1,0 +1,47 @@
+import type { ClusterApi } from '../intentCluster.ts';
+import { isHaWorking, whyHaGaveUp } from './haProgress.ts';
+import { failedHaTask, migrationTasks, startTasks } from './haTasks.ts';
+import type { GivenUp, SentOperation } from './verb.ts';
+
+/** A guest during a move, whether it was requested from the guest or from HA. */
+export interface MovingGuest {
+  readonly vmid: number;
+  readonly node: string | null;
+  /** `null` if not known. */
+  readonly status?: string | null;
+}
+
+/** Whether a guest that was running before its move is not running now. */
+export function isLeftOff({ status }: MovingGuest, { statusBefore }: SentOperation): boolean {
+  return statusBefore === 'running' && status !== 'running';
+}
+
+/** Returns why HA will not complete a move, or `null` while it may. Rejects with `HttpFailure`. */
+export async function whyMoveFailed(
+  guest: MovingGuest,
+  haState: string | null,
+  target: string,
+  api: ClusterApi,
+  sent: SentOperation,
+): Promise<GivenUp | null> {
+  const { node, vmid } = guest;
+  if (haState === null || node === null) return null;
+  // After a failed start, HA moves the guest on to another node.
+  const failedStart =
+    node === target || isHaWorking(haState)
+      ? null
+      : await failedHaTask(api, { node: target, vmid }, startTasks, sent.sinceS);
+  if (failedStart !== null)
+    return { ...failedStart, message: `HA could not start it on ${target}. ${failedStart.message}` };
+  if (haState === 'error') return whyHaGaveUp(guest, haState, api, sent);
+  return node === target || isHaWorking(haState)
+    ? null
+    : failedHaTask(api, { node, vmid }, migrationTasks, sent.sinceS);
+}
+
+/** What to do about a guest that a failed move left off; `null` if it did not. */
+export function afterFailedMove(guest: MovingGuest, sent: SentOperation): string | null {
+  return sent.statusBefore === 'running' && guest.status === 'stopped'
+    ? 'It was running before. Fix the cause and start it.'
+    : null;
+}

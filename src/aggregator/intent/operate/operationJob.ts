@@ -1,0 +1,171 @@
+import type { Clock } from '../../../base/clock.ts';
+import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
+import type { ChangeEnd } from '../judgeOutcome.ts';
+import { listRunningTasks, type TaskQuery } from '../tasks/listTasks.ts';
+import type { CallResult, TaskContext, TaskJob, Undecided, Waiting } from '../tasks/taskJob.ts';
+import { taskProgress } from '../tasks/taskLog.ts';
+import { taskPath } from '../tasks/upid.ts';
+import { alreadySo, gaveUp, notReached, reached, refused, unknown } from './operationEnd.ts';
+import { proxmoxSays } from './proxmoxSays.ts';
+import { sendRemoval } from './sendRemoval.ts';
+import type { SentRecord } from './sentRecord.ts';
+import type { Subject, SubjectName } from './subject.ts';
+import type { Progress, SentOperation, Verb } from './verb.ts';
+
+export interface OperationJobOptions<Of extends Subject, Options> {
+  readonly verb: Verb<Of, Options>;
+  readonly options: Options;
+  /** Where the subject was when the call was sent. */
+  readonly subject: SubjectName;
+  readonly record: () => SentRecord;
+  readonly clock: Clock;
+  readonly context: TaskContext;
+  /** Whether the aggregator stopped around the time of the call. */
+  readonly isRecovery: boolean;
+}
+
+/** How long HA may report that it is working while none of its tasks is running. */
+const maxQueuedMs = 15 * 60_000;
+
+/** How long after an interrupted idempotent call its task may still appear before the step counts as not sent. */
+const idempotentSearchMs = 30_000;
+
+/** Errors of a task that ended before it changed anything, because another task got there first. */
+const lostRace = /^can't lock file|\bis locked \(|^(?:CT|VM) \d+ (?:already|not) running$/;
+
+/** Verifies an operation by the state of its subject. A task's `OK` is not enough: HA, for one, only queues the request. */
+export class OperationJob<Of extends Subject, Options> implements TaskJob<ChangeEnd> {
+  readonly task: TaskQuery | null;
+  readonly timeoutMs: number | undefined;
+  readonly searchMs: number | undefined;
+  readonly stopTask?: (upid: string) => Promise<unknown>;
+  readonly #of: OperationJobOptions<Of, Options>;
+  #firstReached: Of | null = null;
+  #lastTaskSeenMs: number | null = null;
+  #wasOverruled = false;
+
+  constructor(of: OperationJobOptions<Of, Options>) {
+    this.#of = of;
+    const { verb, subject, context } = of;
+    const { node, vmid } = subject;
+    const types = verb.taskTypes;
+    this.task = types.length === 0 || node === null || vmid === null ? null : { node, vmid, types };
+    this.timeoutMs = verb.timeoutMs;
+    this.searchMs = of.isRecovery && verb.isIdempotent === true ? idempotentSearchMs : undefined;
+    if (verb.isCancellable === true) this.stopTask = (upid) => sendRemoval(context.cluster, taskPath(upid));
+  }
+
+  async identify(upids: readonly string[]): Promise<string | null> {
+    const { verb, options, context } = this.#of;
+    if (verb.identify === undefined) return upids.length === 1 ? (upids[0] ?? null) : null;
+    const now = await this.#read();
+    return now === null ? null : verb.identify(upids, now, options, context.cluster.api, this.#sent(null));
+  }
+
+  async isEffectVisible(): Promise<boolean> {
+    const { verb, options, context } = this.#of;
+    const now = await this.#read();
+    if (now === null) return verb.isSoWhenGone === true;
+    const sent = this.#sent(null);
+    return verb.isNoted?.(now, options, sent) === true || verb.isSo(now, options, context.cluster.api, sent);
+  }
+
+  async verify(call: CallResult, waiting: Waiting): Promise<ChangeEnd | Undecided> {
+    const { verb, options, context } = this.#of;
+    const { api } = context.cluster;
+    if (call.state === 'refused') {
+      const end = refused(`${proxmoxSays(call.message)} Nothing was done.`);
+      if (!mayHaveStartedTask(call.failure)) return end;
+      // Another user may have done the same a moment earlier. If that cannot be read, the refusal stands.
+      return (await this.#doneByOthers().catch(() => null)) ?? end;
+    }
+    if (verb.isJudgedByTask === true && call.state === 'ok') return reached(verb.done(options), call);
+    if (call.state === 'failed' && lostRace.test(call.message)) {
+      const skipped = await this.#doneByOthers();
+      if (skipped !== null) return skipped;
+    }
+    const now = await this.#read();
+    if (now === null)
+      return verb.isSoWhenGone === true
+        ? reached(verb.done(options), call)
+        : unknown(`${this.#label} is gone`);
+    const sent = this.#sent(call);
+    if (await verb.isSo(now, options, api, sent)) {
+      this.#firstReached ??= now;
+      const isSettled = verb.isSettled?.(now, this.#firstReached, options) ?? true;
+      return isSettled || waiting.isLate ? reached(verb.done(options), call, this.#wasOverruled) : 'pending';
+    }
+    const wayOut = verb.wayOut?.(now, options, sent) ?? null;
+    const isNoted = verb.isNoted?.(now, options, sent) ?? null;
+    const wasNeverAccepted = call.state === 'unknown' && isNoted === false && this.#of.isRecovery;
+    if (
+      (call.state === 'ok' || call.state === 'unknown') &&
+      verb.isJudgedByTask !== true &&
+      !wasNeverAccepted
+    ) {
+      const givenUp = (await verb.whyGivenUp?.(now, options, api, sent)) ?? null;
+      if (givenUp !== null) {
+        if (givenUp.upid !== null) await context.onTask(givenUp.upid, null);
+        return gaveUp(`${now.standing} ${givenUp.message}`, wayOut);
+      }
+      const progress = (await verb.progress?.(now, api)) ?? null;
+      if (progress !== null && (await this.#isProgressing(now, progress))) return 'progressing';
+      if (!waiting.isLate) return 'pending';
+    }
+    if (call.state === 'failed' && !waiting.isLate && (await verb.isOverruled?.(now, api)) === true) {
+      this.#wasOverruled = true;
+      return 'pending';
+    }
+    return notReached(now, call, {
+      waitedMs: waiting.elapsedMs,
+      isRecovery: this.#of.isRecovery,
+      isNoted,
+      isVisible: verb.isJudgedByTask !== true,
+      wayOut,
+      afterCancel: verb.afterCancel ?? null,
+    });
+  }
+
+  unverified(call: CallResult, reason: string): ChangeEnd {
+    const cause = 'message' in call ? `${call.message}, and ` : '';
+    return unknown(`${cause}${this.#label} cannot be read: ${reason}`);
+  }
+
+  get #label(): string {
+    return this.#of.verb.on.label(this.#of.subject) ?? 'it';
+  }
+
+  #read(): Promise<Of | null> {
+    const { verb, subject, context } = this.#of;
+    return verb.on.read(context.cluster.api, subject);
+  }
+
+  #sent(call: CallResult | null): SentOperation {
+    const { sentMs, statusBefore, newVmid } = this.#of.record();
+    const nowMs = this.#of.clock.now();
+    const isConfirmed = call?.state === 'ok' && call.isAdopted !== true;
+    return { sinceS: (nowMs - (sentMs ?? nowMs)) / 1000, statusBefore, newVmid, isConfirmed };
+  }
+
+  async #doneByOthers(): Promise<ChangeEnd | null> {
+    const { verb, options, context } = this.#of;
+    const now = await this.#read();
+    const isSo = now !== null && (await verb.isSo(now, options, context.cluster.api, null));
+    return isSo ? alreadySo(verb, now, options) : null;
+  }
+
+  /** Reports the progress of the task that does the work. Without such a task, the wait is bounded. */
+  async #isProgressing({ node, vmid }: Of, { taskTypes: types }: Progress): Promise<boolean> {
+    const { clock, context } = this.#of;
+    const { api } = context.cluster;
+    const [task] =
+      node === null || vmid === null || types.length === 0
+        ? []
+        : await listRunningTasks(api, { node, vmid, types }).catch(() => []);
+    if (task !== undefined || this.#lastTaskSeenMs === null) this.#lastTaskSeenMs = clock.monotonicMs();
+    // A step with a task of its own keeps that id: clients of the published routes follow it.
+    if (task !== undefined && this.task === null)
+      await context.onTask(task.upid, await taskProgress(api, task.upid));
+    return clock.monotonicMs() - this.#lastTaskSeenMs < maxQueuedMs;
+  }
+}

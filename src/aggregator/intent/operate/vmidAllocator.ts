@@ -1,0 +1,33 @@
+import type { Disposable } from '../../../base/lifecycle.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { isNumberFree } from '../probe/guestNumber.ts';
+
+/** A VMID that no other step of this process gets until it is disposed. */
+export interface VmidReservation extends Disposable {
+  readonly vmid: number;
+}
+
+/** Hands out free VMIDs. `/cluster/nextid` reserves nothing, so it returns the same number to concurrent steps. */
+export class VmidAllocator {
+  readonly #reserved = new Set<string>();
+
+  /** Reserves the lowest VMID that is free. Rejects with `HttpFailure`. */
+  async reserve({ key, api }: IntentCluster): Promise<VmidReservation> {
+    const first = Number(await api.get('/cluster/nextid'));
+    if (!Number.isSafeInteger(first) || first < 100)
+      throw new HttpFailure('unexpectedShape', 'the cluster', 'it returned no free VMID');
+    for (let vmid = first; ; vmid += 1) {
+      const id = `${key}/${vmid}`;
+      if (this.#reserved.has(id)) continue;
+      this.#reserved.add(id);
+      let isFree = false;
+      try {
+        isFree = await isNumberFree(api, vmid);
+      } finally {
+        if (!isFree) this.#reserved.delete(id);
+      }
+      if (isFree) return { vmid, dispose: () => this.#reserved.delete(id) };
+    }
+  }
+}

@@ -1,0 +1,36 @@
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { isStandalone, parseClusterStatus } from '../../../pve/clusterStatus.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+
+/** Quorum and lost nodes, as Corosync reports them right now. */
+export interface Membership {
+  /** `null` if not reported. A node without a cluster counts as quorate. */
+  readonly isQuorate: boolean | null;
+  readonly offlineNodes: ReadonlySet<string>;
+}
+
+/** Parses the reply of `/cluster/status`. */
+export function toMembership(status: unknown): Membership {
+  const { rows, dropped } = parseClusterStatus(status);
+  const cluster = rows.find(({ type }) => type === 'cluster');
+  return {
+    // A cluster whose own row is unreadable is not a standalone node.
+    isQuorate: cluster === undefined ? (isStandalone(rows, dropped) ? true : null) : cluster.quorate,
+    offlineNodes: new Set(
+      rows.flatMap(({ type, name, online }) =>
+        type === 'node' && name !== null && online === false ? [name] : [],
+      ),
+    ),
+  };
+}
+
+/** Reads the membership. It is unknown for a token without Sys.Audit. Rejects with `HttpFailure`. */
+export async function readMembership(api: ClusterApi): Promise<Membership> {
+  try {
+    return toMembership(await api.get('/cluster/status'));
+  } catch (error) {
+    if (error instanceof HttpFailure && error.code === 'forbidden')
+      return { isQuorate: null, offlineNodes: new Set() };
+    throw error;
+  }
+}

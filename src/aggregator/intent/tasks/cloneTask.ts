@@ -1,0 +1,44 @@
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import { readGuestConfig } from '../probe/clusterProbe.ts';
+import { readLogLines } from './taskLog.ts';
+
+/** The guest that a clone creates. */
+export interface CloneTarget {
+  readonly node: string;
+  readonly kind: 'qemu' | 'lxc';
+  readonly vmid: number;
+}
+
+/** A clone names the volumes it creates at the beginning of its log. */
+const logLines = 200;
+
+/**
+ * Picks the task that creates `target` among clones of one source; `null` if none can be identified. Their task ids all carry the
+ * VMID of the source. Rejects with `HttpFailure`.
+ */
+export async function identifyCloneTask(
+  api: ClusterApi,
+  target: CloneTarget,
+  upids: readonly string[],
+): Promise<string | null> {
+  const { vmid } = target;
+  const mention = new RegExp(`\\b(?:vm|subvol|basevol|base)-${vmid}-|\\bID ${vmid}\\b|\\bto ${vmid}\\b`);
+  const named: string[] = [];
+  for (const upid of upids)
+    if ((await readLogLines(api, upid, logLines)).some((line) => mention.test(line))) named.push(upid);
+  // Some storages name no volume in the log. The VMID was free before the call, so a single clone that is creating it is ours.
+  const matches =
+    named.length === 0 && upids.length === 1 && (await isBeingCloned(api, target)) ? upids : named;
+  return matches.length === 1 ? (matches[0] ?? null) : null;
+}
+
+async function isBeingCloned(api: ClusterApi, { node, kind, vmid }: CloneTarget): Promise<boolean> {
+  try {
+    const { values } = await readGuestConfig(api, node, kind, vmid);
+    return values.lock === (kind === 'qemu' ? 'clone' : 'create');
+  } catch (error) {
+    if (error instanceof HttpFailure) return false;
+    throw error;
+  }
+}

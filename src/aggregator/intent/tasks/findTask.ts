@@ -1,0 +1,83 @@
+import type { Clock } from '../../../base/clock.ts';
+import { nodeTimeBefore } from '../clusterTime.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { type ListedTask, listLoggedTasks, listRecentTasks, type TaskQuery } from './listTasks.ts';
+import { parseUpid } from './upid.ts';
+
+/** What is recorded about a call right before it is sent. */
+export interface SentCall {
+  /** By our clock. */
+  readonly sentMs: number;
+  /** The matching tasks that already existed; `null` if they are not known. */
+  readonly earlierTasks: readonly string[] | null;
+}
+
+export interface TaskSearch {
+  readonly cluster: IntentCluster;
+  readonly clock: Clock;
+  /** Whether another step or request has recorded the task as its own. */
+  readonly isClaimed: (upid: string) => Promise<boolean>;
+}
+
+export interface TaskCandidates {
+  /** Tasks that the call may have started, newest first. */
+  readonly upids: readonly string[];
+  /** Why an empty list would not prove that the call started no task; `null` if it does. */
+  readonly uncertainty: string | null;
+}
+
+/** How far a node's clock may have been adjusted since the call. */
+const clockToleranceS = 30;
+
+/**
+ * Finds the tasks that an unconfirmed call may have started. A task is never a candidate if it belongs to another Proxmox user or
+ * to another step, existed before the call, or had ended before it. Rejects with `HttpFailure` if the tasks cannot be read.
+ */
+export async function findTaskCandidates(
+  query: TaskQuery,
+  { sentMs, earlierTasks }: SentCall,
+  { cluster, clock, isClaimed }: TaskSearch,
+): Promise<TaskCandidates> {
+  const { api, users } = cluster;
+  const nodeS = await nodeTimeBefore(api, query.node, 0);
+  const ageS = (clock.now() - sentMs) / 1000;
+  const sentS = nodeS === null || ageS < -1 ? null : Math.floor(nodeS - ageS);
+  const unowned = async (tasks: readonly ListedTask[]): Promise<ListedTask[]> => {
+    const found: ListedTask[] = [];
+    for (const task of tasks)
+      if (isUserAmong(task.upid, users) && !(await isClaimed(task.upid))) found.push(task);
+    return found;
+  };
+  const listed = await listRecentTasks(api, query);
+  const recent = await unowned(
+    listed.filter(({ upid, startS, endS }) => {
+      // The list from before the call is exact, and does not depend on any clock.
+      if (earlierTasks !== null) return !earlierTasks.includes(upid);
+      return sentS === null ? endS === null : startS === null || startS >= sentS - clockToleranceS;
+    }),
+  );
+  if (sentS === null)
+    return {
+      upids: recent.map(({ upid }) => upid),
+      uncertainty: `the clock of ${query.node} cannot be compared with ours (the token may lack Sys.Audit, or our clock was set back)`,
+    };
+  const candidates = recent.filter(({ endS }) => earlierTasks !== null || endS === null || endS >= sentS);
+  if (candidates.length === 0) {
+    const isUnlisted = ({ upid, startS }: ListedTask): boolean =>
+      (startS ?? 0) >= sentS && !listed.some((task) => task.upid === upid);
+    candidates.push(...(await unowned((await listLoggedTasks(api, query)).filter(isUnlisted))));
+  }
+  return {
+    upids: candidates.map(({ upid }) => upid),
+    // Such a task would be ours if the node's clock was set forward since.
+    uncertainty: recent.length > 0 ? 'a similar task seems to have ended just before the call' : null,
+  };
+}
+
+/** Proxmox completes a login name that has no realm, and some realms ignore case. */
+function isUserAmong(upid: string, users: readonly string[]): boolean {
+  const owner = parseUpid(upid).user.toLowerCase();
+  return users
+    .map((user) => user.toLowerCase())
+    .some((user) => owner === user || (!user.includes('@') && owner.replace(/@[^@!]+$/, '') === user));
+}

@@ -1,0 +1,66 @@
+import { type Clock, delay } from '../../../base/clock.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { pveTaskStatus } from '../../../pve/tasks.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import { taskProgress, withCause } from './taskLog.ts';
+import { taskPath } from './upid.ts';
+
+/**
+ * How a Proxmox task ended. `abandoned`: its worker died, so Proxmox does not know how far it got. `unknown`: it could not be
+ * followed to its end.
+ */
+export type TaskEnd =
+  | { readonly state: 'ok'; readonly warnings: number }
+  | { readonly state: 'abandoned'; readonly message: string }
+  | { readonly state: 'failed'; readonly message: string }
+  | { readonly state: 'unknown'; readonly message: string };
+
+export interface FollowOptions {
+  readonly clock: Clock;
+  readonly pollMs: number;
+  /** How long the node may fail to answer before the end counts as unknown. */
+  readonly timeoutMs: number;
+  /** Called after each poll with the progress, if the log reports one. Rejecting ends the following. */
+  readonly onPoll?: (progress: number | null) => Promise<void>;
+}
+
+/** Polls a task until it ends. The task continues without us, so an unreachable node is polled again until the timeout. */
+export async function followTask(api: ClusterApi, upid: string, options: FollowOptions): Promise<TaskEnd> {
+  const { clock } = options;
+  let answeredMs = clock.monotonicMs();
+  for (;;) {
+    let progress: number | null = null;
+    try {
+      const end = await readTaskEnd(api, upid);
+      if (end !== null) return end;
+      answeredMs = clock.monotonicMs();
+      progress = await taskProgress(api, upid);
+    } catch (error) {
+      if (!(error instanceof HttpFailure)) throw error;
+      if (clock.monotonicMs() - answeredMs >= options.timeoutMs)
+        return { state: 'unknown', message: `its task could not be followed: ${error.message}` };
+    }
+    await options.onPoll?.(progress);
+    await delay(clock, options.pollMs);
+  }
+}
+
+/** Exit statuses of a task whose log has no last line, because its worker died or its node was reset. */
+const withoutEnd =
+  /^(?:unexpected status$|unable to (?:open file -|extract last line|read tail|get last line from task log))/;
+
+/** Reads how a task ended; `null` while it is running. Rejects with `HttpFailure`. */
+export async function readTaskEnd(
+  api: ClusterApi,
+  upid: string,
+): Promise<Exclude<TaskEnd, { state: 'unknown' }> | null> {
+  const task = pveTaskStatus.safeParse(await api.get(`${taskPath(upid)}/status`)).data;
+  if (task?.status !== 'stopped') return null;
+  const { exitstatus: exitStatus } = task;
+  if (exitStatus === 'OK') return { state: 'ok', warnings: 0 };
+  const warnings = exitStatus === null ? null : /^WARNINGS(?::\s*(\d+))?/.exec(exitStatus);
+  if (warnings !== null) return { state: 'ok', warnings: Number(warnings[1] ?? 1) };
+  if (exitStatus === null || withoutEnd.test(exitStatus))
+    return { state: 'abandoned', message: 'the worker of its task died' };
+  return { state: 'failed', message: await withCause(api, upid, exitStatus) };
+}

@@ -1,0 +1,69 @@
+import * as z from 'zod';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { pveTaskRow } from '../../../pve/tasks.ts';
+import { parsePveRows, pveText } from '../../../pve/values.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import { parseUpid } from './upid.ts';
+
+/** Selects tasks of one guest on one node. */
+export interface TaskQuery {
+  readonly node: string;
+  readonly vmid: number;
+  readonly types: readonly string[];
+}
+
+/** A task as a node lists it. Times are by the node's clock, in seconds. */
+export interface ListedTask {
+  readonly upid: string;
+  readonly startS: number | null;
+  /** `null` while it is running. */
+  readonly endS: number | null;
+}
+
+/** Lists the running and the most recent tasks, newest first. Rejects with `HttpFailure`. */
+export function listRecentTasks(api: ClusterApi, query: TaskQuery): Promise<ListedTask[]> {
+  return list(api, query, 'source=all&limit=50');
+}
+
+/** Lists the running tasks, newest first. Rejects with `HttpFailure`. */
+export async function listRunningTasks(api: ClusterApi, query: TaskQuery): Promise<ListedTask[]> {
+  return (await list(api, query, 'source=active')).filter(({ endS }) => endS === null);
+}
+
+async function list(
+  api: ClusterApi,
+  { node, vmid, types }: TaskQuery,
+  filter: string,
+): Promise<ListedTask[]> {
+  const data = await api.get(`/nodes/${encodeURIComponent(node)}/tasks?vmid=${vmid}&${filter}`);
+  if (!Array.isArray(data))
+    throw new HttpFailure('unexpectedShape', node, 'its task list has an unexpected format');
+  return parsePveRows(pveTaskRow, data)
+    .rows.filter(({ type }) => types.includes(type))
+    .map(({ upid, starttime, endtime }) => ({ upid, startS: starttime, endS: endtime }))
+    .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0));
+}
+
+const logRow = z.object({ msg: pveText });
+const clusterLogLines = 500;
+
+/**
+ * Lists the tasks whose start is in the cluster log, or none if it cannot be read. A node logs a task before it adds the task to
+ * its own list. If that second step fails, the call returns an error while the task runs unlisted.
+ */
+export async function listLoggedTasks(api: ClusterApi, query: TaskQuery): Promise<ListedTask[]> {
+  let data: unknown;
+  try {
+    data = await api.get(`/cluster/log?max=${clusterLogLines}`);
+  } catch (error) {
+    if (error instanceof HttpFailure) return [];
+    throw error;
+  }
+  return parsePveRows(logRow, Array.isArray(data) ? data : []).rows.flatMap(({ msg }) => {
+    const upid = /^starting task (UPID:\S+)$/.exec(msg ?? '')?.[1];
+    if (upid === undefined) return [];
+    const { node, id, type, startS } = parseUpid(upid);
+    const matches = node === query.node && id === String(query.vmid) && query.types.includes(type);
+    return matches ? [{ upid, startS, endS: null }] : [];
+  });
+}

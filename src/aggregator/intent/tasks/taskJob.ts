@@ -1,0 +1,79 @@
+import type { HttpFailure } from '../../../http/httpFailure.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import type { SentCall } from './findTask.ts';
+import type { TaskEnd } from './followTask.ts';
+import type { TaskQuery } from './listTasks.ts';
+
+/** What is known about a call once it was sent. */
+export type Dispatch =
+  /** `upid` is `null` for a call that starts no task. `isAdopted`: the task was looked up, not named in the reply. */
+  | { readonly state: 'accepted'; readonly upid: string | null; readonly isAdopted: boolean }
+  /** `isUnproven`: the node's task list could not confirm that no task was started. */
+  | { readonly state: 'refused'; readonly failure: HttpFailure; readonly isUnproven?: boolean }
+  /** The reply was lost (`lost`), or the aggregator stopped around the time of the call (`interrupted`). */
+  | { readonly state: 'lost' | 'interrupted'; readonly reason: string; readonly sent: SentCall };
+
+/** What Proxmox reported about a call in the end. The job compares this with the actual state. */
+export type CallResult =
+  | (TaskEnd & {
+      readonly isAdopted?: boolean;
+      /** Whether we asked Proxmox to stop the task. */
+      readonly isCancelled?: boolean;
+    })
+  | { readonly state: 'refused'; readonly message: string; readonly failure: HttpFailure }
+  /** The call was not confirmed, and Proxmox has no task for it. */
+  | { readonly state: 'no_task'; readonly message: string };
+
+/**
+ * A verification without a result yet. `pending`: ask again. `progressing`: ask again and restart the timeout. `retry`: look for
+ * the task, or follow it, again.
+ */
+export type Undecided = 'pending' | 'progressing' | 'retry';
+
+/** How long the verification has been waiting. */
+export interface Waiting {
+  /** Since the call's result was known, or since the last progress. */
+  readonly elapsedMs: number;
+  readonly isLate: boolean;
+}
+
+/** One write call to Proxmox, and how to verify its effect. */
+export interface TaskJob<Result extends object> {
+  /** The task that the call starts; `null` if Proxmox finishes the work before it replies. */
+  readonly task: TaskQuery | null;
+  /** Picks the call's own task among those that may be. Default: the only one. Rejects with `HttpFailure`. */
+  identify?(upids: readonly string[]): Promise<string | null>;
+  /** Whether the effect is already visible, which ends the search for a lost task. Rejects with `HttpFailure`. */
+  isEffectVisible?(): Promise<boolean>;
+  /** Asks Proxmox to stop the task. Only for tasks that can be stopped without harm. */
+  stopTask?(upid: string): Promise<unknown>;
+  /** Compares the call's result with the actual state. It is called again after an `HttpFailure`, until the timeout. */
+  verify(call: CallResult, waiting: Waiting): Promise<Result | Undecided>;
+  /** The result when the state could not be read until the timeout. */
+  unverified(call: CallResult, reason: string): Result | Undecided;
+  /** How long Proxmox may be unreachable, and how long the effect may lag behind the task. Default: that of the runner. */
+  readonly timeoutMs?: number | undefined;
+  /** How long to look for the task of an unconfirmed call. Default: a few polls if `lost`, `maxStartDelayMs` if `interrupted`. */
+  readonly searchMs?: number | undefined;
+}
+
+/** The connection between a job and whatever records it. */
+export interface TaskContext {
+  readonly cluster: IntentCluster;
+  /** Whether this process is shutting down. The runner then rejects with `RunPaused`, and the task continues in Proxmox. */
+  readonly isStopped: () => boolean;
+  /** Whether a user cancelled the run. */
+  readonly isCancelled?: () => Promise<boolean>;
+  /** Records the call right before it is sent. Rejecting prevents the call. */
+  readonly onSending?: (sent: SentCall) => Promise<void>;
+  /** Records the task as soon as it is known, and its progress afterwards. */
+  readonly onTask: (upid: string, progress: number | null) => Promise<void>;
+  /** Called before each wait, for example to renew a lease. */
+  readonly onPoll?: () => Promise<void>;
+}
+
+/**
+ * How long Proxmox may hold a call before it starts the task. Its lists keep answering while the workers that change guests wait
+ * for a hanging storage, and a queued call is still carried out after the caller has disconnected.
+ */
+export const maxStartDelayMs = 10 * 60_000;

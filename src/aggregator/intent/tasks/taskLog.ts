@@ -1,0 +1,73 @@
+import { plainText } from '../../../base/text.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { pveTaskLogLine } from '../../../pve/tasks.ts';
+import { parsePveRows } from '../../../pve/values.ts';
+import type { ClusterApi } from '../intentCluster.ts';
+import { taskPath } from './upid.ts';
+
+const pageSize = 500;
+const maxPages = 100;
+
+/** Reads lines of a task's log, from its beginning by default. Rejects with `HttpFailure`. */
+export async function readLogLines(
+  api: ClusterApi,
+  upid: string,
+  limit: number,
+  start = 0,
+): Promise<string[]> {
+  const data = await api.get(`${taskPath(upid)}/log?start=${start}&limit=${limit}`);
+  return parsePveRows(pveTaskLogLine, Array.isArray(data) ? data : []).rows.map(({ t }) => t ?? '');
+}
+
+/** Returns the end of a task's log, or no lines if it cannot be read. Proxmox can only page from the beginning. */
+async function readLogTail(api: ClusterApi, upid: string): Promise<readonly string[]> {
+  let tail: readonly string[] = [];
+  try {
+    for (let page = 0; page < maxPages; page += 1) {
+      const lines = await readLogLines(api, upid, pageSize, page * pageSize);
+      tail = [...tail, ...lines].slice(-pageSize);
+      if (lines.length < pageSize) break;
+    }
+    return tail;
+  } catch (error) {
+    if (error instanceof HttpFailure) return [];
+    throw error;
+  }
+}
+
+/** Returns the progress (0 to 1) that a copying task logged last, or `null` if it logs none. */
+export async function taskProgress(api: ClusterApi, upid: string): Promise<number | null> {
+  for (const line of [...(await readLogTail(api, upid))].reverse()) {
+    const percent = /(\d{1,3}(?:\.\d+)?)\s?%/.exec(line)?.[1];
+    if (percent !== undefined) return Math.min(1, Number(percent) / 100);
+  }
+  return null;
+}
+
+/** Exit statuses that only summarize the `ERROR:` lines of the log. */
+const summary = /^(?:migration (?:aborted|problems)|job errors)$/;
+
+/** Errors whose cause is the output printed just before them. */
+const causeIsEarlier =
+  /check log$|failed: exit code \d+$|QEMU exited with code \d+$|^startup for container '\d+' failed$/;
+
+/** Lines that follow a cause without adding to it. */
+const noise =
+  /^(?:ERROR: |TASK ERROR: |INFO: |Requesting HA |task started by HA|\s*(?:OK)?$)|\bFailed to (?:run|initialize|spawn)\b|\bScript exited with status\b|\bstartup for container\b/;
+
+/** Adds the cause from the log to an exit status that does not state one, such as `migration problems`. */
+export async function withCause(api: ClusterApi, upid: string, exitStatus: string): Promise<string> {
+  const isSummary = summary.test(exitStatus);
+  if (!isSummary && !causeIsEarlier.test(exitStatus)) return plainText(exitStatus);
+  // Migrations prefix each line with the date and time.
+  const lines = (await readLogTail(api, upid)).map((line) => line.replace(/^\d{4}-\S+ \S+ /, ''));
+  const errorAt = isSummary ? lines.findIndex((line) => line.startsWith('ERROR: ')) : lines.length;
+  const error = isSummary ? (lines[errorAt] ?? '') : exitStatus;
+  const earlier = causeIsEarlier.test(error)
+    ? lines.slice(0, errorAt).findLast((line) => !noise.test(line))
+    : undefined;
+  const cause = (earlier ?? (isSummary ? error : ''))
+    .replace(/^ERROR: (?:migration [a-z ]+\(duration [\d:]+\):? ?)?/, '')
+    .replace(/(?<![.!])[.!]+$/, '');
+  return cause === '' ? plainText(exitStatus) : `${plainText(exitStatus, 150)}: ${plainText(cause, 300)}`;
+}

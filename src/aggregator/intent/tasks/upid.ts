@@ -1,0 +1,28 @@
+/** The parts of a Proxmox task id, `UPID:node:pid:pstart:starttime:type:id:user:`. */
+export interface Upid {
+  readonly node: string;
+  /** By the node's clock, seconds since the epoch. */
+  readonly startS: number;
+  readonly type: string;
+  /** The VMID, for tasks of a guest. */
+  readonly id: string;
+  /** `user@realm`, or `user@realm!token`. */
+  readonly user: string;
+}
+
+/** Returns the node that runs a task, or `null` if the value is not a task id. */
+export function nodeOfUpid(upid: unknown): string | null {
+  const match = typeof upid === 'string' ? /^UPID:([A-Za-z0-9][A-Za-z0-9.-]*):/.exec(upid) : null;
+  return match?.[1] ?? null;
+}
+
+/** Splits a task id. Missing parts are empty. */
+export function parseUpid(upid: string): Upid {
+  const [, node = '', , , start = '', type = '', id = '', user = ''] = upid.split(':');
+  return { node, startS: Number.parseInt(start, 16), type, id, user };
+}
+
+/** Returns the API path of a task. */
+export function taskPath(upid: string): string {
+  return `/nodes/${encodeURIComponent(nodeOfUpid(upid) ?? '')}/tasks/${encodeURIComponent(upid)}`;
+}

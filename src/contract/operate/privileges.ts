@@ -1,0 +1,32 @@
+import { declarationOf, isGuestVerb } from './guest/guestVerbs.ts';
+import type { VerbName } from './verbs.ts';
+
+/** The token needs one of these Proxmox privileges on this path. */
+export interface RequiredPrivilege {
+  readonly privileges: readonly string[];
+  readonly path: string;
+}
+
+const nodeVerbs: ReadonlySet<VerbName> = new Set(['reboot_node', 'shut_down_node', 'wake_node']);
+
+/**
+ * Returns the Proxmox privileges that an operation needs. Without a VMID or node, the path is the parent of all guests or nodes.
+ * What a clone needs for the disks and bridges of its guest is not included.
+ */
+export function requiredPrivileges(
+  verb: VerbName,
+  { vmid, node }: { readonly vmid: number | null; readonly node: string | null },
+  options?: unknown,
+): RequiredPrivilege[] {
+  if (nodeVerbs.has(verb))
+    return [{ privileges: ['Sys.PowerMgmt'], path: node === null ? '/nodes' : `/nodes/${node}` }];
+  if (!isGuestVerb(verb)) return [{ privileges: ['Sys.Console'], path: '/' }];
+  const storage =
+    typeof options === 'object' && options !== null && 'storage' in options ? options.storage : null;
+  return [
+    { privileges: declarationOf(verb).privileges, path: vmid === null ? '/vms' : `/vms/${vmid}` },
+    ...(typeof storage === 'string'
+      ? [{ privileges: ['Datastore.AllocateSpace'], path: `/storage/${storage}` }]
+      : []),
+  ];
+}
