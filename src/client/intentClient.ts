@@ -32,7 +32,7 @@ import type { TaskLog } from '../contract/intent/taskLog.ts';
 import type { SharedAcknowledgement } from '../contract/model/acknowledgement.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestVerb } from '../contract/operate/guest/guestVerbs.ts';
-import { type OperateStep, operateRoutes } from '../contract/operate/operateRoutes.ts';
+import { type OperateStep, operateRoutes, type StepCheck } from '../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../contract/operate/optionChoices.ts';
 import { routePath } from '../contract/routes.ts';
 import { contractCalls, longDeadlineMs, parse, RefusedByServer } from './contractCalls.ts';
@@ -91,6 +91,8 @@ export interface IntentClient {
     option: string,
     chosen?: Readonly<Record<string, string>>,
   ): Promise<OptionChoices>;
+  /** Checks the preconditions of steps without running them. */
+  checkSteps(cluster: string, steps: readonly OperateStep[]): Promise<readonly StepCheck[]>;
   /** What is to be done so that nothing runs on a node; nothing is changed. */
   drainPlan(cluster: string, node: string): Promise<DrainPlan>;
   /** `null` when the server knows no such run. */
@@ -155,6 +157,8 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       }),
     drainPlan: (cluster, node) =>
       ask(operateRoutes.drainPlan, { params: { cluster, node }, deadlineMs: longDeadlineMs }),
+    checkSteps: async (cluster, steps) =>
+      (await ask(operateRoutes.check, { body: { cluster, steps }, deadlineMs: longDeadlineMs })).results,
     optionChoices: ({ cluster, vmid }, verb, option, chosen = {}) =>
       ask(operateRoutes.optionChoices, { params: { cluster, vmid, verb, option }, query: chosen }),
     async run(runUuid) {

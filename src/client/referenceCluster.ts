@@ -77,6 +77,7 @@ export function toCluster(
     duplicateOf: null,
     authority: null,
     missingRights: null,
+    missingPrivileges: [],
     failedBackups: null,
     unaskedStops: [],
     missedStarts: [],

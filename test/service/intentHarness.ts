@@ -35,7 +35,7 @@ export interface IntentService {
   readonly opened: readonly OpenedAggregator[];
   ask(person: Person, method: string, route: string, body?: object, process?: number): Promise<Answer>;
   /** Commands the simulated cluster. */
-  admin(route: string, body: object): Promise<void>;
+  admin(route: string, body: object, cluster?: string): Promise<void>;
   /** How many DELETE requests reached the cluster. */
   destroys(): number;
   guest(vmid: number): { readonly status: string; readonly tags: readonly string[] } | undefined;
@@ -119,9 +119,9 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
       const text = await reply.text();
       return { status: reply.status, text, body: text === '' ? {} : JSON.parse(text) };
     },
-    async admin(route, body) {
+    async admin(route, body, cluster = 'lab') {
       const { url, token } = simulator.admin;
-      const reply = await fetch(`${url}/clusters/lab${route}`, {
+      const reply = await fetch(`${url}/clusters/${cluster}${route}`, {
         method: 'POST',
         headers: { authorization: `Bearer ${token}` },
         body: JSON.stringify(body),

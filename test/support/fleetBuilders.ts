@@ -134,6 +134,7 @@ export function buildCluster(key = 'prod', over: ClusterOverrides = {}): Cluster
     duplicateOf: null,
     authority: null,
     missingRights: [],
+    missingPrivileges: [],
     failedBackups: [],
     unaskedStops: [],
     missedStarts: [],

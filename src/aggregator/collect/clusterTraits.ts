@@ -8,7 +8,7 @@ import {
 import { parsePermissions } from '../../pve/permissions.ts';
 import type { SeenTask } from '../history/historyStore.ts';
 import type { KnownTraits } from '../model/buildContext.ts';
-import { missingRights } from '../model/missingRights.ts';
+import { missingPrivileges, missingRights } from '../model/missingRights.ts';
 import { BackupResults, type BackupResultsOptions } from './backupResults.ts';
 import { RareReading } from './rareReading.ts';
 import { UnaskedStops } from './unaskedStops.ts';
@@ -20,6 +20,11 @@ const rightsEveryMs = 3 * 60_000;
 const certificatesEveryMs = 30 * 60_000;
 const endingEveryMs = 60_000;
 const soonMs = 14 * 24 * 3_600_000;
+
+interface Rights {
+  readonly missingRights: NonNullable<KnownTraits['missingRights']>;
+  readonly missingPrivileges: readonly string[];
+}
 
 export interface ClusterTraitsOptions extends BackupResultsOptions {
   readonly clock: Clock;
@@ -34,7 +39,7 @@ export interface ClusterTraitsOptions extends BackupResultsOptions {
 export class ClusterTraits {
   readonly stops = new UnaskedStops();
   readonly #backups: BackupResults;
-  readonly #rights: RareReading<NonNullable<KnownTraits['missingRights']>>;
+  readonly #rights: RareReading<Rights>;
   readonly #certificates: RareReading<NonNullable<KnownTraits['certificates']>>;
 
   readonly #localNode: ClusterTraitsOptions['localNode'];
@@ -42,12 +47,14 @@ export class ClusterTraits {
   constructor({ get, clock, localNode, guests }: ClusterTraitsOptions) {
     this.#backups = new BackupResults({ get, guests });
     this.#localNode = localNode;
-    this.#rights = new RareReading<NonNullable<KnownTraits['missingRights']>>({
+    this.#rights = new RareReading<Rights>({
       clock,
       everyMs: () => rightsEveryMs,
       read: async () => {
         const permissions = parsePermissions(await get('/access/permissions'));
-        return permissions === null ? null : missingRights(permissions);
+        return permissions === null
+          ? null
+          : { missingRights: missingRights(permissions), missingPrivileges: missingPrivileges(permissions) };
       },
     });
     this.#certificates = new RareReading({
@@ -79,7 +86,8 @@ export class ClusterTraits {
 
   get known(): Omit<KnownTraits, 'missedStarts'> {
     return {
-      missingRights: this.#rights.value,
+      missingRights: this.#rights.value?.missingRights ?? null,
+      missingPrivileges: this.#rights.value?.missingPrivileges ?? [],
       certificates: this.#certificates.value,
       failedBackups: this.#backups.failed,
       unaskedStops: this.stops.list,
@@ -91,7 +99,7 @@ export class ClusterTraits {
    * that nobody stopped a guest.
    */
   noteTasks(tasks: readonly SeenTask[], nowMs: number): void {
-    if (this.#rights.value?.some(({ part }) => part === 'tasks') === true) return;
+    if (this.#rights.value?.missingRights.some(({ part }) => part === 'tasks') === true) return;
     void this.#backups.take(tasks);
     this.stops.judge(tasks, nowMs);
   }

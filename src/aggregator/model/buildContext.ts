@@ -8,6 +8,7 @@ import type { KnownTies } from './tieRecords.ts';
 /** What of a cluster hardly changes and is read beside the rounds; `null` until it was. */
 export interface KnownTraits {
   readonly missingRights: readonly MissingRight[] | null;
+  readonly missingPrivileges: readonly string[];
   readonly certificates: {
     /** Fingerprint of the authority that signs those of the nodes. */
     readonly authority: string | null;
@@ -23,6 +24,7 @@ export interface KnownTraits {
 
 export const noTraitsKnown: KnownTraits = {
   missingRights: null,
+  missingPrivileges: [],
   certificates: null,
   failedBackups: null,
   unaskedStops: [],

@@ -49,6 +49,7 @@ export function buildCluster(
     missingRights: context.traits.missingRights === null ? null : [...context.traits.missingRights],
     failedBackups: context.traits.failedBackups === null ? null : [...context.traits.failedBackups],
     unaskedStops: [...context.traits.unaskedStops],
+    missingPrivileges: [...context.traits.missingPrivileges],
     missedStarts: [...context.traits.missedStarts],
     failedReplications: context.ties.failed == null ? null : [...context.ties.failed],
     certificateEndMs: context.traits.certificates?.endMs ?? null,

@@ -1,4 +1,6 @@
 import type { HiddenPart, MissingRight } from '../../contract/model/missingRight.ts';
+import { requiredPrivileges } from '../../contract/operate/privileges.ts';
+import { verbNames } from '../../contract/operate/verbs.ts';
 import type { PvePermissions } from '../../pve/permissions.ts';
 
 /** What Proxmox shows only with a privilege, and where that privilege counts for all of it (API documentation, by call). */
@@ -25,4 +27,14 @@ export function missingRights(permissions: PvePermissions): MissingRight[] {
     const isSome = objects.some(([, privileges]) => privileges.has(privilege));
     return [{ part, extent: isSome ? 'some' : 'all', privilege, path }];
   });
+}
+
+/** Returns the privileges for operations that the credential has on no path where they count. */
+export function missingPrivileges(permissions: PvePermissions): string[] {
+  const required = verbNames.flatMap((verb) => requiredPrivileges(verb, { vmid: null, node: null }));
+  const missing = required.flatMap(({ privileges, path }) => {
+    const granted = path === '/' ? [permissions.get('/')] : [...permissions.values()];
+    return privileges.filter((privilege) => !granted.some((onPath) => onPath?.has(privilege) === true));
+  });
+  return [...new Set(missing)].sort();
 }

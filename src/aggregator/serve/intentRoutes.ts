@@ -138,6 +138,13 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   });
 
   registrar.route(
+    operateRoutes.check,
+    refusing(async ({ body }, request) => ({
+      results: await intent.operate.check(intent.chooseCluster(body), actorOf(request), body.steps),
+    })),
+  );
+
+  registrar.route(
     operateRoutes.optionChoices,
     refusing(async ({ params, query }) =>
       intent.operate.choices(intent.chooseCluster(params), { ...params, chosen: query }),

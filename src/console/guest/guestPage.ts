@@ -189,10 +189,10 @@ class GuestPage extends BasePage implements ConsolePage {
     const entry = model.entryOf(this.about);
     const guest = model.guest(this.about);
     if (guest === undefined || entry === undefined) return {};
-    const { quorum, fencing } = entry.record;
+    const { quorum, fencing, missingPrivileges } = entry.record;
     return {
       guest,
-      place: { quorum, fencing, isNodeLost: model.isLost(entry.id, guest.node) },
+      place: { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) },
       picture: this.#desk.picture(entry.connection.id),
     };
   }

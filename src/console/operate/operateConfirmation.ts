@@ -25,7 +25,7 @@ export function operateConfirmation(
   if (stops === null) return null;
   const [only] = guests;
   const whom = guests.length === 1 && only !== undefined ? changeLabel(only) : plural(guests.length, 'guest');
-  const lines = [stops, ...haLines(verb, guests), ...reported];
+  const lines = [stops, ...sideEffects(verb, guests), ...reported];
   if (guests.length > 1) {
     lines.push('', ...guests.slice(0, listed).map((guest) => changeLabel(guest)));
     if (guests.length > listed) lines.push(`and ${guests.length - listed} more`);
@@ -42,8 +42,10 @@ export function operateConfirmation(
     : { kind: 'modal', title: `${title} ${whom} on ${name}?`, detail: lines.join('\n'), button: title };
 }
 
-/** What HA makes of it. */
-function haLines(verb: GuestRowVerb, guests: readonly Guest[]): string[] {
+/** What Proxmox and HA do beyond the obvious. */
+function sideEffects(verb: GuestRowVerb, guests: readonly Guest[]): string[] {
+  if (verb === 'reboot' && guests.some(({ kind }) => kind === 'lxc'))
+    return ['Proxmox kills a container that has not shut down after 60s.'];
   if (verb !== 'shutdown' && verb !== 'stop') return [];
   const managed = guests.filter(({ haManaged }) => haManaged === 'managed').length;
   if (managed === 0) return [];
@@ -51,5 +53,6 @@ function haLines(verb: GuestRowVerb, guests: readonly Guest[]): string[] {
     guests.length === 1
       ? 'HA keeps it off: its request state becomes stopped.'
       : `HA keeps ${managed} of them off: their request state becomes stopped.`,
+    ...(verb === 'shutdown' ? ['HA powers off a guest that has not shut down after 3 minutes.'] : []),
   ];
 }

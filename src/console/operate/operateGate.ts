@@ -5,6 +5,8 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { declarationOf, type GuestVerb } from '../../contract/operate/guest/guestVerbs.ts';
 import { type HaResourceVerb, haResourceVerbNames } from '../../contract/operate/haVerbNames.ts';
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
+import { requiredPrivileges } from '../../contract/operate/privileges.ts';
+import type { VerbName } from '../../contract/operate/verbs.ts';
 import type { Rights } from './rights.ts';
 
 /** Why something cannot be done now. `unfit`: it makes no sense for what it would be done to, and waiting does not help. */
@@ -63,11 +65,30 @@ export function isHaVerb(verb: string): verb is HaResourceVerb {
   return haResourceVerbNames.some((name) => name === verb);
 }
 
+/** Returns a refusal if the cluster's token has a privilege that the operation needs nowhere at all. */
+export function privilegeRefusal(
+  verb: VerbName,
+  { missingPrivileges = [] }: Partial<Pick<Cluster, 'missingPrivileges'>>,
+): OperateRefusal | null {
+  if (missingPrivileges.length === 0) return null;
+  const lacking = requiredPrivileges(verb, { vmid: null, node: null }).find(({ privileges }) =>
+    privileges.every((privilege) => missingPrivileges.includes(privilege)),
+  );
+  return lacking === undefined
+    ? null
+    : refusal(
+        'notPermitted',
+        `The cluster's API token lacks ${lacking.privileges[0]} on ${lacking.path}. Grant it in Proxmox, then refresh.`,
+      );
+}
+
 /** Why nothing can be changed in the HA of a cluster, as it was reported last; `null` when it may. */
-export function haRefusal({ quorum }: Pick<Cluster, 'quorum'>): OperateRefusal | null {
-  return quorum.state === 'notQuorate'
+export function haRefusal(
+  cluster: Pick<Cluster, 'quorum'> & Partial<Pick<Cluster, 'missingPrivileges'>>,
+): OperateRefusal | null {
+  return cluster.quorum.state === 'notQuorate'
     ? refusal('noQuorum', 'The cluster has no quorum, so nobody can change HA. Bring nodes back first.')
-    : null;
+    : privilegeRefusal('arm_ha', cluster);
 }
 
 /** Why a verb makes no sense for a guest as it was reported last; `null` when it may. */
@@ -85,7 +106,9 @@ export function guestRefusal(verb: GuestRowVerb, guest: Guest): string | null {
 }
 
 /** Where a guest is: its cluster, and whether its node is out of reach. */
-export interface GuestPlace extends Pick<Cluster, 'quorum'>, Partial<Pick<Cluster, 'fencing'>> {
+export interface GuestPlace
+  extends Pick<Cluster, 'quorum'>,
+    Partial<Pick<Cluster, 'fencing' | 'missingPrivileges'>> {
   readonly isNodeLost: boolean;
 }
 
@@ -107,11 +130,8 @@ export function guestOff(
 }
 
 /** What keeps a verb from a guest whoever asks: it makes no sense for it, or has to wait. */
-export function guestHindrance(
-  verb: GuestRowVerb,
-  guest: Guest,
-  { quorum, fencing, isNodeLost }: GuestPlace,
-): OperateRefusal | null {
+export function guestHindrance(verb: GuestRowVerb, guest: Guest, place: GuestPlace): OperateRefusal | null {
+  const { quorum, fencing, isNodeLost } = place;
   const unfit = guestRefusal(verb, guest);
   if (unfit !== null) return refusal('unfit', `It ${unfit}.`);
   const { lock, haManaged, haState } = guest;
@@ -126,7 +146,7 @@ export function guestHindrance(
       haState,
     },
   });
-  return blocker === null ? null : refusalFor(blocker);
+  return blocker === null ? privilegeRefusal(verb, place) : refusalFor(blocker);
 }
 
 function refusalFor(blocker: OperationBlocker): OperateRefusal {

@@ -1,4 +1,3 @@
-import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { declarationOf, guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
@@ -81,9 +80,9 @@ export function haStackButtons(
   { id, record }: Pick<ClusterEntry, 'id' | 'record'>,
   picture: DeskPicture | undefined,
 ): ActionButton[] {
-  const { key, mode, fencing, quorum, placementModel } = record;
+  const { key, mode, fencing, placementModel } = record;
   if (mode !== 'cluster') return [];
-  const refusal = whyHaIsOff(key, { quorum }, picture);
+  const refusal = whyHaIsOff(key, record, picture);
   const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
   const canArm = fencing.state !== 'notOffered' && fencing.state !== 'unknown';
   const verbs = [
@@ -98,7 +97,7 @@ export function haStackButtons(
 
 function whyHaIsOff(
   key: string,
-  cluster: Pick<Cluster, 'quorum'>,
+  cluster: Parameters<typeof haRefusal>[0],
   picture: DeskPicture | undefined,
 ): OperateRefusal | null {
   return operateRefusal(picture, key, 'manage_ha') ?? haRefusal(cluster);

@@ -12,6 +12,7 @@ import {
   noQuorum,
   type OperateRefusal,
   operateRefusal,
+  privilegeRefusal,
   refusal,
 } from './operateGate.ts';
 import type { Rights } from './rights.ts';
@@ -40,11 +41,8 @@ export function gateOf(model: FleetModel, id: string): Gate {
     model.guest(id) ?? model.guestOf(id) ?? (resource === undefined ? null : missingGuest(resource));
   if (guest === null) return () => ha;
   const closed = operateRefusal(rights, record.key);
-  const place = {
-    quorum: record.quorum,
-    fencing: record.fencing,
-    isNodeLost: model.isLost(entry.id, guest.node),
-  };
+  const { quorum, fencing, missingPrivileges } = record;
+  const place = { quorum, fencing, missingPrivileges, isNodeLost: model.isLost(entry.id, guest.node) };
   return (order) => {
     if (isGuestVerb(order)) return closed ?? guestHindrance(order, guest, place);
     if (isHaVerb(order)) return ha ?? guestHindrance(order, guest, place);
@@ -64,14 +62,16 @@ export function whyOff(model: FleetModel, order: Order, ids: readonly string[]):
 function nodeOff(
   order: Order,
   node: ClusterNode,
-  { key, quorum }: Cluster,
+  cluster: Cluster,
   rights: Rights | undefined,
 ): OperateRefusal | null {
+  const { key, quorum } = cluster;
   const isForGuests = order === 'drain' || isGuestVerb(order);
   const closed = operateRefusal(rights, key, isForGuests ? 'operate_guests' : 'operate_nodes');
   if (closed !== null) return closed;
   const isLost = isNodeLost(node);
-  if (order === 'wake_node') return isLost === false ? refusal('unfit', 'It is online.') : null;
-  if (isLost === true) return refusal('unfit', 'It is not online.');
-  return isForGuests && quorum.state === 'notQuorate' ? noQuorum : null;
+  if (order === 'wake_node' && isLost === false) return refusal('unfit', 'It is online.');
+  if (order !== 'wake_node' && isLost === true) return refusal('unfit', 'It is not online.');
+  if (isForGuests && quorum.state === 'notQuorate') return noQuorum;
+  return order === 'recover' ? null : privilegeRefusal(order === 'drain' ? 'migrate' : order, cluster);
 }

@@ -174,6 +174,8 @@ export const clusterSchema = z.object({
   authority: lenientText,
   /** Privileges that its credential lacks, each with what is not reported therefore; `null` while nobody knows. */
   missingRights: z.array(missingRightSchema).nullable().catch(null).default(null),
+  /** Privileges for operations that its credential has nowhere. Empty while that is not known. */
+  missingPrivileges: z.array(z.string()).catch([]).default([]),
   /** Backups that did not end well; `null` while no list of tasks was read. */
   failedBackups: z.array(failedBackupSchema).nullable().catch(null).default(null),
   /** Guests that ran and are off although nobody asked for it. */

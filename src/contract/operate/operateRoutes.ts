@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { runSchema } from '../intent/run.ts';
+import { lenientText, openEnum } from '../lenient.ts';
 import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routes.ts';
 import { drainPlanSchema } from './drain.ts';
@@ -45,6 +46,18 @@ export const operateRequestSchema = z.strictObject({
   at_once: z.number().int().min(1).max(10).optional(),
 });
 
+/** At most this many steps in one check; each takes several calls to Proxmox. */
+export const maxCheckedSteps = 20;
+
+/** What the preconditions say about one step. */
+export const stepCheckSchema = z.object({
+  /** `skipped`: there is nothing to do. `refused`: running the step would fail with the same reason. */
+  verdict: openEnum(['ready', 'skipped', 'refused']),
+  reason: lenientText,
+  message: lenientText,
+});
+export type StepCheck = z.infer<typeof stepCheckSchema>;
+
 export const operateRoutes = {
   operate: route({
     method: 'POST',
@@ -58,6 +71,22 @@ export const operateRoutes = {
     maxBodyBytes: 1024 * 1024,
     oneOf: ['operate_guests', 'operate_nodes', 'manage_ha'],
     reply: runSchema,
+  }),
+  check: route({
+    method: 'POST',
+    path: '/operate/check',
+    keyless: false,
+    summary:
+      'Checks the preconditions of steps against the live cluster; nothing is changed. For a step without `options`, only what does not depend on them is checked',
+    params: noParams,
+    query: noQuery,
+    body: z.strictObject({
+      cluster: z.string().min(1).max(63),
+      steps: z.array(operateStepSchema).min(1).max(maxCheckedSteps),
+    }),
+    oneOf: ['operate_guests', 'operate_nodes', 'manage_ha'],
+    /** In the order of the steps. */
+    reply: z.object({ results: z.array(stepCheckSchema) }),
   }),
   optionChoices: route({
     method: 'GET',

@@ -174,6 +174,21 @@ describe('the menu of a row shows what cannot be done now, and lets nobody press
       assert.match(off({}, id, { writable_clusters: [] }), /_(node|ha).*: intent\.turnOnWrites$/, id);
   });
 
+  it('while HA is frozen, but only for what HA would have to do', () => {
+    const frozen = { fencing: { state: 'disarmed', resourceMode: 'freeze' } };
+    assert.match(guest({ haManaged: 'managed' }, frozen), /^shutdown stop migrate .*: ha\.arm$/);
+    assert.doesNotMatch(guest({}, frozen), /shutdown/);
+  });
+
+  it('when the token lacks a privilege', () => {
+    assert.equal(guest({}, { missingPrivileges: ['VM.Migrate'] }), 'migrate: off.notPermitted');
+    const clusters = [buildCluster('prod', { missingPrivileges: ['Sys.PowerMgmt'] })];
+    assert.match(
+      off({ clusters }, 'node:demo.prod/pve1'),
+      /^reboot_node shut_down_node.*: off\.notPermitted$/,
+    );
+  });
+
   it('once HA has given up on it', () => {
     const guests = [buildGuest(150, { status: 'stopped', haManaged: 'managed', haState: 'error' })];
     const resources = [buildResource(150, { state: 'error' })];

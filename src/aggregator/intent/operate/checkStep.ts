@@ -1,3 +1,6 @@
+import { forEachBounded } from '../../../base/boundedWork.ts';
+import { redactText } from '../../../base/redact.ts';
+import type { StepCheck } from '../../../contract/operate/operateRoutes.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import type { VerbName } from '../../../contract/operate/verbs.ts';
@@ -96,6 +99,25 @@ export async function checkStep(
       'Try again when it answers.',
     );
   }
+}
+
+const checksAtOnce = 4;
+
+/** Checks steps independently of each other, and returns the results in their order. */
+export async function checkSteps(steps: readonly ReadStep[], options: CheckOptions): Promise<StepCheck[]> {
+  const results: StepCheck[] = [];
+  await forEachBounded(steps.entries(), checksAtOnce, async ([index, step]) => {
+    const checked = await checkStep(step, options);
+    results[index] =
+      'subject' in checked
+        ? { verdict: 'ready', reason: null, message: null }
+        : {
+            verdict: checked.status === 'failed' ? 'refused' : 'skipped',
+            reason: checked.reason,
+            message: redactText(checked.message),
+          };
+  });
+  return results;
 }
 
 /** Applies the rules that the extension also uses for its menus, then checks the token's privileges. */

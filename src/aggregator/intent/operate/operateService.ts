@@ -3,7 +3,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
 import type { GuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
-import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import type { OperateStep, StepCheck } from '../../../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import { isVerb, verbOptionsSchema } from '../../../contract/operate/verbs.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -20,7 +20,7 @@ import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import type { ReadStep } from './checkStep.ts';
+import { checkSteps, type ReadStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
 import { readOperatedGuest } from './operatedGuest.ts';
 import { operateStep, recoverStep } from './operateStep.ts';
@@ -129,6 +129,18 @@ export class OperateService {
     }
   }
 
+  /** Checks the preconditions of steps without running them. Rejects with {@link IntentRefusal} like {@link start}. */
+  check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperateStep[]): Promise<StepCheck[]> {
+    requireOneOf(
+      actor,
+      steps.map(({ verb }) => verbOf(verb).on.permission),
+    );
+    const parsed = steps.map((step) =>
+      step.options === undefined ? withOptions(step, undefined) : readStep(step),
+    );
+    return checkSteps(parsed, { ...this.#options, cluster, actor, patiently: (work) => work() });
+  }
+
   /** What a drain of a node does. Rejects with {@link IntentRefusal}: 404 without that node, 409 when it is offline, 502 when it cannot be read. */
   async drainPlan(cluster: IntentCluster, node: string): Promise<DrainPlan> {
     try {
@@ -178,6 +190,10 @@ function readStep(step: OperateStep): ReadStep {
       `${[step.verb, issue?.path.join('.'), issue?.message.replace(/\.$/, '')].filter((part) => part !== '').join(': ')}. Nothing was done.`,
     );
   }
+  return withOptions(step, parsed.data);
+}
+
+function withOptions(step: OperateStep, options: unknown): ReadStep {
   const verb = verbOf(step.verb);
   const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null };
   if (verb.on.label(subject) === null)
@@ -186,5 +202,5 @@ function readStep(step: OperateStep): ReadStep {
       'subject_missing',
       `${step.verb}: say what it is done to. Nothing was done.`,
     );
-  return { name: step.verb, verb, options: parsed.data, subject, expectedName: step.name ?? null };
+  return { name: step.verb, verb, options, subject, expectedName: step.name ?? null };
 }

@@ -97,12 +97,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     }
     const wayOut = verb.wayOut?.(now, options, sent) ?? null;
     const isNoted = verb.isNoted?.(now, options, sent) ?? null;
-    const wasNeverAccepted = call.state === 'unknown' && isNoted === false && this.#of.isRecovery;
-    if (
-      (call.state === 'ok' || call.state === 'unknown') &&
-      verb.isJudgedByTask !== true &&
-      !wasNeverAccepted
-    ) {
+    if (this.#mayStillHappen(call, isNoted)) {
       const givenUp = (await verb.whyGivenUp?.(now, options, api, sent)) ?? null;
       if (givenUp !== null) {
         if (givenUp.upid !== null) await context.onTask(givenUp.upid, null);
@@ -129,6 +124,16 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   unverified(call: CallResult, reason: string): ChangeEnd {
     const cause = 'message' in call ? `${call.message}, and ` : '';
     return unknown(`${cause}${this.#label} cannot be read: ${reason}`);
+  }
+
+  #mayStillHappen(call: CallResult, isNoted: boolean | null): boolean {
+    const { verb, isRecovery } = this.#of;
+    if (verb.isJudgedByTask === true) return false;
+    if (call.state !== 'unknown') return call.state === 'ok';
+    // A recovery has already waited during its search.
+    if (isRecovery && isNoted === false) return false;
+    // Without a task, only a state that the user asked for is worth waiting for; a new snapshot or clone could be anyone's.
+    return call.isTaskMissing !== true || verb.isIdempotent === true;
   }
 
   get #label(): string {

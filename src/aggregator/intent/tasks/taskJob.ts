@@ -17,6 +17,8 @@ export type Dispatch =
 export type CallResult =
   | (TaskEnd & {
       readonly isAdopted?: boolean;
+      /** Whether the result is unknown because no task has appeared so far. */
+      readonly isTaskMissing?: boolean;
       /** Whether we asked Proxmox to stop the task. */
       readonly isCancelled?: boolean;
     })

@@ -150,7 +150,11 @@ export class TaskRunner {
             return { state: 'unknown', message: `${reason}, and ${found.uncertainty}` };
           return isInterrupted || searchMs >= maxStartDelayMs
             ? { state: 'no_task', message: reason }
-            : { state: 'unknown', message: `${reason}, and Proxmox has no task for it yet` };
+            : {
+                state: 'unknown',
+                message: `${reason}, and Proxmox has no task for it yet`,
+                isTaskMissing: true,
+              };
         }
       } catch (error) {
         if (!(error instanceof HttpFailure)) throw error;

@@ -13,7 +13,8 @@ export const revert = guestVerb({
   takes: {
     settings: {
       type: 'texts',
-      means: 'Changes that are not to be made at the next start. The guest runs on as it is.',
+      means:
+        'Changes that are not to be made at the next start. A running guest stays as it is. For a stopped VM, Proxmox applies its other pending changes at once.',
       fault: (key) =>
         /^[a-z][a-z0-9_-]{1,39}$/.test(key) ? null : 'Name settings of the guest, such as memory.',
     },

@@ -16,6 +16,7 @@ import { OperatorError } from '../commandRegistry.ts';
 import { accessCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
 import { askForHaOptions } from './haOptions.ts';
+import { requirePossible } from './requirePossible.ts';
 import { type AskForOptions, askForOptions } from './verbOptions.ts';
 
 /** Does something to guests: one run for each of their clusters, after the question that the verb asks for. */
@@ -70,7 +71,10 @@ async function operateCluster(
   const [only, ...others] = guests;
   if (access === null || only === undefined) return;
   const { active, connection, cluster } = access;
+  const { title } = verbWords[verb];
+  const subjects = guests.map(({ vmid, name }) => ({ verb, vmid, name }));
   const ask: AskForOptions | undefined = isHa ? askForHaOptions(model, clusterId)[verb] : askForOptions(verb);
+  if (ask !== undefined) await requirePossible(access, title, subjects);
   const options =
     ask === undefined ? {} : await askOptions(() => ask(active, [only, ...others]), connection.name);
   if (options === undefined) return;
@@ -81,11 +85,15 @@ async function operateCluster(
       ? { stops: moveStops('migrate_with_ha', guests) }
       : {};
   const question = operateConfirmation(verb, guests, name, protectionOf(clusterId), meaning);
-  if (question !== null && !(await confirmed(question))) return;
+  const steps = subjects.map((subject) => ({ ...subject, options }));
+  if (question !== null) {
+    await requirePossible(access, title, steps);
+    if (!(await confirmed(question))) return;
+  }
   await followOperation(views, {
     connection,
     cluster,
-    steps: guests.map((guest) => ({ verb, vmid: guest.vmid, name: guest.name, options })),
+    steps,
     doing: verbWords[verb].doing,
     whom: guests.length === 1 ? changeLabel(only) : `${guests.length} guests`,
     isCancellable: guests.length > 1 || verbWords[verb].isCancellable === true,

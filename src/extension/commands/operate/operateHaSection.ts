@@ -25,6 +25,7 @@ import { accessCluster, askOnCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
 import { askComment, askName, askNodes, askResources, pickOne } from './haSectionForms.ts';
 import { chooseCluster } from './operateHaStack.ts';
+import { requirePossible } from './requirePossible.ts';
 
 /** What is to be sent, and what is looked at before. */
 interface Section {
@@ -46,6 +47,7 @@ export async function operateHaRule(
   if (clusterId === undefined || cluster === undefined) return;
   if (cluster.placementModel === 'groups')
     throw new OperatorError('This cluster has HA groups, not rules: those come with Proxmox VE 9.');
+  if (!(await mayChange(views, clusterId, verb))) return;
   const rules = [...model.index(clusterId).ids.rule].flatMap((id) => model.rule(id) ?? []);
   const digest = rules[0]?.digest ?? null;
   const drafted = (name: string, draft: RuleDraft): Section => ({
@@ -144,6 +146,7 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argum
   if (clusterId === undefined || cluster === undefined) return;
   if (cluster.placementModel === 'rules')
     throw new OperatorError('This cluster has HA rules, and no groups any more.');
+  if (!(await mayChange(views, clusterId, verb))) return;
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
   const digest = groups[0]?.digest ?? null;
   const drafted = (name: string, draft: GroupDraft): Section => ({
@@ -177,6 +180,18 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argum
     throw new OperatorError(`Group ${plainText(name, 60)} was not reported in full. Refresh the view.`);
   const draft = await changedGroup(views, clusterId, present);
   if (draft !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
+}
+
+/** Checks what does not depend on the form, before the user fills it in. */
+async function mayChange(
+  views: WriteViews,
+  clusterId: string,
+  verb: HaRuleVerb | HaGroupVerb,
+): Promise<boolean> {
+  const { title } = verbWords[verb];
+  const access = await accessCluster(views, clusterId, title, 'manage_ha');
+  if (access !== null) await requirePossible(access, title, [{ verb, name: 'unnamed' }]);
+  return access !== null;
 }
 
 async function changedGroup(

@@ -9,6 +9,7 @@ import { OperatorError } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { accessCluster, askOnCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
+import { requirePossible } from './requirePossible.ts';
 
 /** The cluster of the row that a command was called on, or one that is picked. */
 export async function chooseCluster(
@@ -45,6 +46,7 @@ export async function operateHaStack(views: WriteViews, verb: HaStackVerb, argum
   const { connection, cluster } = access;
   let options = {};
   if (verb === 'disarm_ha') {
+    await requirePossible(access, title, [{ verb }]);
     const modes = Object.entries(disarmModes);
     const chosen = await askOnCluster(
       views,

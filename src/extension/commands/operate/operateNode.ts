@@ -22,6 +22,7 @@ import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
 import { accessCluster, askOnCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
+import { requirePossible } from './requirePossible.ts';
 
 /** Guests that are moved at a time: more would share the same network. */
 const movesAtOnce = 2;
@@ -68,6 +69,7 @@ export async function operateNode(
   );
   const nodes = [...new Set([node, ...others])];
   if (stops !== null) {
+    await requirePossible(chosen, title, [{ verb, node, options: {} }]);
     const meaning = nodeOffLines(views.services.model, clusterId, node);
     const isConfirmed = await confirmed({
       kind: 'typed',

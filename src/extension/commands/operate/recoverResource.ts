@@ -22,6 +22,7 @@ import { protectionOf } from '../../settings/protectionSetting.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { accessCluster, type ClusterAccess } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
+import { requirePossible } from './requirePossible.ts';
 
 interface InError {
   readonly guest: Guest;
@@ -48,6 +49,8 @@ export async function recoverResources(views: WriteViews, guestIds: readonly str
   const access = await accessCluster(views, clusterId, 'Recover', 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
+  const disabling = found.flatMap(({ guest, resource }) => recoverSteps(resource, guest).slice(0, 1));
+  await requirePossible(access, 'Recover', disabling);
   const failed = await whatFailed(access, found).catch((error: unknown) => {
     throw new OperatorError(intentSentence(error, connection.name));
   });
