@@ -357,16 +357,25 @@ export class ClusterCollector {
     return this.#round % slowEvery === 0 || this.#versionSource !== this.reader.endpoints.source;
   }
 
+  /** Migrated groups return only through a node that still runs Proxmox VE 8, and they matter once a resource names one. */
+  #mayHaveGroupsAgain(): boolean {
+    return (
+      this.#versionSource !== this.reader.endpoints.source ||
+      this.#parts.haResources?.some(({ group }) => group !== null) === true
+    );
+  }
+
   #dueSections(): SectionName[] {
     const { sections } = this.#parts;
     const slow = this.#slowRound();
     // What tells quorum comes first, then the list that takes longest.
     const due: SectionName[] = ['status', 'haStatus', 'resources', 'haResources'];
     // Only the model that this cluster has is asked each round; the other one now and then, as a migration may begin.
-    if (slow || sections.haGroups.state === 'read' || sections.haGroups.state === 'failed')
+    const moved = sections.haGroups.state === 'movedToRules';
+    const areGroupsDue = moved ? slow && this.#mayHaveGroupsAgain() : slow;
+    if (areGroupsDue || sections.haGroups.state === 'read' || sections.haGroups.state === 'failed')
       due.push('haGroups');
     // Groups that have just moved are rules from now on.
-    const moved = sections.haGroups.state === 'movedToRules';
     if (slow || moved || sections.haRules.state === 'read' || sections.haRules.state === 'failed')
       due.push('haRules');
     const standalone = this.#records.clusters[0]?.quorum.state === 'standalone';
