@@ -156,7 +156,7 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanFacts): PlanRow {
   const notes = [
     ...(isWarnedUpdate ? [changesText(verdict)] : []),
     ...verdict.findings
-      .filter(({ verdict: word, message }) => word !== 'permitted' && message !== verdict.message)
+      .filter(({ message }) => message !== verdict.message)
       .map(({ message }) => plainText(message)),
     ...haChanges(verdict).map((consequence) => `HA: ${haText(consequence)}`),
   ];

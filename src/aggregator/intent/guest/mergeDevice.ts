@@ -23,7 +23,7 @@ export const nicModels: readonly string[] = [
 ];
 
 /** A QEMU card with model and MAC under names of their own, so that two ways to write one card are equal. */
-function withModel(card: PropertyString): PropertyString {
+export function withModel(card: PropertyString): PropertyString {
   const pairs = new Map(card.pairs);
   for (const model of nicModels) {
     const mac = pairs.get(model);

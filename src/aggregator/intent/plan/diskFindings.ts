@@ -4,7 +4,7 @@ import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { WantedDevice } from '../guest/devices.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked } from './findings.ts';
+import { blocked, note } from './findings.ts';
 import { fileFindings, type StorageLedger } from './storageFindings.ts';
 
 export interface DiskContext {
@@ -56,7 +56,10 @@ export async function newDiskFindings(
         return [
           blocked('disk_without_size', `${disk.key} has no size that can be read. Give it in GiB.`, field),
         ];
-      return storage.add(facts, payload.node, source.storage, content, source.sizeGib, field);
+      return [
+        ...storage.add(facts, payload.node, source.storage, content, source.sizeGib, field),
+        ...backupFindings(disk),
+      ];
     case 'cloudinit':
       return storage.add(facts, payload.node, source.storage, 'images', null, field);
     case 'image':
@@ -72,4 +75,16 @@ export async function newDiskFindings(
         ),
       ];
   }
+}
+
+/** Proxmox leaves a container's mount point out of backups by default, although its own dialog includes it. */
+function backupFindings({ key, options }: WantedDevice): PlanFinding[] {
+  if (!key.startsWith('mp') || parsePropertyString(options).pairs.has('backup')) return [];
+  return [
+    note(
+      'volume_not_backed_up',
+      `Backups will not include ${key}. To include it, set its backup option to true.`,
+      'disks',
+    ),
+  ];
 }

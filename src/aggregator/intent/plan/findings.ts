@@ -14,12 +14,17 @@ export function warning(code: string, message: string, field: string | null = nu
   return { code, verdict: 'warning', message, field };
 }
 
+/** Returns a finding that the plan page shows and that leaves the change permitted. */
+export function note(code: string, message: string, field: string | null = null): PlanFinding {
+  return { code, verdict: 'permitted', message, field };
+}
+
 const weight: Readonly<Record<Verdict, number>> = { permitted: 0, warning: 1, unknown: 2, blocked: 2 };
 
-/** The finding that decides: the first of the worst. `null` without findings. */
+/** The finding that decides: the first of the worst. `null` when there are only notes. */
 export function decisive(findings: readonly PlanFinding[]): PlanFinding | null {
   let worst: PlanFinding | null = null;
   for (const finding of findings)
-    if (worst === null || weight[finding.verdict] > weight[worst.verdict]) worst = finding;
+    if (weight[finding.verdict] > weight[worst?.verdict ?? 'permitted']) worst = finding;
   return worst;
 }

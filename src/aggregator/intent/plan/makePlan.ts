@@ -246,7 +246,10 @@ function toVerdict(diff: ReadDiff | UnreadableDiff, prepared: PreparedChange): P
     verdict: worst?.verdict ?? 'permitted',
     reason: worst?.code ?? (prepared.isNoChange ? 'no_change' : 'default_permit'),
     message: worst?.message ?? (prepared.isNoChange ? 'Live already is what is wanted.' : 'Can be applied.'),
-    findings: [...prepared.findings],
+    // Notes describe the result of a change, and a blocked change has none.
+    findings: prepared.findings.filter(
+      ({ verdict }) => verdict !== 'permitted' || worst?.verdict !== 'blocked',
+    ),
     changes: [...prepared.changes],
     ha: [...prepared.ha],
     no_change: prepared.isNoChange,

@@ -1,9 +1,11 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
+import { isNicKey } from '../guest/deviceRules.ts';
 import { gib } from '../guest/devices.ts';
 import { growCalls } from '../guest/growDisks.ts';
 import { guestChanges, readable } from '../guest/guestChanges.ts';
@@ -23,6 +25,7 @@ import type { PlanLedgers } from './ledgers.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
 import { type PreparedChange, refused } from './preparedChange.ts';
 import { replicationFindings } from './replicationFindings.ts';
+import { sideEffectFindings } from './sideEffectFindings.ts';
 import { standingFindings } from './standingSettings.ts';
 import { tagFindings } from './tagFindings.ts';
 
@@ -142,7 +145,8 @@ export async function prepareUpdate(
   );
   // The list of guests is up to 10 s old, so a guest that was just started is asked itself.
   const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');
-  const status = needsStatus ? await statusNow(probe, node, kind, payload.vmid) : null;
+  const readStatus = () => statusNow(probe, node, kind, payload.vmid);
+  const status = needsStatus ? ((await readStatus())?.status ?? null) : null;
   const isOff = status === 'stopped';
   // A guest that runs has its memory already, and takes another amount only when it is off.
   const memory = changes.find(({ key }) => key === 'memory')?.after ?? null;
@@ -168,8 +172,10 @@ export async function prepareUpdate(
         `${waiting.join(', ')} ${waiting.length === 1 ? 'is' : 'are'} saved already and ${waiting.length === 1 ? 'applies' : 'apply'} at the next start of the guest.`,
       ),
     );
+  findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
   if (ha === null) findings.push(warning('ha_unknown', 'Whether the guest is HA-managed was not reported.'));
+  const replacedNics = Object.entries(state.live).filter(([key]) => isNicKey(key) && key in params);
   const digest: PveParams = state.digest === null ? {} : { digest: state.digest };
   return {
     findings,
@@ -184,6 +190,7 @@ export async function prepareUpdate(
               method: 'PUT' as const,
               path: `${guestPath(node, kind, payload.vmid)}/config`,
               params: { ...params, ...digest },
+              ...(replacedNics.length === 0 ? {} : { standing: Object.fromEntries(replacedNics) }),
               ...(cleared.length === 0 ? {} : { cleared }),
             },
           ]),
@@ -224,9 +231,9 @@ async function statusNow(
   node: string,
   kind: 'qemu' | 'lxc',
   vmid: number,
-): Promise<string | null> {
+): Promise<PveGuestStatus | null> {
   try {
-    return (await probe.guestStatus(node, kind, vmid)).status;
+    return await probe.guestStatus(node, kind, vmid);
   } catch (error) {
     if (error instanceof HttpFailure) return null;
     throw error;

@@ -9,7 +9,7 @@ export interface PreparedCall {
   readonly params: PveParams;
   /** Settings that the change takes away; never part of `params`. */
   readonly cleared?: readonly string[];
-  /** Settings that the call builds on: all of the template that is cloned, or the disk that grows. */
+  /** Settings that the call builds on: all of the cloned template, the disk that grows, or replaced network devices. */
   readonly standing?: Readonly<Record<string, string>>;
 }
 

@@ -40,15 +40,16 @@ const settings: Readonly<Record<Kind, readonly (readonly [RegExp, readonly strin
  * Whether the token may make these calls. Proxmox looks at that call by call, so that a clone would be made and then refused its
  * settings.
  */
-export function rightsFindings(
+export async function rightsFindings(
   kind: Kind,
   calls: readonly PreparedCall[],
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {
-  return lackFindings(
-    calls.flatMap((call) => needsOf(kind, call)),
-    probe,
-  );
+  const needs = calls.flatMap((call) => needsOf(kind, call));
+  const isPrivileged = calls.some(({ params }) => params.unprivileged === 0);
+  if (isPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
+    needs.push({ privileges: ['Sys.Modify'], paths: ['/'], what: 'a privileged container' });
+  return lackFindings(needs, probe);
 }
 
 /** What the token lacks of this; nothing where its rights cannot be read. */
@@ -77,7 +78,13 @@ function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: Prep
     what,
   });
   const ofSetting = (key: string, value: string): Need[] => {
-    if (isNicKey(key)) return [onGuest(key, 'VM.Config.Network'), ...useOfBridge(key, value)];
+    // Replacing a network device also needs the privilege for its present bridge.
+    if (isNicKey(key))
+      return [
+        onGuest(key, 'VM.Config.Network'),
+        ...useOfBridge(key, value),
+        ...useOfBridge(key, standing[key] ?? ''),
+      ];
     if (!isDiskKey(kind, key))
       return [
         onGuest(key, ...(settings[kind].find(([names]) => names.test(key))?.[1] ?? ['VM.Config.Options'])),

@@ -27,6 +27,7 @@ export interface StorageFile {
 
 const contentRow = z.object({ volid: z.string().min(1), size: pveNumber });
 const packageRow = z.object({ Package: pveText, OldVersion: pveText });
+const versionAnswer = z.object({ version: pveText });
 const bridgeRow = z.object({ iface: z.string().min(1) });
 const configSchema = z.record(z.string(), z.unknown());
 
@@ -125,6 +126,13 @@ export class ClusterProbe {
   /** What the token may do, by path; `null` when that cannot be read. */
   async rights(): Promise<PvePermissions | null> {
     return parsePermissions(await this.#once('rights', () => this.#optional('/access/permissions')));
+  }
+
+  /** Returns the major version of Proxmox VE on the answering node; `null` when it cannot be read. */
+  async majorVersion(): Promise<number | null> {
+    const answer = await this.#once('version', () => this.#optional('/version'));
+    const major = Number.parseInt(versionAnswer.safeParse(answer).data?.version ?? '', 10);
+    return Number.isNaN(major) ? null : major;
   }
 
   /** What the token may do with tags. Rejects with `HttpFailure`. */
