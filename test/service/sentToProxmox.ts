@@ -448,7 +448,7 @@ export function runOf(
 }
 
 /** A run that applies a document of one change. */
-function applied(service: Asked, diff: object): Order {
+export function applied(service: Asked, diff: object): Order {
   const uuid = randomUUID();
   return {
     person: 'mira',

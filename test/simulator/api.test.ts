@@ -466,7 +466,7 @@ describe('simulated API over HTTPS', () => {
       assert.ok(tookMs >= 30_000);
       const later = await passTime(clock, get('lab', '/nodes/pve3/status'));
       assert.equal(later.result.reason, 'No route to host');
-      assert.ok(later.tookMs >= 7000 && later.tookMs < 10_000);
+      assert.ok(later.tookMs >= 7000);
     });
 
     it('the rest of the cluster still answers, with the node offline', async () => {

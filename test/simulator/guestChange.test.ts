@@ -213,3 +213,20 @@ describe('simulated guests are changed', () => {
     assert.deepEqual([await seen(0), await seen(2)], [true, false]);
   });
 });
+
+describe('pending changes of a simulated VM that is stopped', () => {
+  it('are applied when another one is reverted', async () => {
+    const pve = await WritingClient.start('lab');
+    try {
+      const guest = pve.simulator.world.cluster('lab').world.guests.get(150);
+      guest?.pending.set('cores', '7').set('memory', '640');
+      await pve.accepted('PUT', `/nodes/${(await pve.guest(150))?.node}/qemu/150/config`, {
+        revert: 'cores',
+      });
+      assert.notEqual(guest?.config.get('cores'), '7');
+      assert.deepEqual([guest?.config.get('memory'), guest?.pending.size], ['640', 0]);
+    } finally {
+      await pve.close();
+    }
+  });
+});

@@ -164,7 +164,7 @@ describe('simulated guests come and go', () => {
   it('a stopped container is copied whole; its source is locked meanwhile', async () => {
     assert.deepEqual(await pve.refusal('POST', '/nodes/pve3/lxc/250/clone', { newid: 350, full: 1 }), [
       500,
-      'Full clone of a running container is only possible from a snapshot',
+      'Cannot do full clones on a running container without snapshots',
     ]);
     assert.equal(await pve.ends('POST', '/nodes/pve3/lxc/250/status/shutdown'), 'OK');
     const upid = String(

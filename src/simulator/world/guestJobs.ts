@@ -157,10 +157,7 @@ export class GuestJobs {
       kind === 'start' || kind === 'migrate' ? missingBridge(this.#cluster, guest, target ?? node) : null;
     if (bridge === null) return null;
     task.log.push(`bridge '${bridge}' does not exist`);
-    if (kind === 'migrate') return 'migration problems';
-    return guest.type === 'lxc'
-      ? `startup for container '${guest.vmid}' failed`
-      : 'start failed: QEMU exited with code 1';
+    return kind === 'migrate' ? 'migration problems' : failedStart(guest);
   }
 
   #fail(job: GuestJob, nowMs: number, status: string): void {
@@ -188,6 +185,11 @@ export class GuestJobs {
 export function renewProcess(guest: GuestWorld, nowMs: number, random: Random): void {
   guest.startedAtMs = nowMs;
   guest.pid = random.between(1500, 3_900_000);
+}
+
+/** Returns the status of a start task whose guest did not come up. The cause is only in the task's log. */
+export function failedStart({ type, vmid }: GuestWorld): string {
+  return type === 'lxc' ? `startup for container '${vmid}' failed` : 'start failed: QEMU exited with code 1';
 }
 
 /** Brings a guest up at once. */

@@ -1,7 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
+import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { ConsoleTickets } from '../consoles/consoleTickets.ts';
 import { TaskFaults } from '../faults/taskFault.ts';
+import type { Params } from '../parameters.ts';
 import type { WorldBehaviour } from './behaviour.ts';
 import { buildCluster, type ClusterSpec } from './clusterSpec.ts';
 import { ClusterView } from './clusterView.ts';
@@ -10,6 +12,14 @@ import type { ClusterWorld } from './model.ts';
 import { createRandom, type Random } from './random.ts';
 import { Workers } from './workers.ts';
 
+/** A write call as it arrived, before any check. */
+export interface ReceivedWrite {
+  readonly method: string;
+  /** Path below `/api2/json`, with `{name}` for its parameters. */
+  readonly template: string;
+  readonly params: Params;
+}
+
 /** A cluster together with what makes it live. */
 export interface LiveCluster {
   readonly world: ClusterWorld;
@@ -17,6 +27,8 @@ export interface LiveCluster {
   /** Tasks that writes started. */
   readonly workers: Workers;
   readonly consoles: ConsoleTickets;
+  /** Announces every call to a write route. */
+  readonly writes: Emitter<ReceivedWrite>;
   /** Randomness of answers: the order of lists that Proxmox leaves to chance. */
   readonly random: Random;
 }
@@ -65,6 +77,7 @@ export class World implements Disposable {
         behaviour,
         workers: new Workers(world, faults, (vmid) => behaviour.isBusy(vmid)),
         consoles: new ConsoleTickets(world.tasks),
+        writes: new Emitter(),
         random: ownRandom.fork('order'),
       });
     }

@@ -180,7 +180,12 @@ function checkClone(context: WriteContext): ClonePlan {
   }
   requireBridges(context, config);
   if (type === 'lxc' && full && snapname === undefined && source.startedAtMs !== null)
-    throw new PveError(500, 'Full clone of a running container is only possible from a snapshot\n');
+    throw new PveError(
+      500,
+      view.cluster.release.haRules
+        ? 'Full clone of a running container is only possible from a snapshot\n'
+        : 'Cannot do full clones on a running container without snapshots\n',
+    );
   const taken = view.cluster.guests.get(newid);
   if (type === 'qemu' && taken?.type === 'qemu' && view.nodeOf(taken) === node)
     throw new PveError(500, `unable to create VM ${newid}: config file already exists\n`);

@@ -38,8 +38,9 @@ export function applyChange(
   log: string[],
 ): void {
   try {
-    if (guest.startedAtMs === null && change.reverts.length === 0) applyPending(guest);
     for (const key of change.reverts) dropPending(guest, key);
+    // Any change to a stopped VM applies all its pending changes. A container applies only the settings of this call.
+    if (guest.startedAtMs === null && guest.type === 'qemu') applyPending(guest);
     for (const key of change.deletions) deleteKey(context, guest, node, key, log);
     const stored = storeSettings(context, guest, node, nowMs, change.settings);
     const refused = refusedSetting(context, guest, stored);

@@ -41,7 +41,8 @@ function createLxc(context: WriteContext): string {
   requireQuorum(context);
   // Release 9 makes containers unprivileged unless told otherwise.
   const unprivileged = params.unprivileged ?? (view.cluster.release.haRules ? '1' : '0');
-  if (unprivileged === '0') requirePrivileges(context, { path: '/', privileges: ['Sys.Modify'] });
+  if (unprivileged === '0' && view.cluster.release.haRules)
+    requirePrivileges(context, { path: '/', privileges: ['Sys.Modify'] });
   requireFreeVmid(context, vmid);
   checkKeys(params['ssh-public-keys']);
   checkCreation(context, vmid);

@@ -121,10 +121,11 @@ function storeRule(
   store.rules.set(id, rule);
 }
 
-/** Proxmox trims a rule's comment. It writes text that fits Latin-1 in that encoding and reads it back as UTF-8. */
+/** Proxmox trims a rule's comment and decodes it as UTF-8 a second time, which damages Latin-1 letters and fails for others. */
 function storedComment(comment: string): string {
-  const trimmed = comment.trim();
-  return /[\u0100-\uffff]/.test(trimmed) ? trimmed : Buffer.from(trimmed, 'latin1').toString('utf8');
+  if (/[\u0100-\uffff]/.test(comment))
+    throw new PveError(500, 'Wide character at /usr/share/perl5/PVE/ParseUtils.pm line 67.\n');
+  return Buffer.from(comment.trim(), 'latin1').toString('utf8');
 }
 
 /** A resource can have one rule about its nodes. */

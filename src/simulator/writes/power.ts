@@ -1,10 +1,12 @@
 import { flag, integer, type Rules, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { pathGuest } from '../routes/route.ts';
-import { startGuest, stopGuest } from '../world/guestJobs.ts';
+import { failedStart, startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
+import { missingBridge } from '../world/migration.ts';
 import type { GuestWorld } from '../world/model.ts';
+import { parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { askHaToStart, askHaToStop } from './askHa.ts';
 import { forBothTypes, requireQuorum, requireUnlocked, type WriteContext, word } from './writeContext.ts';
@@ -150,6 +152,11 @@ function start(context: WriteContext, guest: GuestWorld, user: string): string {
           share: 1,
           run(task, nowMs) {
             if (isElsewhere(context, guest, node)) return;
+            const bridge = missingBridge(view.cluster, guest, node);
+            if (bridge !== null) {
+              task.log.push(`bridge '${bridge}' does not exist`);
+              throw new Error(failedStart(guest));
+            }
             if (guest.lock === 'suspended') {
               task.log.push('Resumed VM, removing state');
               guest.lock = null;
@@ -180,7 +187,8 @@ function shutDown(context: WriteContext, guest: GuestWorld, action: 'shutdown' |
   const { params, view, random } = context;
   const { guestStartMs, guestStopMs, secondMs } = view.cluster.timings;
   const isVm = guest.type === 'qemu';
-  const timeoutMs = Number(params.timeout ?? defaultTimeoutS) * secondMs;
+  const ownTimeoutS = isVm ? parseOptions(guest.config.get('startup') ?? '', 'order').get('down') : undefined;
+  const timeoutMs = Number(params.timeout ?? ownTimeoutS ?? defaultTimeoutS) * secondMs;
   const isDown = guest.startedAtMs === null;
   const isInTime = isDown || !isVm || (obeys(guest) && guestStopMs <= timeoutMs);
   const stopMs = isDown ? 0 : isInTime ? Math.min(guestStopMs, timeoutMs) : timeoutMs;

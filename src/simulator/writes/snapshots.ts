@@ -140,7 +140,7 @@ function deleteSnapshot(context: WriteContext): string {
 function rollBack(context: WriteContext): string {
   const { params, parameters, random, view } = context;
   const guest = pathGuest(context);
-  if (params.start === '1' && guest.type === 'qemu')
+  if (params.start === '1' && guest.type === 'qemu' && view.cluster.release.haRules)
     requirePrivileges(context, { path: '/vms/{vmid}', privileges: ['VM.PowerMgmt'] });
   const name = parameters.snapname ?? '';
   return work(context, guest, 'rollback', [

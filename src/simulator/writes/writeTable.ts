@@ -24,7 +24,7 @@ import { storageFileRoutes } from './storageFiles.ts';
 import type { WriteRoute } from './writeContext.ts';
 
 /** Every path that changes something. */
-const writes = prepareRoutes<WriteRoute>([
+export const writeRoutes: readonly WriteRoute[] = [
   createQemuRoute,
   createLxcRoute,
   ...cloneRoutes,
@@ -47,7 +47,9 @@ const writes = prepareRoutes<WriteRoute>([
   ...haGroupRoutes,
   stopTaskRoute,
   ...consoleRoutes,
-]);
+];
+
+const writes = prepareRoutes(writeRoutes);
 
 /** Finds the write for a method and a path below `/api2/json`. */
 export function matchWrite(method: string, path: string): RouteMatch<WriteRoute> | null {

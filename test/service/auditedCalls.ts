@@ -1,0 +1,146 @@
+import type { Params } from '../../src/simulator/parameters.ts';
+
+/** The audit of one write route against Proxmox's source. docs/proxmox-calls.md describes the results. */
+export interface AuditedCall {
+  /** Parameters that the aggregator may send. */
+  readonly sends?: readonly string[];
+  /** Parameters that every call must have with a matching value, because their default deletes, overwrites or exposes something. */
+  readonly requires?: Readonly<Record<string, RegExp>>;
+  /** Parameters that are never sent and whose default is harmless. */
+  readonly omits?: readonly string[];
+  /** Parameters whose default deletes something but which cannot be sent, with the reason. */
+  readonly acceptedDefaults?: Readonly<Record<string, string>>;
+  /** The route also takes the settings of this guest type. An omitted setting stays unchanged. */
+  readonly settingsOf?: 'qemu' | 'lxc';
+}
+
+const vm = '/nodes/{node}/qemu/{vmid}';
+const ct = '/nodes/{node}/lxc/{vmid}';
+const given = /./;
+const creationOmits = ['bwlimit', 'force', 'ha-managed', 'pool', 'start', 'unique'];
+const cloneOmits = ['bwlimit', 'description', 'pool', 'snapname'];
+const moveOmits = ['bwlimit', 'digest', 'target-digest', 'target-vmid'];
+const resourceSettings = ['comment', 'failback', 'group', 'max_relocate', 'max_restart'];
+const ruleSettings = ['affinity', 'comment', 'disable', 'nodes', 'resources', 'strict', 'type'];
+const groupSettings = ['comment', 'nodes', 'nofailback', 'restricted'];
+
+/** Every write call that the aggregator sends to Proxmox, by method and path template. */
+export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
+  [`POST ${vm}/status/start`]: { omits: ['debug', 'force-cpu', 'machine', 'skiplock', 'timeout'] },
+  [`POST ${ct}/status/start`]: { omits: ['debug', 'force-cpu', 'machine', 'skiplock', 'timeout'] },
+  [`POST ${vm}/status/shutdown`]: { sends: ['timeout'], omits: ['forceStop', 'keepActive', 'skiplock'] },
+  [`POST ${ct}/status/shutdown`]: { sends: ['timeout'], omits: ['forceStop', 'keepActive', 'skiplock'] },
+  [`POST ${vm}/status/stop`]: { sends: ['overrule-shutdown'], omits: ['keepActive', 'skiplock', 'timeout'] },
+  [`POST ${ct}/status/stop`]: { sends: ['overrule-shutdown'], omits: ['keepActive', 'skiplock', 'timeout'] },
+  [`POST ${vm}/status/reboot`]: { sends: ['timeout'] },
+  [`POST ${ct}/status/reboot`]: { sends: ['timeout'] },
+  [`POST ${vm}/status/reset`]: { omits: ['skiplock'] },
+  [`POST ${vm}/status/suspend`]: { omits: ['skiplock', 'statestorage', 'todisk'] },
+  [`POST ${vm}/status/resume`]: { omits: ['nocheck', 'skiplock'] },
+
+  [`POST ${vm}/migrate`]: {
+    sends: ['online', 'target', 'with-local-disks'],
+    omits: [
+      'bwlimit',
+      'force',
+      'migration_network',
+      'migration_type',
+      'targetstorage',
+      'with-conntrack-state',
+    ],
+  },
+  [`POST ${ct}/migrate`]: {
+    sends: ['restart', 'target'],
+    omits: ['bwlimit', 'online', 'target-storage', 'timeout'],
+  },
+
+  [`POST ${vm}/snapshot`]: { sends: ['description', 'snapname', 'vmstate'] },
+  [`POST ${ct}/snapshot`]: { sends: ['description', 'snapname'] },
+  [`DELETE ${vm}/snapshot/{snapname}`]: { omits: ['force'] },
+  [`DELETE ${ct}/snapshot/{snapname}`]: { omits: ['force'] },
+  [`POST ${vm}/snapshot/{snapname}/rollback`]: { sends: ['start'] },
+  [`POST ${ct}/snapshot/{snapname}/rollback`]: { sends: ['start'] },
+
+  'POST /nodes/{node}/vzdump': {
+    sends: ['compress', 'protected'],
+    // The node's vzdump.conf can set `mode: stop` or another storage.
+    requires: { remove: /^0$/, mode: given, storage: given, vmid: /^\d+$/ },
+    omits: [
+      ...['all', 'bwlimit', 'exclude', 'fleecing', 'ionice', 'lockwait', 'mailnotification', 'mailto'],
+      ...['notes-template', 'notification-mode', 'pool', 'prune-backups', 'quiet', 'stopwait', 'zstd'],
+    ],
+  },
+
+  [`POST ${vm}/clone`]: {
+    sends: ['full', 'name', 'newid', 'storage', 'target'],
+    omits: [...cloneOmits, 'format'],
+  },
+  [`POST ${ct}/clone`]: { sends: ['full', 'hostname', 'newid', 'storage', 'target'], omits: cloneOmits },
+  [`POST ${vm}/move_disk`]: {
+    sends: ['delete', 'disk', 'storage'],
+    omits: [...moveOmits, 'format', 'target-disk'],
+  },
+  [`POST ${ct}/move_volume`]: {
+    sends: ['delete', 'storage', 'volume'],
+    omits: [...moveOmits, 'target-volume'],
+  },
+
+  'POST /nodes/{node}/qemu': { sends: ['vmid'], omits: [...creationOmits, 'storage'], settingsOf: 'qemu' },
+  'POST /nodes/{node}/lxc': {
+    sends: ['ostemplate', 'password', 'ssh-public-keys', 'storage', 'vmid'],
+    // Proxmox VE 8 creates a privileged container by default.
+    requires: { unprivileged: given },
+    omits: [...creationOmits, 'ignore-unpack-errors'],
+    settingsOf: 'lxc',
+  },
+  [`PUT ${vm}/config`]: {
+    sends: ['delete', 'digest', 'revert'],
+    omits: ['force', 'skiplock'],
+    settingsOf: 'qemu',
+  },
+  [`PUT ${ct}/config`]: { sends: ['delete', 'digest', 'revert'], settingsOf: 'lxc' },
+  [`PUT ${vm}/resize`]: { sends: ['digest', 'disk', 'size'], omits: ['skiplock'] },
+  [`PUT ${ct}/resize`]: { sends: ['digest', 'disk', 'size'] },
+  [`DELETE ${vm}`]: { sends: ['purge'], omits: ['destroy-unreferenced-disks', 'skiplock'] },
+  [`DELETE ${ct}`]: { sends: ['purge'], omits: ['destroy-unreferenced-disks', 'force'] },
+
+  'DELETE /nodes/{node}/tasks/{upid}': {},
+  'POST /nodes/{node}/status': { sends: ['command'] },
+  'POST /nodes/{node}/wakeonlan': {},
+
+  'POST /cluster/ha/resources': {
+    sends: ['sid', ...resourceSettings],
+    // The default state is `started`, which would start a guest that is off.
+    requires: { state: given },
+    omits: ['type'],
+  },
+  'PUT /cluster/ha/resources/{sid}': { sends: ['delete', 'state', ...resourceSettings], omits: ['digest'] },
+  'DELETE /cluster/ha/resources/{sid}': {
+    acceptedDefaults: {
+      purge: 'Proxmox VE 8 rejects the parameter, and the confirmation says that the guest leaves its rules.',
+    },
+  },
+  'POST /cluster/ha/resources/{sid}/migrate': { sends: ['node'] },
+  'POST /cluster/ha/resources/{sid}/relocate': { sends: ['node'] },
+  'POST /cluster/ha/rules': { sends: ['rule', ...ruleSettings] },
+  // Without the digest, a change overwrites one that another user has just made.
+  'PUT /cluster/ha/rules/{rule}': { sends: ['delete', ...ruleSettings], requires: { digest: given } },
+  'DELETE /cluster/ha/rules/{rule}': {},
+  'POST /cluster/ha/groups': { sends: ['group', ...groupSettings], omits: ['type'] },
+  'PUT /cluster/ha/groups/{group}': { sends: ['delete', ...groupSettings], requires: { digest: given } },
+  'DELETE /cluster/ha/groups/{group}': {},
+  'POST /cluster/ha/status/disarm-ha': { sends: ['resource-mode'] },
+  'POST /cluster/ha/status/arm-ha': {},
+
+  [`POST ${vm}/vncproxy`]: { sends: ['websocket'], omits: ['generate-password', 'height', 'width'] },
+  [`POST ${vm}/termproxy`]: { sends: ['serial'] },
+  [`POST ${ct}/termproxy`]: {},
+  'POST /nodes/{node}/termproxy': { omits: ['cmd', 'cmd-opts'] },
+};
+
+/** Returns the parameters of a call that `requires` lists and that are missing or have another value. */
+export function missingParameters({ requires = {} }: AuditedCall, params: Params): string[] {
+  return Object.entries(requires)
+    .filter(([name, pattern]) => !pattern.test(params[name] ?? ''))
+    .map(([name]) => name);
+}

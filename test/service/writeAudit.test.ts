@@ -1,0 +1,252 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { sendChange } from '../../src/aggregator/intent/guest/sendChange.ts';
+import { sendRemoval } from '../../src/aggregator/intent/operate/sendRemoval.ts';
+import { sendVerb } from '../../src/aggregator/intent/operate/sendVerb.ts';
+import { requestActions } from '../../src/contract/intent/deletionRequest.ts';
+import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
+import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
+import { verbNames } from '../../src/contract/operate/verbs.ts';
+import { ruleFor } from '../../src/simulator/parameters.ts';
+import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
+import { configRules } from '../../src/simulator/writes/configRules.ts';
+import { writeRoutes } from '../../src/simulator/writes/writeTable.ts';
+import { putGuest } from '../support/putGuest.ts';
+import { FakeCluster } from '../unit/aggregator/intent/fakeCluster.ts';
+import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
+import { eventually, until } from './harness.ts';
+import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+import { applied, type Order, runOf, sentForGuests, worldOf } from './sentToProxmox.ts';
+
+const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
+
+function maySend({ sends = [], requires = {}, settingsOf }: AuditedCall, name: string): boolean {
+  const isSetting = settingsOf !== undefined && ruleFor(configRules[settingsOf], name) !== undefined;
+  return isSetting || sends.includes(name) || name in requires;
+}
+
+/** Performs every kind of write through the aggregator's routes, and records what was requested and what Proxmox received. */
+class WriteTour {
+  readonly received: ReceivedWrite[] = [];
+  /** Operations, kinds of plans and request actions that were performed. */
+  readonly performed = new Set<string>();
+  readonly #service: IntentService;
+  #nextVmid = 500;
+
+  constructor(service: IntentService) {
+    this.#service = service;
+    for (const { writes } of service.simulator.world.clusters.values())
+      writes.event((write) => this.received.push(write));
+  }
+
+  async run(): Promise<void> {
+    await Promise.all([this.#guests(), this.#haRulesAndArming()]);
+    await this.#variants();
+    await this.#interruptions();
+    await this.#haGroups();
+    await this.#consoles();
+    await this.#nodes();
+  }
+
+  async #guests(): Promise<void> {
+    const cases = Object.entries(sentForGuests(this.#service));
+    const work = async (): Promise<void> => {
+      for (let next = cases.pop(); next !== undefined; next = cases.pop()) {
+        const [name, sent] = next;
+        const vmid = this.#nextVmid++;
+        await sent.prepare(vmid);
+        await this.#complete(sent.order(vmid), name);
+      }
+    };
+    await Promise.all(Array.from({ length: 3 }, work));
+  }
+
+  /** Options and guest types that change the call. */
+  async #variants(): Promise<void> {
+    const template = this.#put({ template: true });
+    const vmid = this.#put({ storage: 'local-zfs' });
+    const container = this.#put({ type: 'lxc' });
+    worldOf(this.#service, 'lab').guests.get(container)?.pending.set('swap', '1');
+    await this.#operate('lab', [
+      { verb: 'clone', vmid: template, options: { name: 'linked', linked: true } },
+      { verb: 'backup', vmid, options: { storage: 'nas', mode: 'stop' } },
+      { verb: 'migrate', vmid, options: { target: 'pve2' } },
+      { verb: 'move_disk', vmid, options: { disk: 'scsi0', storage: 'nas', keep_original: true } },
+      { verb: 'snapshot', vmid: 103, options: { name: 'audit', description: 'text', with_memory: true } },
+      { verb: 'revert', vmid: container, options: { settings: ['swap'] } },
+    ]);
+    await this.#complete(applied(this.#service, { op: 'delete', kind: 'qemu', payload: { vmid } }), 'delete');
+  }
+
+  /** Stops a guest during its shutdown, and cancels a backup. */
+  async #interruptions(): Promise<void> {
+    const hasTask = (type: string, vmid: number): boolean =>
+      [...worldOf(this.#service, 'lab').tasks.all].some(
+        (task) => task.type === type && task.id === `${vmid}`,
+      );
+    const beginSlowly = async (type: string, step: OperateStep & { vmid: number }): Promise<string> => {
+      await this.#service.admin('/tasks/fault', { kind: 'slow', type, vmid: step.vmid, factor: 10_000 });
+      const uuid = randomUUID();
+      await this.#service.ask('mira', 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps: [step] });
+      await until(() => hasTask(type, step.vmid));
+      return uuid;
+    };
+    const vmid = this.#put({});
+    await beginSlowly('qmshutdown', { verb: 'shutdown', vmid });
+    await this.#operate('lab', [{ verb: 'stop', vmid }]);
+    const uuid = await beginSlowly('vzdump', {
+      verb: 'backup',
+      vmid: this.#put({}),
+      options: { storage: 'nas' },
+    });
+    await this.#service.ask('mira', 'POST', `/intent/runs/${uuid}/cancel`);
+    await until(() => this.received.some(({ template }) => template.endsWith('/tasks/{upid}')));
+  }
+
+  #haGroups(): Promise<void> {
+    const options = { nodes: [{ name: 'pve1' }] };
+    return this.#operate('lab', [
+      { verb: 'create_ha_group', name: 'audit', options: { ...options, restricted: true } },
+      { verb: 'change_ha_group', name: 'audit', options },
+      { verb: 'delete_ha_group', name: 'audit' },
+    ]);
+  }
+
+  #haRulesAndArming(): Promise<void> {
+    const { nodes, store } = worldOf(this.#service, 'prod');
+    const bound = [...store.rules.values()].flatMap(({ resources }) => resources);
+    const sid = [...store.resources.keys()].find((one) => !bound.includes(one));
+    const options = {
+      type: 'node-affinity',
+      resources: [sid],
+      nodes: [...nodes.keys()].map((name) => ({ name })),
+    };
+    return this.#operate('prod', [
+      { verb: 'create_ha_rule', name: 'audit', options: { ...options, strict: true } },
+      { verb: 'change_ha_rule', name: 'audit', options },
+      { verb: 'delete_ha_rule', name: 'audit' },
+      { verb: 'disarm_ha', options: { mode: 'freeze' } },
+      { verb: 'arm_ha' },
+    ]);
+  }
+
+  async #consoles(): Promise<void> {
+    const prod = worldOf(this.#service, 'prod');
+    const [node = ''] = prod.nodes.keys();
+    putGuest(prod, { vmid: 700, node, storage: 'local', serial: true });
+    putGuest(prod, { vmid: 701, node, storage: 'local', type: 'lxc' });
+    for (const target of [{ vmid: 700 }, { vmid: 700, display: 'terminal' }, { vmid: 701 }, { node }]) {
+      const { status, text } = await this.#service.ask('mira', 'POST', '/consoles', {
+        cluster: 'prod',
+        ...target,
+      });
+      assert.equal(status, 200, text);
+    }
+  }
+
+  async #nodes(): Promise<void> {
+    const node = 'pve3';
+    Object.assign(worldOf(this.#service, 'lab').nodes.get(node) ?? {}, { wakeAddress: '02:00:00:00:00:03' });
+    for (const verb of ['reboot_node', 'shut_down_node', 'wake_node'] as const)
+      await this.#operate('lab', [{ verb, node }]);
+  }
+
+  #put(spec: Partial<Parameters<typeof putGuest>[1]>): number {
+    return putGuest(worldOf(this.#service, 'lab'), { vmid: this.#nextVmid++, node: 'pve1', ...spec }).vmid;
+  }
+
+  #operate(cluster: string, steps: readonly OperateStep[]): Promise<void> {
+    return this.#complete(runOf(this.#service, steps, { cluster }), steps.map(({ verb }) => verb).join());
+  }
+
+  async #complete(order: Order, name: string): Promise<void> {
+    const { status, text } = await this.#service.ask(order.person, 'POST', order.route, order.body);
+    assert.ok(status < 300, `${name}: ${text}`);
+    const results = await eventually(order.ends, (ends) => ends !== null);
+    for (const result of results ?? [])
+      assert.equal(result.status, 'succeeded', `${name}: ${result.message}`);
+    const {
+      steps = [],
+      diffs = [],
+      action = 'destroy',
+    } = order.body as { steps?: OperateStep[]; diffs?: IntentDiff[]; action?: string };
+    for (const { verb } of steps) this.performed.add(verb);
+    for (const { op } of diffs) this.performed.add(op);
+    if (order.route.endsWith('/execute')) this.performed.add(action);
+  }
+}
+
+describe('the write calls that Proxmox receives', () => {
+  let service: IntentService;
+  let tour: WriteTour;
+  before(async function () {
+    this.timeout(240_000);
+    service = await startIntentService({ clusters: ['lab', 'prod'] });
+    await switchOn(service, ['lab', 'prod']);
+    tour = new WriteTour(service);
+    await tour.run();
+  });
+  after(() => service.stop());
+
+  it('are observed for every operation, every kind of plan and every action that needs approval', () => {
+    assert.deepEqual([...tour.performed].sort(), [...verbNames, ...intentOps, ...requestActions].sort());
+  });
+
+  it('are exactly the audited routes', () => {
+    assert.deepEqual([...new Set(tour.received.map(keyOf))].sort(), Object.keys(auditedCalls).sort());
+  });
+
+  it('never omit a parameter whose default deletes or overwrites something', () => {
+    const omitted = tour.received.flatMap((write) =>
+      missingParameters(auditedCalls[keyOf(write)] ?? {}, write.params).map(
+        (name) => `${keyOf(write)} ${name}`,
+      ),
+    );
+    assert.deepEqual(omitted, []);
+  });
+
+  it('have only audited parameters', () => {
+    const unaudited = tour.received.flatMap((write) =>
+      Object.keys(write.params)
+        .filter((name) => !maySend(auditedCalls[keyOf(write)] ?? {}, name))
+        .map((name) => `${keyOf(write)} ${name}`),
+    );
+    assert.deepEqual(unaudited, []);
+  });
+});
+
+describe('the audit of write calls', () => {
+  it('has a verdict on every parameter that the simulator knows for an audited route', () => {
+    const unjudged = writeRoutes.flatMap((route) => {
+      const audit = auditedCalls[keyOf(route)];
+      if (audit === undefined) return [];
+      const omitted = [...(audit.omits ?? []), ...Object.keys(audit.acceptedDefaults ?? {})];
+      return Object.keys(route.rules)
+        .filter((name) => !maySend(audit, name.replace('[n]', '0')) && !omitted.includes(name))
+        .map((name) => `${keyOf(route)} ${name}`);
+    });
+    assert.deepEqual(unjudged, []);
+  });
+
+  it('covers every path that the senders of operations and plans let through', async () => {
+    const cluster = new FakeCluster();
+    const values: Readonly<Record<string, string>> = { vmid: '105', sid: 'vm:105', upid: 'UPID:pve1' };
+    const auditedPaths = Object.keys(auditedCalls).map((key) => key.split(' ')[1]);
+    for (const { template } of writeRoutes.filter((route) => !auditedPaths.includes(route.template))) {
+      const path = template.replace(/\{(\w+)\}/g, (_all, name: string) => values[name] ?? 'name');
+      await Promise.allSettled(
+        [
+          () => sendVerb(cluster, { path, params: {} }),
+          () => sendRemoval(cluster, path),
+          () => sendChange(cluster.api, { method: 'POST', path, params: {} }),
+          () => sendChange(cluster.api, { method: 'PUT', path, params: {} }),
+        ].map(async (send) => send()),
+      );
+    }
+    // Operations on VMs share their path patterns with containers, for which they are refused earlier.
+    assert.deepEqual(
+      [...cluster.writes.map(({ path }) => path), ...cluster.destroys],
+      ['/nodes/name/lxc/105/status/suspend', '/nodes/name/lxc/105/status/resume'],
+    );
+  });
+});
