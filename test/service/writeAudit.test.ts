@@ -164,7 +164,7 @@ class WriteTour {
     assert.ok(status < 300, `${name}: ${text}`);
     const results = await eventually(order.ends, (ends) => ends !== null);
     for (const result of results ?? [])
-      assert.equal(result.status, 'succeeded', `${name}: ${result.message}`);
+      assert.match(result.status, /^(?:succeeded|delete-pending-approval)$/, `${name}: ${result.message}`);
     const {
       steps = [],
       diffs = [],

@@ -186,9 +186,10 @@ describe('simulated guests are changed', () => {
     const own = String(await pve.accepted('POST', `${scratch}/config`, { name: 'mine' }));
     assert.equal(await pve.endOf(own), 'OK');
     assert.deepEqual(
-      (await pve.rows('/cluster/tasks')).map((task) => task.upid),
+      (await pve.rows('/nodes/pve1/tasks')).map((task) => task.upid),
       [own],
     );
+    assert.deepEqual(await pve.rows('/cluster/tasks'), []);
   });
 
   it('disks on a local storage go with a guest that moves', async () => {

@@ -81,5 +81,17 @@ describe('simulated calls for HA-managed guests', () => {
     const rule = { type: 'node-affinity', resources: `vm:${vmid}`, nodes: node, comment: ' Zähler ' };
     await pve.accepted('POST', '/cluster/ha/rules', { rule: 'pin', ...rule });
     assert.equal((await pve.row('/cluster/ha/rules/pin')).comment, 'Z\ufffdhler');
+    assert.equal((await pve.refusal('PUT', '/cluster/ha/rules/pin', { ...rule, comment: '5 €' }))[0], 500);
+  });
+
+  it("trims a resource's comment and damages it only beyond Latin-1", async () => {
+    const path = `/cluster/ha/resources/vm:${vmid}`;
+    for (const [comment, stored] of [
+      [' Zähler ', 'Zähler'],
+      ['Zähler €', 'Z\u00c3\u00a4hler \u00e2\u0082\u00ac'],
+    ] as const) {
+      await pve.accepted('PUT', path, { comment });
+      assert.equal((await pve.row(path)).comment, stored);
+    }
   });
 });

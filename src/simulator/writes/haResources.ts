@@ -156,5 +156,11 @@ function assign(resource: HaResource, params: Params): void {
   if (params.max_relocate !== undefined) resource.max_relocate = Number(params.max_relocate);
   if (params.group !== undefined) resource.group = params.group;
   if (params.failback !== undefined) resource.failback = params.failback === '1' ? 1 : 0;
-  if (params.comment !== undefined) resource.comment = params.comment;
+  if (params.comment !== undefined) resource.comment = storedComment(params.comment);
+}
+
+/** Proxmox trims a resource's comment, and encodes it twice when it has a character beyond Latin-1. */
+function storedComment(comment: string): string {
+  const trimmed = comment.trim();
+  return /[\u0100-\uffff]/.test(trimmed) ? Buffer.from(trimmed, 'utf8').toString('latin1') : trimmed;
 }
