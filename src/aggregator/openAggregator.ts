@@ -3,6 +3,7 @@ import path from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { ApprovalsConfig, HistoryConfig } from '../contract/aggregatorConfig.ts';
+import { createActorOfKey } from './actorOfKey.ts';
 import { ClusterSet } from './clusterSet.ts';
 import { createFleetCollector } from './collect/fleetCollector.ts';
 import type { FleetCollector } from './collector.ts';
@@ -258,6 +259,7 @@ async function openWriteSide(
       );
     },
     clock,
+    actorOfKey: createActorOfKey(config.apiKeys, store.keys, clock),
     renewClock: () => clock.renew(),
     logger,
     owner: store.processId,

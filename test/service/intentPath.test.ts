@@ -295,12 +295,12 @@ describe('the intent path over real sockets', () => {
     assert.notEqual(ended.state, 'succeeded');
   });
 
-  it('lets a run be cancelled by who began it and by an administrator alone', async () => {
+  it('lets a run be cancelled only by a key with the permissions of its changes', async () => {
     await switchOn(service);
     await apply('run-1', null, retag);
     const made = await service.ask('mira', 'POST', '/auth/keys', {
       actor: 'anna',
-      permissions: ['view', 'intent_update_vm', 'authorize_deletion_request'],
+      permissions: ['view', 'intent_create_vm', 'authorize_deletion_request'],
     });
     const route = '/intent/runs/run-1/cancel';
     const reply = await fetch(`${service.urls[0]}${route}`, {

@@ -5,10 +5,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as wait } from 'node:timers/promises';
+import { maxStartDelayMs } from '../../src/aggregator/intent/tasks/taskJob.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
+import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 import { bundleAggregator, startKillable } from '../support/killableAggregator.ts';
+import { putGuest } from '../support/putGuest.ts';
 import { configFor } from './harness.ts';
 import { type Answer, type IntentService, people, switchOn } from './intentHarness.ts';
 import {
@@ -35,11 +38,19 @@ const drained = [
   ...['moving a running machine', 'shutting a machine down', 'shutting a container down'],
 ];
 
-/** One thing that is asked for, with the guests by which its parts are judged. */
+/** One step of a scene, and how to tell what became of it. */
+interface Part {
+  readonly vmid: number;
+  truth(): Truth;
+}
+
+/** One request, with its steps in order. */
 interface Scene {
   readonly name: string;
   readonly order: Order;
-  readonly parts: readonly { readonly vmid: number; readonly sent: Sent }[];
+  readonly parts: readonly Part[];
+  /** How many tasks of one type a guest may get. */
+  readonly maxTasks: number;
 }
 
 describe('an aggregator that is killed at any moment and started again', () => {
@@ -48,9 +59,11 @@ describe('an aggregator that is killed at any moment and started again', () => {
   let simulator: Simulator;
   let child: ChildProcess;
   let url = '';
+  let startedMs = 0;
 
   /** Starts the real aggregator on the store that the one before left behind. */
   const start = async (): Promise<void> => {
+    startedMs = Date.now();
     ({ child, url } = await startKillable(folder));
   };
   const ask: IntentService['ask'] = async (person, method, route, body): Promise<Answer> => {
@@ -69,6 +82,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
     const config = configFor(simulator.clusters, {
       apiKeys: Object.entries(people).map(([actor, key]) => ({ actor, key, permissions: [...permissions] })),
       callDeadlineMs: 5_000,
+      rateLimitPerMinute: 100_000,
       store: { sqlite: storeFile },
     });
     writeFileSync(path.join(folder, 'config.json'), JSON.stringify(config));
@@ -102,11 +116,28 @@ describe('an aggregator that is killed at any moment and started again', () => {
     });
   };
 
+  const hasUnfinishedWork = (): boolean => {
+    const store = new DatabaseSync(storeFile);
+    const found = store
+      .prepare(
+        `SELECT 1 FROM intent_runs WHERE id = (SELECT max(id) FROM intent_runs) AND state <> 'done' AND created_at_ms >= :sinceMs
+         UNION SELECT 1 FROM deletion_requests WHERE id = (SELECT max(id) FROM deletion_requests) AND state = 'executing' AND created_at_ms >= :sinceMs`,
+      )
+      .get({ sinceMs: startedMs });
+    store.close();
+    return found !== undefined;
+  };
+
   /** As if the time had passed after which others take up what a dead process left. */
   const endLeases = (): void => {
     const store = new DatabaseSync(storeFile);
     store.exec("UPDATE intent_runs SET lease_expires_at_ms = 1 WHERE state <> 'done'");
     store.exec("UPDATE deletion_requests SET lease_expires_at_ms = 1 WHERE state = 'executing'");
+    // The same for the time in which Proxmox may still start the task of a call, after which a bulk run sends it again.
+    store.exec(`UPDATE intent_run_items
+      SET sent_json = json_set(sent_json, '$.sentMs', (sent_json ->> 'sentMs') - ${maxStartDelayMs})
+      WHERE ended_at_ms IS NULL AND upid IS NULL AND sent_json ->> 'sentMs' IS NOT NULL
+        AND run_uuid IN (SELECT run_uuid FROM intent_runs WHERE key_id IS NOT NULL)`);
     store.close();
   };
 
@@ -152,7 +183,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
   };
 
   it(`does nothing twice, forgets nothing and reports what is true, in ${kills} kills`, async function () {
-    this.timeout(60_000 + kills * 10_000);
+    this.timeout(60_000 + kills * 30_000);
     const sent = sentForGuests({ simulator, ask });
     const { world, workers } = simulator.world.cluster('lab');
     const wrong: string[] = [];
@@ -168,8 +199,36 @@ describe('an aggregator that is killed at any moment and started again', () => {
       const steps = own.flatMap((part) => part.sent.step?.(part.vmid) ?? []);
       const order =
         own.length === 1 ? first.sent.order(first.vmid) : runOf({ simulator, ask }, steps, { atOnce: 2 });
-      return { name, order, parts: own };
+      const judged = own.map((part) => ({ vmid: part.vmid, truth: () => part.sent.truth(part.vmid) }));
+      return { name, order, parts: judged, maxTasks: 1 };
     };
+    /** Two steps whose tasks have the same type and guest, so that one can be mistaken for the other. */
+    const twoSteps = (verb: 'backup' | 'clone' | 'snapshot', type: 'qemu' | 'lxc'): Scene => {
+      vmid += 1;
+      const guest = putGuest(world, { vmid, type, node: 'pve1', storage: 'local-zfs', status: 'stopped' });
+      const names = verb === 'backup' ? ['nas', 'local'] : [`first-${vmid}`, `second-${vmid}`];
+      const exists = (name: string): boolean => {
+        if (verb === 'snapshot') return guest.snapshots.has(name);
+        if (verb === 'clone')
+          return [...world.guests.values()].some((copy) => copy.name === name && copy.lock === null);
+        return world.volumes
+          .ofGuest(guest.vmid)
+          .some(
+            ({ content, storage, sizeBytes }) => content === 'backup' && storage === name && sizeBytes > 0,
+          );
+      };
+      const steps = names.map(
+        (name): OperateStep => ({ verb, vmid, options: verb === 'backup' ? { storage: name } : { name } }),
+      );
+      const parts = names.map((name): Part => ({ vmid, truth: () => (exists(name) ? 'wanted' : 'before') }));
+      return {
+        name: `${verb} twice on one ${type} guest`,
+        order: runOf({ simulator, ask }, steps),
+        parts,
+        maxTasks: 2,
+      };
+    };
+    const counts = { drains: 0, drainsCompleted: 0, twoSteps: 0, killedUnfinished: 0 };
     for (let seed = firstSeed; seed < firstSeed + kills; seed += 1) {
       const random = createRandom(seed);
       const drain = drained.map((what): [string, Sent] => [what, sent[what] as Sent]);
@@ -177,20 +236,27 @@ describe('an aggregator that is killed at any moment and started again', () => {
       const guarded = random.pick(
         Object.entries(sent).filter(([what]) => /^(?:destroying|rolling)/.test(what)),
       );
-      const kind = random.between(0, 3);
-      const { name, order, parts } = await (kind === 0
+      const kind = seed % 4;
+      const { name, order, parts, maxTasks } = await (kind === 0
         ? scene('a drain', drain)
         : kind === 1
           ? scene(guarded[0], [guarded])
-          : scene(single[0], [single]));
+          : kind === 2
+            ? twoSteps(
+                random.pick(['backup', 'clone', 'snapshot'] as const),
+                random.pick(['qemu', 'lxc'] as const),
+              )
+            : scene(single[0], [single]));
       // Tasks outlive the process that asked for them.
       workers.faults.add({ kind: 'slow', factor: random.between(2, 20) });
-      const badEnd = random.pick([null, null, 'fail', 'stop', 'die', 'warn'] as const);
-      if (badEnd !== null) workers.faults.add({ kind: badEnd, vmid: random.pick(parts).vmid, times: 1 });
+      // A dead worker leaves its guest locked and half changed, which the two steps could not be judged by.
+      const badEnd = random.pick([null, null, 'fail', 'stop', kind === 2 ? null : 'die', 'warn'] as const);
+      const victim = badEnd === null ? null : random.pick(parts).vmid;
+      if (badEnd !== null && victim !== null) workers.faults.add({ kind: badEnd, vmid: victim, times: 1 });
       // Around the order itself there is most to do wrong.
       const what = random.pick(['requests', 'writes'] as const);
       const most = what === 'writes' ? 1 : mostRequests;
-      const requests = random.between(1, kind === 0 ? most * 3 : most);
+      const requests = random.between(1, most * (kind === 0 ? 3 : parts.length));
       const died = killAfter(requests, what, random.between(0, 20));
       const answer = ask(order.person, 'POST', order.route, order.body).then(
         ({ status }) => status,
@@ -209,16 +275,17 @@ describe('an aggregator that is killed at any moment and started again', () => {
       await died;
       await ended;
       workers.faults.clear();
+      if (hasUnfinishedWork()) counts.killedUnfinished += 1;
       endLeases();
       await start();
       // Who got no answer asks again, as a console does.
       if ((await answer) === null) await ask(order.person, 'POST', order.route, order.body);
       let ends: readonly Reported[] | null = null;
-      for (let look = 0; ends === null && look < 400; look += 1) {
+      for (let look = 0; ends === null && look < 1_200; look += 1) {
         ends = await order.ends();
         if (ends !== null) break;
         await wait(50);
-        if (look <= 40 || !parts.some((part) => isLookedUp(part.vmid))) continue;
+        if (look <= 40 || parts.length > 1 || !parts.some((part) => isLookedUp(part.vmid))) continue;
         const soFar = parts.flatMap((part) => toldSoFar(part.vmid) ?? []);
         if (soFar.length === parts.length) ends = soFar;
       }
@@ -226,7 +293,7 @@ describe('an aggregator that is killed at any moment and started again', () => {
       if (ends === null) wrong.push(`${label}: forgotten`);
       for (const [index, part] of parts.entries()) {
         const reported = ends?.[index];
-        const truth = part.sent.truth(part.vmid);
+        const truth = part.truth();
         // Of a worker that died Proxmox itself does not know the end.
         const isOpen = badEnd === 'die' && reported?.outcome === 'unknown';
         if (reported !== undefined && !isOpen && !isRight(reported, truth))
@@ -237,9 +304,23 @@ describe('an aggregator that is killed at any moment and started again', () => {
           ({ id, user }) => id === String(part.vmid) && user !== 'root@pam',
         );
         const types = tasks.map(({ type }) => type);
-        if (new Set(types).size < types.length) wrong.push(`${label}: done twice: ${types.join(', ')}`);
+        if (types.some((type) => types.filter((other) => other === type).length > maxTasks))
+          wrong.push(`${label}: done twice: ${types.join(', ')}`);
       }
+      if (parts.length === 1) continue;
+      // The injected fault may cost one step, and the kill none.
+      const undone = parts.filter((part) => part.truth() !== 'wanted');
+      const isComplete =
+        ends !== null &&
+        undone.length <= 1 &&
+        undone.every((part) => part.vmid === victim && badEnd !== 'warn');
+      if (!isComplete)
+        wrong.push(`${label}: not continued: ${ends?.map(({ message }) => message).join(' | ')}`);
+      counts[kind === 0 ? 'drains' : 'twoSteps'] += 1;
+      if (kind === 0 && isComplete) counts.drainsCompleted += 1;
     }
+    if (process.env.PROXBOX_RANDOM_KILLS !== undefined)
+      process.stdout.write(`${JSON.stringify({ kills, ...counts, wrong: wrong.length })}\n`);
     const { body } = await ask('tom', 'GET', '/audit/verify');
     assert.equal(body.intact, true);
     assert.deepEqual(wrong, []);

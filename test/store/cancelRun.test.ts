@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { describeOnEngines } from './support/engines.ts';
+import { notContinued } from './support/notContinued.ts';
 import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from './support/writeServer.ts';
 
 const annKey = 'ann-key-of-at-least-thirty-two-characters';
@@ -28,6 +29,7 @@ describeOnEngines('cancelling a run', (stores) => {
         overall: null,
         cancel_requested: 0,
         is_paused: 0,
+        ...notContinued,
         created_at_ms: clock.now(),
         ended_at_ms: null,
         lease_owner: 'another process',

@@ -4,6 +4,7 @@ import type { DeletionRecord } from '../../src/aggregator/store/deletionReposito
 import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/runRepository.ts';
 import { asked, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
+import { notContinued } from './support/notContinued.ts';
 import { undoSteps } from './support/undoSteps.ts';
 
 const day = 24 * 3600_000;
@@ -19,6 +20,7 @@ function run(fields: Partial<RunRecord> = {}): RunRecord {
     overall: null,
     cancel_requested: 0,
     is_paused: 0,
+    ...notContinued,
     created_at_ms: 1_000,
     ended_at_ms: null,
     lease_owner: 'one',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { asked, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';
+import { notContinued } from './support/notContinued.ts';
 
 const dayMs = 24 * 3_600_000;
 
@@ -20,6 +21,7 @@ describeOnEngines('a lease of a process that died before the clock went back by 
           overall: null,
           cancel_requested: 0,
           is_paused: 0,
+          ...notContinued,
           created_at_ms: nowMs,
           ended_at_ms: null,
           lease_owner: 'dead',

@@ -18,6 +18,9 @@ export const serverActorSuffix = ' on the machine';
 /** Whether somebody has a key now that has one of these permissions. */
 export type MayAct = (actor: string, permissions: readonly string[]) => Promise<boolean>;
 
+/** Returns who acts with a key now; `null` when the key is no longer valid or belongs to another person. */
+export type ActorOfKey = (keyId: string, actor: string) => Promise<IntentActor | null>;
+
 /** Permission for a change (contract, permissions): `intent_create_vm`, `intent_delete_lxc`, … */
 export function permissionFor(op: 'create' | 'update' | 'delete', kind: 'qemu' | 'lxc'): string {
   return `intent_${op}_${kind === 'qemu' ? 'vm' : 'lxc'}`;

@@ -10,7 +10,7 @@ import { ApplyService } from './apply/applyService.ts';
 import { RunEngine } from './apply/runEngine.ts';
 import { DeletionExecutor } from './deletion/deletionExecutor.ts';
 import { DeletionService } from './deletion/deletionService.ts';
-import type { IntentActor, MayAct } from './intentActor.ts';
+import type { ActorOfKey, IntentActor, MayAct } from './intentActor.ts';
 import type { IntentCluster } from './intentCluster.ts';
 import { IntentKeeper } from './intentKeeper.ts';
 import { IntentRefusal } from './intentRefusal.ts';
@@ -27,6 +27,8 @@ export interface IntentServiceOptions {
   readonly settings: ReadIntentSettings;
   /** Whether somebody has a key by now that has one of these permissions, for orders that outlive a process. */
   readonly mayAct: MayAct;
+  /** Finds the key under which an interrupted run continues. Default: no key is valid. */
+  readonly actorOfKey?: ActorOfKey;
   /** The time of everybody who shares the store. */
   readonly clock: Clock;
   /** Sets that clock by the store again, before anybody's lease is judged. */
@@ -60,7 +62,6 @@ export class IntentService {
   readonly settings: ReadIntentSettings;
   readonly #options: IntentServiceOptions;
   readonly #runChanged = new Emitter<string>();
-  #isDisposed = false;
 
   constructor(options: IntentServiceOptions) {
     this.#options = options;
@@ -91,7 +92,14 @@ export class IntentService {
       deletions: this.deletions,
       runs: this.runs,
     });
-    this.operate = new OperateService({ ...shared, ...tasks, runs: this.runs });
+    this.operate = new OperateService({
+      ...shared,
+      ...tasks,
+      store,
+      runs: this.runs,
+      actorOfKey: options.actorOfKey ?? (() => Promise.resolve(null)),
+      approvalBlocker: (cluster, step) => this.deletions.approvalBlocker(cluster, step),
+    });
     this.executor = new DeletionExecutor({
       ...shared,
       ...tasks,
@@ -113,9 +121,8 @@ export class IntentService {
         store,
         clusterOf,
         endOfVerb: (item, cluster, how) => this.operate.endOf(item, cluster, how),
-        onDidChangeRun,
-        isWorkingOn: (uuid) => this.runs.isWorkingOn(uuid),
-        isStopped: () => this.#isDisposed,
+        continuationOf: (run, cluster) => this.operate.continuationOf(run, cluster),
+        runs: this.runs,
       },
       renewClock: options.renewClock ?? (() => Promise.resolve()),
       everyMs: keeperEveryMs,
@@ -211,7 +218,6 @@ export class IntentService {
 
   /** Stops beginning anything; resolves when the work under way has come to a stop. */
   async dispose(): Promise<void> {
-    this.#isDisposed = true;
     this.keeper.dispose();
     await Promise.all([this.runs.dispose(), this.executor.dispose()]);
     await this.keeper.settled();

@@ -9,13 +9,13 @@ import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { operateRoutes } from '../../contract/operate/operateRoutes.ts';
 import { toWireRun } from '../intent/apply/runView.ts';
 import { toWireDeletion } from '../intent/deletion/deletionView.ts';
-import { requirePermission } from '../intent/deletion/requestGuards.ts';
 import type { IntentActor } from '../intent/intentActor.ts';
 import { IntentRefusal } from '../intent/intentRefusal.ts';
 import type { IntentService } from '../intent/intentService.ts';
 import { asNetBoxMeans } from '../intent/netBoxWish.ts';
 import { defaultConcurrency } from '../intent/operate/concurrency.ts';
 import { diffsHash } from '../intent/plan/planHash.ts';
+import { requireRunPermissions } from '../intent/runPermissions.ts';
 import type { PluginChanges } from '../plugin/changes/pluginChanges.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
 import { isPluginKey, type KeyIdentity } from './access/apiKeys.ts';
@@ -119,6 +119,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         runUuid: body.run_uuid,
         steps: body.steps,
         atOnce: body.at_once ?? defaultConcurrency(body.steps),
+        drainNode: body.drain_node ?? null,
       });
       if (started.run.state === 'running') reply.code(202);
       return toWireRun(started);
@@ -204,8 +205,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       row,
       refusing(async ({ params }, request) => {
         const actor = actorOf(request);
-        const { run } = await findRun(params.run_uuid);
-        if (run.actor !== actor.actor) requirePermission(actor, 'admin');
+        requireRunPermissions(actor, await findRun(params.run_uuid));
         return toWireRun(await intent.runs[change](params.run_uuid, actor));
       }),
     );

@@ -15,6 +15,7 @@ import { acknowledgementTable } from './migrations/011Acknowledgements.ts';
 import { runningBefore } from './migrations/012RunningBefore.ts';
 import { earlierRotations } from './migrations/013EarlierRotations.ts';
 import { sentCalls } from './migrations/014SentCalls.ts';
+import { runContinuation } from './migrations/015RunContinuation.ts';
 import type { StoreSchema } from './schema.ts';
 import { StoreError } from './storeError.ts';
 
@@ -35,6 +36,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '012RunningBefore': { up: runningBefore },
     '013EarlierRotations': { up: earlierRotations },
     '014SentCalls': { up: sentCalls },
+    '015RunContinuation': { up: runContinuation },
   };
 }
 

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Kysely, Updateable } from 'kysely';
 import { isLeaseOver } from './leaseEnd.ts';
+import { migrationClaims } from './migrationClaims.ts';
 import type { IntentRunItemRow, IntentRunRow, IntentRunsTable, RunEventRow, StoreSchema } from './schema.ts';
 
 /** A run as it is stored. */
@@ -64,6 +65,8 @@ export function runRepository(db: Kysely<StoreSchema>) {
   };
 
   return {
+    ...migrationClaims(db),
+
     /** Writes a run with its first event; `false` when one of that name exists already, and then nothing was written. */
     async create(run: RunRecord, items: readonly RunItemRecord[], first: RunEvent): Promise<boolean> {
       return db.transaction().execute(async (on) => {
@@ -161,9 +164,20 @@ export function runRepository(db: Kysely<StoreSchema>) {
     /** Notes that a run is to begin nothing more, for good or for now. */
     async note(
       uuid: string,
-      wish: Partial<Pick<RunRecord, 'cancel_requested' | 'is_paused'>>,
+      wish: Partial<Pick<RunRecord, 'cancel_requested' | 'is_paused' | 'pause_reason' | 'active_at_ms'>>,
     ): Promise<void> {
       await db.updateTable('intent_runs').set(wish).where('run_uuid', '=', uuid).execute();
+    },
+
+    /** Pauses a run that can be continued, unless a process has worked on it since the given time. */
+    async pauseIfInactive(uuid: string, sinceMs: number, reason: string): Promise<void> {
+      await db
+        .updateTable('intent_runs')
+        .set({ is_paused: 1, pause_reason: reason })
+        .where((eb) => eb.and({ run_uuid: uuid, state: 'running', is_paused: 0 }))
+        .where('key_id', 'is not', null)
+        .where('active_at_ms', '<', sinceMs)
+        .execute();
     },
 
     /** Runs whose owner fell silent. */

@@ -128,6 +128,26 @@ export interface IntentRunsTable extends LeaseColumns {
   version: Generated<number>;
   /** Announcement of the run in the journal. */
   audit_entry_id: string | null;
+  /** The key under which the run continues after an interruption; `null` for a run that ends there. */
+  key_id: string | null;
+  /** How many items run concurrently. */
+  at_once: number | null;
+  /** When a process last worked on the run, or a user resumed it. */
+  active_at_ms: number | null;
+  /** Why the aggregator paused the run; `null` when a user did. */
+  pause_reason: string | null;
+  /** The node that the run drains. */
+  drain_node: string | null;
+  /** JSON of the guests that still ran on that node at the end; `null` when they could not be read. */
+  remaining_json: string | null;
+}
+
+/** The step that is migrating a guest. A claim is void once that step has ended. */
+export interface MigrationClaimsTable {
+  cluster: string;
+  vmid: number;
+  run_uuid: string;
+  item_index: number;
 }
 
 export interface IntentRunItemsTable {
@@ -297,6 +317,7 @@ export interface StoreSchema {
   intent_runs: IntentRunsTable;
   intent_run_items: IntentRunItemsTable;
   intent_run_events: IntentRunEventsTable;
+  migration_claims: MigrationClaimsTable;
   deletion_requests: DeletionRequestsTable;
   deletion_history: DeletionHistoryTable;
   timeline_lanes: TimelineLanesTable;

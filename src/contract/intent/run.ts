@@ -51,6 +51,8 @@ export const runItemSchema = z.object({
   kind: openEnum(['qemu', 'lxc']),
   name: lenientText,
   node: lenientText,
+  /** Additive: the node that a migration moves the guest to. */
+  target_node: lenientText.optional(),
   status: itemStatusSchema,
   reason: lenientText,
   message: lenientText,
@@ -68,6 +70,14 @@ export type RunItem = z.infer<typeof runItemSchema>;
 export const runStates = ['queued', 'running', 'done'] as const;
 export const overallResults = ['no_op', 'succeeded', 'failed', 'partial'] as const;
 
+/** Guests that were not stopped on a drained node when its run ended; `null` when that is not known. */
+export const remainingGuestsSchema = z
+  .array(z.object({ vmid: z.number(), kind: openEnum(['qemu', 'lxc']), name: lenientText }))
+  .nullable()
+  .catch(null)
+  .default(null);
+export type RemainingGuests = z.infer<typeof remainingGuestsSchema>;
+
 export const runSchema = z.object({
   run_uuid: z.string(),
   state: openEnum(runStates),
@@ -78,6 +88,12 @@ export const runSchema = z.object({
   plan_hash: lenientText,
   /** Additive: whether it begins nothing for now. */
   is_paused: z.boolean().catch(false).default(false),
+  /** Additive: why the aggregator paused the run; `null` when it is not paused or a user paused it. */
+  pause_reason: lenientText.optional(),
+  /** Additive: the node that the run drains. */
+  drain_node: lenientText.optional(),
+  /** Additive: set at the end of a drain. `overall` is `succeeded` only when this list is empty. */
+  remaining_guests: remainingGuestsSchema.optional(),
   created_at: lenientNumber,
   ended_at: lenientNumber,
   results: lenientRows(runItemSchema),

@@ -20,6 +20,8 @@ export type DrainStep = z.infer<typeof drainStepSchema>;
 
 /** What is to be done so that nothing runs on a node, in this order. */
 export const drainPlanSchema = z.object({
+  /** Pass as `drain_node` to `POST /operate`. `null` from an aggregator that does not take that field. */
+  node: lenientText,
   steps: lenientRows(drainStepSchema),
   /** Guests on the node that are off and stay there. */
   stopped: lenientNumber,

@@ -44,6 +44,15 @@ export const operateRequestSchema = z.strictObject({
   steps: z.array(operateStepSchema).min(1).max(maxSteps),
   /** How many steps are under way at a time. Default 1. */
   at_once: z.number().int().min(1).max(10).optional(),
+  drain_node: z
+    .string()
+    .min(1)
+    .max(63)
+    .pipe(plainLine)
+    .optional()
+    .describe(
+      'Marks the run as a drain of this node: steps on guests that have left it are skipped, and the ended run lists the guests that remain.',
+    ),
 });
 
 /** At most this many steps in one check; each takes several calls to Proxmox. */

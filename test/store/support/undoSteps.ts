@@ -1,14 +1,15 @@
 import { sql } from 'kysely';
 import type { Store } from '../../../src/aggregator/store/store.ts';
+import { notContinued } from './notContinued.ts';
 
 /** Takes a store back to before a step that gave tables new columns or made new tables. */
 export async function undoSteps({ db }: Store, from: '004' | '006'): Promise<void> {
-  for (const table of ['audit_open', 'plugin_endpoints', 'acknowledgements'])
+  for (const table of ['audit_open', 'plugin_endpoints', 'acknowledgements', 'migration_claims'])
     await db.schema.dropTable(table).execute();
   await db.schema.dropIndex('intent_run_items_by_upid').execute();
   const later = {
     keys: ['earlier_rotations_json'],
-    intent_runs: ['is_paused'],
+    intent_runs: ['is_paused', ...Object.keys(notContinued)],
     intent_run_items: ['outcome', 'options_json', 'sent_json'],
     deletion_requests: ['outcome', 'warning', 'action', 'target_json', 'was_running'],
   };

@@ -35,7 +35,8 @@ export interface ApplyCommand {
   readonly planHash: string | null;
 }
 
-/** Begins runs that apply changes. One change after the other, as the contract has it. */
+/** Begins runs that apply changes. One change after the other, as the contract has it. An interrupted apply is never
+ * continued: its changes can contain passwords, so they are not stored, and its plan expires. */
 export class ApplyService {
   readonly #options: ApplyServiceOptions;
 
@@ -91,17 +92,19 @@ export class ApplyService {
         action: 'intent_apply',
         atOnce: 1,
       },
-      async (item, control) => {
-        const planned = plan.changes[item.item_index];
-        if (planned === undefined) throw new Error('an item has its change');
-        return applyItem(item, planned, {
-          ...this.#options,
-          ...control,
-          cluster,
-          actor,
-          runUuid: command.runUuid,
-          seen: command.planHash === null ? null : seenOf(planned),
-        });
+      {
+        doItem: async (item, control) => {
+          const planned = plan.changes[item.item_index];
+          if (planned === undefined) throw new Error('an item has its change');
+          return applyItem(item, planned, {
+            ...this.#options,
+            ...control,
+            cluster,
+            actor,
+            runUuid: command.runUuid,
+            seen: command.planHash === null ? null : seenOf(planned),
+          });
+        },
       },
     );
   }

@@ -7,10 +7,27 @@ import type { OwnRun, RunStore } from '../../store/runRepository.ts';
 export const leaseMs = 30_000;
 const renewEveryMs = 10_000;
 
+/** A run that made no progress for longer pauses: by then its plan may be stale, and its user may have left. */
+export const maxInterruptionMs = 5 * 60_000;
+
 export interface LeaseOptions {
-  readonly runs: Pick<RunStore, 'change'>;
+  readonly runs: Pick<RunStore, 'change' | 'pauseIfInactive'>;
   readonly clock: Clock;
   readonly logger: Logger;
+}
+
+/** Extends the lease of a run, and pauses the run if it was interrupted for too long. Returns `false` when another process owns it. */
+export async function renewLease(
+  run: OwnRun,
+  { runs, clock }: Omit<LeaseOptions, 'logger'>,
+): Promise<boolean> {
+  const nowMs = clock.now();
+  await runs.pauseIfInactive(
+    run.run_uuid,
+    nowMs - maxInterruptionMs,
+    `The run was interrupted for more than ${maxInterruptionMs / 60_000} minutes.`,
+  );
+  return runs.change(run, { lease_expires_at_ms: nowMs + leaseMs, active_at_ms: nowMs });
 }
 
 /** Says that the owner of a run is alive, until it is disposed. */
@@ -20,7 +37,7 @@ export function keepLease(run: OwnRun, { runs, clock, logger }: LeaseOptions): D
     for (;;) {
       await delay(clock, renewEveryMs);
       if (isOver) return;
-      await runs.change(run, { lease_expires_at_ms: clock.now() + leaseMs }).catch((error: unknown) => {
+      await renewLease(run, { runs, clock }).catch((error: unknown) => {
         logger.warn('the lease of a run could not be renewed', { run: run.run_uuid, error });
       });
     }

@@ -1,107 +1,87 @@
-import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/logger.ts';
+import { isVerb } from '../../../contract/operate/verbs.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
-import type { OwnRun, RunItemRecord, RunRecord } from '../../store/runRepository.ts';
+import type { RunItemRecord, RunRecord } from '../../store/runRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
+import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { readAnnounced } from './announcedChange.ts';
 import { endOfInterrupted, interruptedUnknown } from './interruptedChange.ts';
 import { completionOf, endItem } from './journaledItem.ts';
-import { keepLease, leaseMs } from './keepLease.ts';
-import { RunLost, RunPaused } from './runLost.ts';
-import { doneEvent, filedText, overallOf, progressEvent, runCompletion } from './runView.ts';
+import { maxInterruptionMs } from './keepLease.ts';
+import { queuedItem } from './queuedItem.ts';
+import type { RunEngine } from './runEngine.ts';
+import { filedText } from './runView.ts';
+import type { DoItem, RunControl, RunWork } from './runWorker.ts';
 
 export interface RecoverRunOptions {
   readonly store: IntentStore;
   readonly journal: AuditJournal;
   readonly clusterOf: (key: string) => IntentCluster | null;
   readonly clock: Clock;
-  readonly logger: Logger;
-  readonly owner: string;
+  readonly runs: RunEngine;
   readonly taskRunner: TaskRunner;
   /** How a verb ended that was announced; `null` for what is none. */
   readonly endOfVerb: (
     item: RunItemRecord,
     cluster: IntentCluster,
-    how: {
-      readonly isStopped: () => boolean;
-      readonly onTask: (upid: string, progress: number | null) => Promise<void>;
-    },
+    context: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
   ) => Promise<ChangeEnd | null>;
-  readonly onDidChangeRun: (uuid: string) => void;
-  /** Whether this process is at work on the run itself. */
-  readonly isWorkingOn: (uuid: string) => boolean;
-  /** Ends the following early; the run is taken up again after the next start. */
-  readonly isStopped: () => boolean;
+  /** How the remaining steps of a run are executed; `null` for a run that cannot continue. */
+  readonly continuationOf: (run: RunRecord, cluster: IntentCluster) => RunWork | null;
 }
 
 /**
- * Brings a run whose process died to its end: a task that was started is followed, a request that was filed is named, an
- * item that may have been sent is judged by its guest, and what had not begun is left out. Nothing is sent
- * to Proxmox.
+ * Takes over a run whose process stopped. A step that may have been sent is looked up and never sent again. A drain or bulk run then
+ * continues with the steps that Proxmox never received; any other run leaves them out.
  */
 export async function recoverRun(uuid: string, options: RecoverRunOptions): Promise<void> {
-  const { clock, store } = options;
-  const { runs } = store;
-  if (options.isWorkingOn(uuid)) return;
-  const owner = `${options.owner}/${randomUUID()}`;
-  if (!(await runs.takeOver(uuid, owner, clock.now(), clock.now() + leaseMs))) return;
-  const own = { run_uuid: uuid, lease_owner: owner };
-  const lease = keepLease(own, { ...options, runs });
-  try {
-    await bringToEnd(own, options);
-  } catch (error) {
-    if (error instanceof RunPaused) await runs.change(own, { lease_expires_at_ms: 0 });
-    else if (!(error instanceof RunLost)) throw error;
-  } finally {
-    lease.dispose();
-  }
+  const run = (await options.store.runs.find(uuid))?.run;
+  if (run === undefined) return;
+  const cluster = options.clusterOf(run.cluster);
+  const work = cluster === null ? null : options.continuationOf(run, cluster);
+  if (work !== null) return options.runs.takeOver(uuid, { ...work, recoverItem: endOrRequeue(run, options) });
+  // Another aggregator may have the cluster, or this one may get it once it has started completely.
+  if (run.key_id !== null && options.clock.now() - (run.active_at_ms ?? 0) < maxInterruptionMs) return;
+  const end: DoItem = (item, control) => endInterrupted(item, run, control, options);
+  return options.runs.takeOver(uuid, { recoverItem: end, doItem: end });
 }
 
-/** Rejects with `RunPaused` when this process ends, and with `RunLost` when another has the run. */
-async function bringToEnd(own: OwnRun, options: RecoverRunOptions): Promise<void> {
-  const { store, clock, journal } = options;
-  const { runs } = store;
-  const { run_uuid: uuid } = own;
-  const found = await runs.find(uuid);
-  if (found === null) return;
-  const save = async (item: RunItemRecord): Promise<void> => {
-    if (!(await runs.saveItem(own, item, progressEvent(item)))) throw new RunLost(uuid);
-    options.onDidChangeRun(uuid);
+function endOrRequeue(run: RunRecord, options: RecoverRunOptions): DoItem {
+  return async (item, control) => {
+    const { run_uuid, item_index, op, vmid, kind, name, node, options_json } = item;
+    const queued = queuedItem({ run_uuid, item_index, op, vmid, kind, name, node, options_json });
+    if (item.audit_entry_id !== null) {
+      const end = await endInterrupted(item, run, control, options);
+      if (end.reason !== 'not_sent') return end;
+      await control.save(queued);
+    }
+    await control.patiently(() => options.store.runs.releaseMigration(item));
+    return queued;
   };
-  const bringItemToEnd = async (item: RunItemRecord): Promise<RunItemRecord> => {
-    if (item.ended_at_ms !== null) return item;
-    const end = await endOf(item, found.run, save, options);
-    if (end.audit_entry_id !== null) await journal.complete(end.audit_entry_id, completionOf(end));
-    await save(end);
-    return end;
-  };
-  // One that takes minutes to be found out about holds up no other.
-  const settled = await Promise.allSettled(found.items.map(bringItemToEnd));
-  const ended = settled.map((one) => {
-    if (one.status === 'rejected') throw one.reason;
-    return one.value;
-  });
-  const overall = overallOf(ended);
-  if (found.run.audit_entry_id !== null)
-    await journal.complete(found.run.audit_entry_id, {
-      ...runCompletion(ended),
-      message: 'The server at work stopped; another one ended the run.',
-    });
-  const end = { state: 'done', overall, ended_at_ms: clock.now() } as const;
-  const last = doneEvent({ run: { ...found.run, ...end }, items: ended });
-  if (await runs.change(own, end, last)) options.onDidChangeRun(uuid);
+}
+
+/** Finds out how an item ended, and completes its journal entry. */
+async function endInterrupted(
+  item: RunItemRecord,
+  run: RunRecord,
+  control: RunControl,
+  options: RecoverRunOptions,
+): Promise<RunItemRecord> {
+  const end = await endOf(item, run, control, options);
+  const { audit_entry_id: entry } = end;
+  if (entry !== null) await control.patiently(() => options.journal.complete(entry, completionOf(end)));
+  return end;
 }
 
 /** How an item ended. */
 async function endOf(
   item: RunItemRecord,
-  { run_uuid: uuid, cluster: clusterKey }: RunRecord,
-  save: (item: RunItemRecord) => Promise<void>,
+  { run_uuid: uuid, cluster: clusterKey, key_id: keyId }: RunRecord,
+  { save, isStopped, isCancelled }: RunControl,
   options: RecoverRunOptions,
 ): Promise<RunItemRecord> {
   const { clock } = options;
@@ -111,7 +91,7 @@ async function endOf(
       clock,
       'cancelled',
       'interrupted',
-      'The server stopped before this began. Nothing was done for it. Plan again.',
+      `The run was interrupted before this began. Nothing was done for it. ${isVerb(item.op) ? 'Try' : 'Plan'} again.`,
     );
   if (item.status === 'queued') return leftOut();
   if (item.op === 'delete') {
@@ -125,7 +105,7 @@ async function endOf(
   if (item.audit_entry_id === null) return leftOut();
   let now: RunItemRecord = {
     ...item,
-    message: 'The server stopped while this was under way. What became of it is being looked up.',
+    message: 'The run was interrupted while this was under way. What became of it is being looked up.',
   };
   await save(now);
   const endedWith = ({ status, reason, message, outcome }: ChangeEnd): RunItemRecord => ({
@@ -140,11 +120,13 @@ async function endOf(
     now = { ...now, upid, progress };
     await save(now);
   };
-  const { isStopped, taskRunner } = options;
+  const { taskRunner } = options;
+  // A run of an earlier release sends nothing at all, not even a request to stop a task.
+  const cancellation = keyId === null ? {} : { isCancelled };
   const announced = readAnnounced(item);
   const end =
     announced === null
-      ? await options.endOfVerb(item, cluster, { isStopped, onTask })
+      ? await options.endOfVerb(item, cluster, { isStopped, onTask, ...cancellation })
       : await endOfInterrupted(announced, item, taskRunner, { cluster, isStopped, onTask });
   if (end === null) return unknown('what it was to do was not written down');
   return endedWith(end);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type Clock, delay } from '../../../base/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
@@ -8,11 +8,11 @@ import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepo
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
-import { endWith } from '../judgeOutcome.ts';
-import { keepLease, leaseMs } from './keepLease.ts';
-import { type Patiently, patience } from './patience.ts';
-import { RunLost, RunPaused } from './runLost.ts';
-import { doneEvent, overallOf, planEvent, progressEvent, runCompletion } from './runView.ts';
+import { leaseMs, renewLease } from './keepLease.ts';
+import { patience } from './patience.ts';
+import { RunLost, RunPaused, RunStoreFailure } from './runLost.ts';
+import { planEvent } from './runView.ts';
+import { type RunWork, RunWorker } from './runWorker.ts';
 
 export interface RunEngineOptions {
   readonly store: IntentStore;
@@ -39,37 +39,22 @@ export interface NewRun {
   readonly action: string;
   /** How many items are under way at a time. */
   readonly atOnce: number;
+  /** Whether the run continues with its remaining items after an interruption. */
+  readonly canContinue?: boolean;
+  /** The node that the run drains. */
+  readonly drainNode?: string | null;
 }
 
-/** What the work on an item may ask of its run. */
-export interface RunControl {
-  /** Waits for a store that does not answer. */
-  readonly patiently: Patiently;
-  readonly save: (item: RunItemRecord) => Promise<void>;
-  /** Whether somebody asked to leave out what has not begun. */
-  readonly isCancelled: () => Promise<boolean>;
-  /** Whether this process is ending. */
-  readonly isStopped: () => boolean;
-  /** Renews the lease of the run; rejects with `RunLost` when another process took it over. */
-  readonly stillOwn: () => Promise<void>;
-}
-
-/** Does one item and answers with its end; rejects for defects alone, and with `RunLost` and `RunPaused`. */
-export type DoItem = (item: RunItemRecord, control: RunControl) => Promise<RunItemRecord>;
-
-/** How often a paused run looks whether it may go on, milliseconds. */
-const pausedLookMs = 1_000;
+export type { RunControl } from './runWorker.ts';
 
 /** Keeps runs: writes them down before they begin, keeps them alive, lets them be cancelled, and ends them. */
 export class RunEngine {
   readonly #options: RunEngineOptions;
   readonly #running = new Map<string, Promise<void>>();
-  readonly #patiently: Patiently;
   #isDisposed = false;
 
   constructor(options: RunEngineOptions) {
     this.#options = options;
-    this.#patiently = patience({ ...options, isStopped: () => this.#isDisposed });
   }
 
   /** The run that the same request began before; `null` when there is none. Rejects with 409 for one of another request. */
@@ -79,8 +64,8 @@ export class RunEngine {
   }
 
   /** Begins a run, or finds the one that this request began a moment ago. */
-  async begin(wanted: NewRun, doItem: DoItem): Promise<RunWithItems> {
-    const { store, clock, journal, logger } = this.#options;
+  async begin(wanted: NewRun, work: RunWork): Promise<RunWithItems> {
+    const { store, clock, journal } = this.#options;
     const { uuid, cluster, actor, requestHash, planHash, items } = wanted;
     const entry = await journal.begin({
       actor: actor.actor,
@@ -106,6 +91,12 @@ export class RunEngine {
       lease_owner: `${this.#options.owner}/${randomUUID()}`,
       lease_expires_at_ms: nowMs + leaseMs,
       audit_entry_id: entry,
+      key_id: wanted.canContinue === true ? actor.keyId : null,
+      at_once: wanted.atOnce,
+      active_at_ms: nowMs,
+      pause_reason: null,
+      drain_node: wanted.drainNode ?? null,
+      remaining_json: null,
     };
     if (!(await store.runs.create(run, items, planEvent({ run, items })))) {
       await journal.complete(entry, { result: 'skipped', outcome: { note: 'the run exists already' } });
@@ -113,18 +104,21 @@ export class RunEngine {
       if (other === null) throw new IntentRefusal(409, 'run_uuid_reused', `Run ${uuid} exists already.`);
       return sameRequest(other, requestHash);
     }
-    const kept = this.#work(run, wanted, doItem, entry)
-      .catch(async (error: unknown) => {
-        if (error instanceof RunLost) return logger.warn(error.message, { run: uuid });
-        if (!(error instanceof RunPaused))
-          logger.error('a run ended in a defect; it is taken up again', { run: uuid, error });
-        // Whoever takes the run up ends it, and its entries in the journal.
-        await store.runs.change(run, { lease_expires_at_ms: 0 });
-      })
-      .catch((error: unknown) => logger.error('a run could not be given up', { run: uuid, error }))
-      .finally(() => this.#running.delete(uuid));
-    this.#running.set(uuid, kept);
+    void this.#start({ run, items }, work);
     return { run, items };
+  }
+
+  /**
+   * Takes over a run whose lease has ended, unless another process is faster. Resolves when this process stops working on it.
+   */
+  async takeOver(uuid: string, work: RunWork): Promise<void> {
+    const { store, clock, owner } = this.#options;
+    if (this.#running.has(uuid)) return;
+    const own = { run_uuid: uuid, lease_owner: `${owner}/${randomUUID()}` };
+    if (!(await store.runs.takeOver(uuid, own.lease_owner, clock.now(), clock.now() + leaseMs))) return;
+    await renewLease(own, { runs: store.runs, clock });
+    const found = await store.runs.find(uuid);
+    if (found?.run.lease_owner === own.lease_owner) await this.#start(found, work);
   }
 
   /** Resolves once a run that this process works on has ended, or after so many milliseconds; at once for any other. */
@@ -161,8 +155,12 @@ export class RunEngine {
     return this.#change(uuid, actor, 'pause', () => this.#options.store.runs.note(uuid, { is_paused: 1 }));
   }
 
+  /** Continues a run that a user or the aggregator paused. */
   resume(uuid: string, actor: IntentActor): Promise<RunWithItems> {
-    return this.#change(uuid, actor, 'resume', () => this.#options.store.runs.note(uuid, { is_paused: 0 }));
+    const { store, clock } = this.#options;
+    return this.#change(uuid, actor, 'resume', () =>
+      store.runs.note(uuid, { is_paused: 0, pause_reason: null, active_at_ms: clock.now() }),
+    );
   }
 
   async #change(
@@ -196,103 +194,24 @@ export class RunEngine {
     await Promise.all(this.#running.values());
   }
 
-  async #work(run: RunRecord, { items, atOnce }: NewRun, doItem: DoItem, entry: string): Promise<void> {
-    const { store, clock, journal } = this.#options;
-    const patiently = this.#patiently;
-    const lease = keepLease(run, { ...this.#options, runs: store.runs });
-    const control: RunControl = {
-      patiently,
-      isStopped: () => this.#isDisposed,
-      isCancelled: async () =>
-        (await patiently(() => store.runs.find(run.run_uuid)))?.run.cancel_requested === 1,
-      stillOwn: async () => {
-        const renew = () => store.runs.change(run, { lease_expires_at_ms: clock.now() + leaseMs });
-        if (!(await patiently(renew))) throw new RunLost(run.run_uuid);
-      },
-      save: async (item) => {
-        const write = () => store.runs.saveItem(run, item, progressEvent(item));
-        if (!(await patiently(write))) throw new RunLost(run.run_uuid);
-        this.#options.onDidChangeRun(run.run_uuid);
-      },
-    };
-    try {
-      const ended: RunItemRecord[] = [];
-      const waiting = items.values();
-      let failure: unknown = null;
-      const lane = async (): Promise<void> => {
-        for (const item of waiting) {
-          const end = await this.#doOrLeaveOut(run, item, doItem, control);
-          await control.save(end);
-          ended.push(end);
-          if (failure !== null) return;
-        }
-      };
-      // What is under way comes to its end before the run is given up: nobody may take up what somebody still works on.
-      await Promise.all(
-        Array.from({ length: atOnce }, () =>
-          lane().catch((error: unknown) => {
-            failure ??= error;
-          }),
-        ),
-      );
-      if (failure !== null) throw failure;
-      ended.sort((a, b) => a.item_index - b.item_index);
-      const overall = overallOf(ended);
-      await patiently(() => journal.complete(entry, runCompletion(ended)));
-      const end = { state: 'done', overall, ended_at_ms: clock.now() } as const;
-      const last = doneEvent({ run: { ...run, ...end }, items: ended });
-      await patiently(() => store.runs.change(run, end, last));
-      this.#options.onDidChangeRun(run.run_uuid);
-    } finally {
-      lease.dispose();
-    }
-  }
-
-  /** Whether nothing more is to be begun; waits as long as the run is paused. */
-  async #isCalledOff(uuid: string): Promise<boolean> {
-    const { store, clock } = this.#options;
-    for (;;) {
-      if (this.#isDisposed) return true;
-      const run = (await this.#patiently(() => store.runs.find(uuid)))?.run;
-      // One that another process ended may still say that it is paused; the next write tells that it is lost.
-      if (run?.cancel_requested === 1 || run?.state === 'done') return true;
-      if (run?.is_paused !== 1) return false;
-      await delay(clock, pausedLookMs);
-    }
-  }
-
-  async #doOrLeaveOut(
-    run: RunRecord,
-    item: RunItemRecord,
-    doItem: DoItem,
-    control: RunControl,
-  ): Promise<RunItemRecord> {
-    const { clock, logger } = this.#options;
-    if (await this.#isCalledOff(run.run_uuid))
-      return {
-        ...item,
-        status: 'cancelled',
-        reason: 'cancelled',
-        message: 'Left out before it began.',
-        ended_at_ms: clock.now(),
-      };
-    // With its task and its entry in the journal, as far as it came.
-    let saved = item;
-    const save = async (now: RunItemRecord): Promise<void> => {
-      await control.save(now);
-      saved = now;
-    };
-    try {
-      return await doItem(item, { ...control, save });
-    } catch (error) {
-      if (error instanceof RunLost || error instanceof RunPaused) throw error;
-      // One change that ends in a defect is that change's alone.
-      logger.error('a change ended in a defect', { run: run.run_uuid, index: item.item_index, error });
-      const message =
-        'This ended in a defect of this server. Look at the guest and its tasks before you try again.';
-      const end = endWith('unclear', 'nothing', message, 'internal_error');
-      return { ...saved, ...end, progress: null, ended_at_ms: clock.now() };
-    }
+  #start(found: RunWithItems, work: RunWork): Promise<void> {
+    const { store, logger } = this.#options;
+    const { run_uuid: uuid } = found.run;
+    const isStopped = (): boolean => this.#isDisposed;
+    const patiently = patience({ ...this.#options, isStopped });
+    const running = new RunWorker(found, work, { ...this.#options, patiently, isStopped })
+      .run()
+      .catch(async (error: unknown) => {
+        if (error instanceof RunLost) return logger.warn(error.message, { run: uuid });
+        if (error instanceof RunStoreFailure) logger.warn(error.message, { run: uuid, error: error.cause });
+        else if (!(error instanceof RunPaused))
+          logger.error('a run ended in a defect; it is taken up again', { run: uuid, error });
+        await store.runs.change(found.run, { lease_expires_at_ms: 0 });
+      })
+      .catch((error: unknown) => logger.error('a run could not be given up', { run: uuid, error }))
+      .finally(() => this.#running.delete(uuid));
+    this.#running.set(uuid, running);
+    return running;
   }
 }
 

@@ -13,3 +13,12 @@ export class RunPaused extends Error {
     this.name = 'RunPaused';
   }
 }
+
+/** The store failed, for example because its disk is full. The run is taken over like one whose process died. */
+export class RunStoreFailure extends RunPaused {
+  constructor(uuid: string, cause: unknown) {
+    super(`run ${uuid}, because the store failed`);
+    this.name = 'RunStoreFailure';
+    this.cause = cause;
+  }
+}

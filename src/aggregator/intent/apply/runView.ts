@@ -1,14 +1,18 @@
+import * as z from 'zod';
 import type { Outcome } from '../../../contract/intent/outcome.ts';
-import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
+import { type IntentRun, type RunItem, remainingGuestsSchema } from '../../../contract/intent/run.ts';
 import type { AuditCompletion } from '../../audit/auditJournal.ts';
 import { pick, seconds } from '../../store/rowOnWire.ts';
 import type { Overall, RunEvent, RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
 
 /** A run in the wire's form. */
 export function toWireRun({ run, items }: RunWithItems): IntentRun {
+  const isPaused = run.is_paused === 1 && run.state !== 'done';
   return {
-    ...pick(run, 'run_uuid', 'state', 'overall', 'cluster', 'actor', 'plan_hash'),
-    is_paused: run.is_paused === 1 && run.state !== 'done',
+    ...pick(run, 'run_uuid', 'state', 'overall', 'cluster', 'actor', 'plan_hash', 'drain_node'),
+    is_paused: isPaused,
+    pause_reason: isPaused ? run.pause_reason : null,
+    remaining_guests: remainingGuestsSchema.parse(JSON.parse(run.remaining_json ?? 'null')),
     created_at: seconds(run.created_at_ms),
     ended_at: seconds(run.ended_at_ms),
     results: items.map(toWireItem),
@@ -22,10 +26,20 @@ function toWireItem(item: RunItemRecord): RunItem {
     index: item.item_index,
     vmid: item.vmid ?? 0,
     kind: item.kind ?? 'unknown',
+    target_node: migrationTargetOf(item),
     proxmox_upid: item.upid,
     started_at: seconds(item.started_at_ms),
     ended_at: seconds(item.ended_at_ms),
   };
+}
+
+const migrationOptions = z.object({ target: z.string() });
+
+/** Returns the node that an item migrates its guest to; `null` for any other item. */
+export function migrationTargetOf({ op, options_json: json }: RunItemRecord): string | null {
+  return op === 'migrate'
+    ? (migrationOptions.safeParse(JSON.parse(json ?? 'null')).data?.target ?? null)
+    : null;
 }
 
 /** The first event of a run: what it is going to do. */
@@ -66,8 +80,11 @@ export function outcomeOf(items: readonly Pick<RunItemRecord, 'status' | 'outcom
 }
 
 /** What the journal says of a run that ended. */
-export function runCompletion(items: readonly Pick<RunItemRecord, 'status' | 'outcome'>[]): AuditCompletion {
-  const [overall, outcome] = [overallOf(items), outcomeOf(items)];
+export function runCompletion(
+  items: readonly Pick<RunItemRecord, 'status' | 'outcome'>[],
+  overall: Overall = overallOf(items),
+): AuditCompletion {
+  const outcome = outcomeOf(items);
   const isGood = overall === 'succeeded' || overall === 'no_op';
   const result = outcome === 'unknown' ? 'outcome_unknown' : isGood ? 'succeeded' : 'failed';
   return { result, outcome: { overall, outcome } };

@@ -68,6 +68,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
         };
   });
   return {
+    node,
     steps: steps.sort((a, b) => order.indexOf(a.verb) - order.indexOf(b.verb)),
     stopped: here.length - running.length,
   };

@@ -8,12 +8,17 @@ import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import { isVerb, verbOptionsSchema } from '../../../contract/operate/verbs.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
-import type { RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
+import type { IntentStore } from '../../store/intentStore.ts';
+import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
+import { endItem } from '../apply/journaledItem.ts';
 import { queuedItem } from '../apply/queuedItem.ts';
 import type { RunEngine } from '../apply/runEngine.ts';
+import type { DoItem, RunControl, RunWork } from '../apply/runWorker.ts';
+import type { DeletionService } from '../deletion/deletionService.ts';
 import { guestUnreadable } from '../deletion/liveGuests.ts';
 import { requireOneOf } from '../deletion/requestGuards.ts';
-import type { IntentActor } from '../intentActor.ts';
+import { withApprovalBlockers } from '../deletion/snapshotGuard.ts';
+import type { ActorOfKey, IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
@@ -24,11 +29,15 @@ import { checkSteps, type ReadStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
 import { readOperatedGuest } from './operatedGuest.ts';
 import { operateStep, recoverStep } from './operateStep.ts';
+import { type OperateWorkOptions, operateWork } from './operateWork.ts';
 import { verbOf } from './verbTable.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
 
 export interface OperateServiceOptions {
   readonly runs: RunEngine;
+  readonly store: IntentStore;
+  readonly actorOfKey: ActorOfKey;
+  readonly approvalBlocker: DeletionService['approvalBlocker'];
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly clock: Clock;
@@ -39,6 +48,8 @@ export interface OperateCommand {
   readonly runUuid: string;
   readonly steps: readonly OperateStep[];
   readonly atOnce: number;
+  /** The node that the run drains. */
+  readonly drainNode?: string | null;
 }
 
 /** An option of a verb for a guest, with those that were chosen before it. */
@@ -64,18 +75,21 @@ export class OperateService {
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: OperateCommand): Promise<RunWithItems> {
     const { runs, settings } = this.#options;
-    const { runUuid, atOnce } = command;
+    const { runUuid, atOnce, drainNode = null } = command;
     requireOneOf(
       actor,
       command.steps.map(({ verb }) => verbOf(verb).on.permission),
     );
     const requestHash = createHash('sha256')
       .update(JSON.stringify(['operate', cluster.key, actor.actor, atOnce, command.steps]))
+      .update(drainNode ?? '')
       .digest('hex');
     const before = await runs.begunBefore(runUuid, requestHash);
     if (before !== null) return before;
     requireWrites(await settings(), cluster);
     const steps = command.steps.map(readStep);
+    // A single operation is not sent minutes later, when its user may no longer expect it.
+    const canContinue = steps.length > 1 || drainNode !== null;
     return runs.begin(
       {
         uuid: runUuid,
@@ -92,20 +106,60 @@ export class OperateService {
         ),
         action: 'operate',
         atOnce,
+        canContinue,
+        drainNode,
       },
-      async (item, control) => {
+      this.#work({ cluster, drainNode, canContinue, wasInterrupted: false }, (item, control) => {
         const step = steps[item.item_index];
         if (step === undefined) throw new Error('an item has its step');
-        return operateStep(item, step, {
-          ...this.#options,
-          ...control,
-          cluster,
-          actor,
-          runUuid,
-          vmids: this.#vmids,
-        });
+        return this.#doStep(item, step, control, cluster, actor);
+      }),
+    );
+  }
+
+  /** Returns how an interrupted run continues, under the key that started it; `null` for a run that cannot continue. */
+  continuationOf(
+    { key_id: keyId, actor: name, drain_node: drainNode }: RunRecord,
+    cluster: IntentCluster,
+  ): RunWork | null {
+    if (keyId === null) return null;
+    const { actorOfKey, clock } = this.#options;
+    return this.#work(
+      { cluster, drainNode, canContinue: true, wasInterrupted: true },
+      async (item, control) => {
+        const actor = await control.patiently(() => actorOfKey(keyId, name));
+        if (actor !== null) return this.#doStep(item, storedStep(item), control, cluster, actor);
+        return endItem(
+          item,
+          clock,
+          'failed',
+          'key_revoked',
+          `The key of ${name} is no longer valid. Nothing was done.`,
+        );
       },
     );
+  }
+
+  #work(run: Omit<OperateWorkOptions, 'claims' | 'clock' | 'doStep'>, doStep: DoItem): RunWork {
+    const { store, clock } = this.#options;
+    return operateWork({ ...run, claims: store.runs, clock, doStep });
+  }
+
+  #doStep(
+    item: RunItemRecord,
+    step: ReadStep,
+    control: RunControl,
+    cluster: IntentCluster,
+    actor: IntentActor,
+  ): Promise<RunItemRecord> {
+    return operateStep(item, step, {
+      ...this.#options,
+      ...control,
+      cluster,
+      actor,
+      runUuid: item.run_uuid,
+      vmids: this.#vmids,
+    });
   }
 
   /**
@@ -123,7 +177,10 @@ export class OperateService {
       const guest = await readOperatedGuest(cluster.api, vmid);
       if (guest === null)
         throw new IntentRefusal(404, 'guest_gone', `${cluster.key} has no guest ${vmid} any more.`);
-      return await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
+      const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
+      return await withApprovalBlockers(choices, (value) =>
+        this.#options.approvalBlocker(cluster.key, { verb, vmid, options: { ...chosen, [option]: value } }),
+      );
     } catch (error) {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, vmid, error) : error;
     }
@@ -164,20 +221,23 @@ export class OperateService {
   async endOf(
     item: RunItemRecord,
     cluster: IntentCluster,
-    options: Pick<TaskContext, 'isStopped' | 'onTask'>,
+    options: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
   ): Promise<ChangeEnd | null> {
-    const { vmid, node, name, started_at_ms: startedMs } = item;
-    if (!isVerb(item.op) || startedMs === null) return null;
+    if (!isVerb(item.op) || item.started_at_ms === null) return null;
     const { clock, taskRunner } = this.#options;
-    const step = readStep({
-      verb: item.op,
-      ...(vmid === null ? {} : { vmid }),
-      ...(node === null ? {} : { node }),
-      ...(name === null ? {} : { name }),
-      options: item.options_json === null ? {} : (JSON.parse(item.options_json) as Record<string, unknown>),
-    });
-    return recoverStep(item, step, { ...options, cluster, clock, taskRunner });
+    return recoverStep(item, storedStep(item), { ...options, cluster, clock, taskRunner });
   }
+}
+
+function storedStep({ op, vmid, node, name, options_json: options }: RunItemRecord): ReadStep {
+  if (!isVerb(op)) throw new Error(`${op} is not an operation`);
+  return readStep({
+    verb: op,
+    ...(vmid === null ? {} : { vmid }),
+    ...(node === null ? {} : { node }),
+    ...(name === null ? {} : { name }),
+    options: options === null ? {} : (JSON.parse(options) as Record<string, unknown>),
+  });
 }
 
 function readStep(step: OperateStep): ReadStep {

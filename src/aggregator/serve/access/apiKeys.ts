@@ -47,7 +47,7 @@ export interface ConfiguredKey {
  */
 export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVerifier {
   const stored = keys.map(({ key, ...rest }, index) => ({
-    identity: { id: `key-${index + 1}`, madeBy: null, makers: [], ...rest },
+    identity: { id: configuredKeyId(index), madeBy: null, makers: [], ...rest },
     digest: sha256(key),
   }));
   const revoked = new Emitter<string>();
@@ -63,6 +63,11 @@ export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVeri
     },
     onDidRevoke: revoked.event,
   };
+}
+
+/** Returns the id of a key from its position in the configuration. */
+export function configuredKeyId(index: number): string {
+  return `key-${index + 1}`;
 }
 
 /** Keys of several sources; the first that knows a key answers. */

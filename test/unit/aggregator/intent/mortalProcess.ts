@@ -5,7 +5,7 @@ import type { IntentStore } from '../../../../src/aggregator/store/intentStore.t
 import type { RunStore, RunWithItems } from '../../../../src/aggregator/store/runRepository.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { type FakeClock, settle } from '../../../support/fakeClock.ts';
-import { type FakeCluster, settingsWith } from './fakeCluster.ts';
+import { actorNamed, type FakeCluster, settingsWith } from './fakeCluster.ts';
 import type { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 /**
@@ -71,6 +71,7 @@ export function startProcess(
   const journal = wrap<AuditJournal>(world.journal);
   return new IntentService({
     mayAct: () => Promise.resolve(true),
+    actorOfKey: (_keyId, name) => Promise.resolve(actorNamed(name)),
     clusters: [
       {
         key: world.cluster.key,

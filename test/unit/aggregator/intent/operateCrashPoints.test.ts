@@ -82,7 +82,7 @@ describe('a process that is killed while it operates guests', () => {
         }
       }
       assert.ok(contacts > 30, `only ${contacts} moments were tried`);
-      assert.ok(ends.has('start succeeded') && ends.has('shutdown cancelled'), [...ends].join(', '));
+      assert.ok(ends.has('start succeeded') && !ends.has('shutdown cancelled'), [...ends].join(', '));
     });
   }
 });

@@ -1,0 +1,35 @@
+import type { Clock } from '../base/clock.ts';
+import { makerOf, makersOf } from './identity/keyMakers.ts';
+import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
+import type { ActorOfKey } from './intent/intentActor.ts';
+import { type ConfiguredKey, configuredKeyId, type KeyIdentity } from './serve/access/apiKeys.ts';
+
+/** Looks keys up by their id, for runs that continue without the request that started them. */
+export function createActorOfKey(
+  configured: readonly ConfiguredKey[],
+  keys: Pick<KeyRepository, 'list'>,
+  clock: Clock,
+): ActorOfKey {
+  const find = async (id: string): Promise<Omit<KeyIdentity, 'id'> | null> => {
+    const fixed = configured.find((_key, index) => configuredKeyId(index) === id);
+    if (fixed !== undefined) return { ...fixed, madeBy: null, makers: [] };
+    const all = await keys.list();
+    const stored = all.find((key) => key.id === id && isUsable(key, clock.now()));
+    return stored === undefined
+      ? null
+      : { ...stored, madeBy: makerOf(stored), makers: makersOf(stored, all) };
+  };
+  const actorOfKey: ActorOfKey = async (keyId, actor) => {
+    const key = await find(keyId);
+    if (key?.actor !== actor) return null;
+    return {
+      actor,
+      keyId,
+      keyMadeBy: key.madeBy,
+      keyMakers: key.makers,
+      has: (permission) => key.permissions.some((one) => one === permission),
+      renewed: () => actorOfKey(keyId, actor),
+    };
+  };
+  return actorOfKey;
+}

@@ -1,0 +1,181 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { type IntentRun, runSchema } from '../../src/contract/intent/run.ts';
+import type { ClusterWorld } from '../../src/simulator/world/model.ts';
+import { putGuest } from '../support/putGuest.ts';
+import { eventually } from './harness.ts';
+import { type IntentService, people, startIntentService, switchOn } from './intentHarness.ts';
+import { worldOf } from './sentToProxmox.ts';
+
+const vmids = [4_001, 4_002, 4_003];
+const migrations = (target = 'pve2') => vmids.map((vmid) => ({ verb: 'migrate', vmid, options: { target } }));
+
+describe('drains on two aggregators that share a store', () => {
+  let service: IntentService;
+  let cluster: ClusterWorld;
+  beforeEach(async () => {
+    service = await startIntentService({ processes: 2 });
+    await switchOn(service);
+    cluster = worldOf(service, 'lab');
+    for (const vmid of vmids) putGuest(cluster, { vmid, node: 'pve1' });
+  });
+  afterEach(() => service.stop());
+
+  const sideOf = (process: number) => {
+    const side = service.opened[process]?.writeSide;
+    assert.ok(side);
+    return side;
+  };
+  const post = async (key: string, route: string, body: object = {}, process = 1): Promise<number> => {
+    const init = { method: 'POST', headers: { 'x-proxbox-api-key': key }, body: JSON.stringify(body) };
+    const reply = await fetch(`${service.urls[process]}${route}`, init);
+    await reply.text();
+    return reply.status;
+  };
+  const begin = async (body: object = {}, key: string = people.mira, process = 0): Promise<string> => {
+    const uuid = randomUUID();
+    assert.equal(
+      await post(key, '/operate', { run_uuid: uuid, cluster: 'lab', steps: migrations(), ...body }, process),
+      202,
+    );
+    return uuid;
+  };
+  const once = (uuid: string, isSo: (run: IntentRun) => boolean): Promise<IntentRun> =>
+    eventually(
+      async () =>
+        runSchema.parse((await service.ask('tom', 'GET', `/intent/runs/${uuid}`, undefined, 1)).body),
+      isSo,
+    );
+  const ended = (uuid: string) => once(uuid, ({ state }) => state === 'done');
+  const held = (uuid: string) =>
+    once(uuid, ({ results }) => results[1]?.status === 'queued' && results[1].message !== null);
+  const takeOver = (): Promise<void> => {
+    sideOf(1).store.runs.abandoned = sideOf(0).store.runs.abandoned;
+    return sideOf(1).intent.keeper.round();
+  };
+  const tasks = (): number[] =>
+    vmids.map(
+      (vmid) =>
+        [...cluster.tasks.all].filter(({ id, type }) => id === String(vmid) && type === 'qmigrate').length,
+    );
+  const newKey = async (actor: string, permissions: string[]) => {
+    const { body } = await service.ask('mira', 'POST', '/auth/keys', {
+      actor,
+      permissions: ['view', ...permissions],
+    });
+    return { key: String(body.raw_key), id: String(body.id) };
+  };
+
+  /** Starts a drain on the first aggregator, and stops that aggregator as soon as the first task is recorded. */
+  const interruptedDrain = async (key: string = people.mira): Promise<string> => {
+    const { intent } = sideOf(0);
+    const { runs } = intent.store;
+    const { saveItem } = runs;
+    // The second aggregator must not take over before the test has prepared the situation.
+    sideOf(1).store.runs.abandoned = () => Promise.resolve([]);
+    const stopped = new Promise<void>((resolve) => {
+      runs.saveItem = (run, item, event) => {
+        if (item.upid !== null) resolve(intent.dispose());
+        return saveItem(run, item, event);
+      };
+    });
+    const uuid = await begin({}, key);
+    await stopped;
+    return uuid;
+  };
+
+  it('continues on the other aggregator after a graceful stop', async () => {
+    const uuid = await interruptedDrain();
+    await takeOver();
+    assert.equal((await ended(uuid)).overall, 'succeeded');
+    assert.deepEqual(tasks(), [1, 1, 1]);
+  });
+
+  it('continues after the store was full', async () => {
+    const { intent } = sideOf(0);
+    const { runs } = intent.store;
+    const { saveItem } = runs;
+    runs.saveItem = (run, item, event) =>
+      item.item_index === 1 && item.upid !== null
+        ? Promise.reject(new Error('database or disk is full'))
+        : saveItem(run, item, event);
+    const uuid = await begin();
+    await intent.runs.allSettled();
+    runs.saveItem = saveItem;
+    await intent.keeper.round();
+    assert.equal((await ended(uuid)).overall, 'succeeded');
+    assert.deepEqual(tasks(), [1, 1, 1]);
+  });
+
+  it('waits while writes are off, and continues when they are on again', async () => {
+    const uuid = await interruptedDrain();
+    const allow = (allow_writes: boolean) =>
+      service.ask('mira', 'PATCH', '/intent/settings', { endpoints: [{ cluster: 'lab', allow_writes }] }, 1);
+    await allow(false);
+    await takeOver();
+    await held(uuid);
+    assert.deepEqual(tasks(), [1, 0, 0]);
+    await allow(true);
+    assert.equal((await ended(uuid)).overall, 'succeeded');
+  });
+
+  it('pauses after a long interruption until a colleague with its permissions resumes it', async () => {
+    const [operator, viewer] = [await newKey('ann', ['operate_guests']), await newKey('vera', ['manage_ha'])];
+    const uuid = await interruptedDrain();
+    const { store } = sideOf(1);
+    await store.runs.note(uuid, { active_at_ms: store.clock.now() - 6 * 60_000 });
+    await takeOver();
+    const paused = await held(uuid);
+    assert.deepEqual([paused.is_paused, paused.results[0]?.status, tasks()], [true, 'succeeded', [1, 0, 0]]);
+    assert.notEqual(paused.pause_reason, null);
+    assert.equal(await post(viewer.key, `/intent/runs/${uuid}/resume`), 403);
+    assert.equal(await post(operator.key, `/intent/runs/${uuid}/resume`), 200);
+    assert.equal((await ended(uuid)).overall, 'succeeded');
+  });
+
+  it('sends nothing more when the key was revoked during the interruption', async () => {
+    const { key, id } = await newKey('ann', ['operate_guests']);
+    const uuid = await interruptedDrain(key);
+    assert.ok((await service.ask('mira', 'DELETE', `/auth/keys/${id}`, undefined, 1)).status < 300);
+    await takeOver();
+    const { results } = await ended(uuid);
+    assert.deepEqual(
+      results.map(({ reason }) => reason),
+      [null, 'key_revoked', 'key_revoked'],
+    );
+    assert.deepEqual(tasks(), [1, 0, 0]);
+  });
+
+  for (const [what, target, body] of [
+    ['the same target', 'pve2', {}],
+    ['different targets', 'pve3', { drain_node: 'pve1' }],
+  ] as const)
+    it(`reports each guest as moved once when two people drain a node to ${what}`, async () => {
+      const uuids = await Promise.all([
+        begin({ ...body, at_once: 3 }),
+        begin({ ...body, at_once: 3, steps: migrations(target) }, people.tom, 1),
+      ]);
+      const runs = await Promise.all(uuids.map(ended));
+      for (const index of vmids.keys())
+        assert.deepEqual(runs.map(({ results }) => results[index]?.status).sort(), ['skipped', 'succeeded']);
+      assert.deepEqual(tasks(), [1, 1, 1]);
+    });
+
+  it('is partial as long as guests remain on the node, and lists them', async () => {
+    const running = () =>
+      [...(cluster.guestsByNode.get('pve1') ?? [])]
+        .filter(({ status }) => status !== 'stopped')
+        .map(({ vmid }) => vmid)
+        .sort((a, b) => a - b);
+    const first = await ended(await begin({ drain_node: 'pve1' }));
+    assert.equal(first.overall, 'partial');
+    assert.ok(running().length > 0);
+    assert.deepEqual(
+      first.remaining_guests?.map(({ vmid }) => vmid),
+      running(),
+    );
+    const steps = running().map((vmid) => ({ verb: 'shutdown', vmid }));
+    const second = await ended(await begin({ drain_node: 'pve1', steps, at_once: 3 }));
+    assert.deepEqual([second.overall, second.remaining_guests], ['succeeded', []]);
+  });
+}).timeout(60_000);

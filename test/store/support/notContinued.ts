@@ -1,0 +1,9 @@
+/** The columns of a run that is neither a drain nor continued after an interruption. */
+export const notContinued = {
+  key_id: null,
+  at_once: null,
+  active_at_ms: null,
+  pause_reason: null,
+  drain_node: null,
+  remaining_json: null,
+} as const;
