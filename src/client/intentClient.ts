@@ -82,6 +82,8 @@ export interface IntentClient {
       readonly runUuid: string;
       readonly steps: readonly OperateStep[];
       readonly atOnce?: number;
+      /** The `node` of the drain plan that the steps come from. */
+      readonly drainNode?: string;
     },
   ): Promise<IntentRun>;
   /** What an option of a verb can be for a guest, by those that were chosen before it. */
@@ -146,13 +148,14 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         body: { run_uuid: runUuid, diffs, plan_hash: planHash },
         deadlineMs: longDeadlineMs,
       }),
-    operate: (cluster, { runUuid, steps, atOnce }) =>
+    operate: (cluster, { runUuid, steps, atOnce, drainNode }) =>
       ask(operateRoutes.operate, {
         body: {
           cluster,
           run_uuid: runUuid,
           steps: [...steps],
           ...(atOnce === undefined ? {} : { at_once: atOnce }),
+          ...(drainNode === undefined ? {} : { drain_node: drainNode }),
         },
       }),
     drainPlan: (cluster, node) =>

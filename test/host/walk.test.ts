@@ -116,6 +116,7 @@ describe('a day of an operator', function () {
     assert.deepEqual(before, [101, 103, 251]);
     const drained = await command('proxbox.node.drain', node, { buttons: ['Drain…'], typed: 'pve1' });
     assert.match(drained[0] ?? '', /^Drain pve1\?\n2 guests move: .*\n.*\n1 guest is moved by HA once/);
+    assert.match(drained.at(-1) ?? '', /incomplete.*vm 101 /);
     assert.match(drained[1] ?? '', /^[A-Z][\w ]+ pve1: 2 of 2 guests done\./);
     await shell('proxbox.node.enterMaintenance');
     await shows(guest(101), /started · pve[23]/);

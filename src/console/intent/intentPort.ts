@@ -35,6 +35,8 @@ export interface OperateOrder {
   readonly steps: readonly OperateStep[];
   /** How many steps are under way at a time. Default 1. */
   readonly atOnce?: number;
+  /** The `node` of the drain plan that the steps come from. */
+  readonly drainNode?: string;
 }
 
 export interface RunHandlers {

@@ -1,6 +1,8 @@
+import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../states/states.ts';
+import { changeLabel } from './planWords.ts';
 
 /** Result of an item as the console words it. `sinceMs` is the console clock. */
 export function runItemState(
@@ -89,6 +91,12 @@ export function isItemEnded(item: Pick<RunItem, 'status'>): boolean {
   return item.status !== 'queued' && item.status !== 'running' && item.status !== 'unknown';
 }
 
+/** Returns why the next step of a run does not start; `null` when no step is held up. */
+export function waitingMessage({ results }: Pick<IntentRun, 'results'>): string | null {
+  const message = results.find((item) => item.status === 'queued' && item.message !== null)?.message ?? null;
+  return message === null ? null : plainText(message);
+}
+
 /** A run as a whole. `sinceMs` is when it began, console clock, for its stopwatch. */
 export function runState(run: IntentRun, sinceMs: number | null = null): StateView {
   const total = run.results.length;
@@ -99,12 +107,24 @@ export function runState(run: IntentRun, sinceMs: number | null = null): StateVi
       `paused · ${ended} of ${total}`,
       'held',
       'debug-pause',
-      'No further change starts until somebody resumes it.',
+      plainText(run.pause_reason ?? 'No further change starts until a user resumes it.'),
       'Resume or cancel it.',
     );
+  const waiting = run.state === 'running' ? waitingMessage(run) : null;
+  if (waiting !== null) return stateView(`waiting · ${ended} of ${total}`, 'held', 'clock', waiting);
   if (run.state === 'running')
     return stateView(`running · ${ended} of ${total}`, 'busy', 'sync', 'It is being applied.', null, sinceMs);
   if (run.state === 'unknown') return notReportedState('The server did not report the state of this run.');
+  if (run.drain_node != null && run.remaining_guests?.length !== 0)
+    return stateView(
+      'drain incomplete',
+      'warn',
+      'warning',
+      run.remaining_guests == null
+        ? `The guests on ${plainText(run.drain_node, 63)} could not be read at the end of the drain.`
+        : `Still on ${plainText(run.drain_node, 63)} at the end of the drain: ${run.remaining_guests.map(changeLabel).join(', ')}.`,
+      'Drain the node again.',
+    );
   const good = run.results.filter(isItemGood).length;
   switch (run.overall) {
     case 'succeeded': {

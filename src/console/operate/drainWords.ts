@@ -4,15 +4,20 @@ import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 import { changeLabel } from '../intent/planWords.ts';
+import { isItemGood } from '../intent/runStates.ts';
+
+export { returnSteps } from './returnSteps.ts';
 
 const listed = 10;
 
 /** What a drain does, in lines: what moves, what is shut down and why. */
-export function drainLines({ steps, stopped }: DrainPlan): string[] {
+export function drainLines({ steps, stopped }: Pick<DrainPlan, 'steps' | 'stopped'>): string[] {
   const moved = steps.filter(({ verb }) => verb === 'migrate');
   const shut = steps.filter(({ verb }) => verb === 'shutdown');
   const byHa = steps.filter(({ verb }) => verb === 'maintenance').length;
   const unknown = undecidedSteps({ steps });
+  const migrating = steps.filter(({ verb }) => verb === 'migrating');
+  const unchecked = moved.filter(({ reason }) => reason !== null);
   const byTarget = new Map<string, number>();
   for (const { target } of moved) if (target !== null) byTarget.set(target, (byTarget.get(target) ?? 0) + 1);
   const where = [...byTarget].map(([node, count]) => `${count} to ${plainText(node, 63)}`).join(', ');
@@ -23,6 +28,10 @@ export function drainLines({ steps, stopped }: DrainPlan): string[] {
     ...(moved.some(({ kind }) => kind === 'lxc')
       ? ['Containers among them are stopped, moved and started again.']
       : []),
+    ...(unchecked.length === 0
+      ? []
+      : ['The target could not be fully checked for:', ...withReasons(unchecked)]),
+    ...(migrating.length === 0 ? [] : [`Already migrating: ${migrating.map(changeLabel).join(', ')}.`]),
     ...(byHa === 0
       ? []
       : [
@@ -69,7 +78,7 @@ export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[]
  *
  * @param down numbers of undecided guests that a person chose to shut down; the others are left alone.
  */
-export function drainSteps({ steps }: DrainPlan, down: readonly number[] = []): OperateStep[] {
+export function drainSteps({ steps }: Pick<DrainPlan, 'steps'>, down: readonly number[] = []): OperateStep[] {
   return steps.flatMap(({ verb, vmid, name, target }): OperateStep[] => {
     if (verb === 'migrate' && target !== null) return [{ verb, vmid, name, options: { target } }];
     return verb === 'shutdown' || (verb === 'undecided' && down.includes(vmid))
@@ -79,52 +88,30 @@ export function drainSteps({ steps }: DrainPlan, down: readonly number[] = []): 
 }
 
 /**
- * The way back of the newest drain of a node, from what its run did: guests that left go back, and those that were shut down are
- * started. Empty when no run is known that took anything away from it.
- *
- * @param runs newest first
+ * Names every guest that an ended drain left on its node, each with the reason. Empty for a complete drain.
  */
-export function returnSteps(runs: readonly IntentRun[], cluster: string, node: string): OperateStep[] {
-  for (const run of runs) {
-    if (run.cluster !== cluster || run.state !== 'done') continue;
-    const left = run.results.filter(
-      (item) =>
-        item.node === node &&
-        item.status === 'succeeded' &&
-        (item.op === 'migrate' || (item.op === 'shutdown' && run.results.length > 1)),
-    );
-    if (!left.some(({ op }) => op === 'migrate') && left.length < 2) continue;
-    return left.flatMap(({ op, vmid, name }): OperateStep[] =>
-      vmid === null
-        ? []
-        : [
-            op === 'migrate'
-              ? { verb: 'migrate', vmid, name, options: { target: node } }
-              : { verb: 'start', vmid, name },
-          ],
-    );
-  }
-  return [];
-}
-
-/** What bringing guests back means, with their names: the newest drain may not be the one that somebody has in mind. */
-export function returnLines(steps: readonly OperateStep[]): string[] {
-  const namesOf = (verb: OperateStep['verb']): string[] =>
-    steps
-      .filter((step) => step.verb === verb)
-      .map(({ vmid, name }) => plainText(`${vmid} ${name ?? ''}`, 60).trim());
-  const say = (names: readonly string[], one: string, several: string): string[] =>
-    names.length === 0
-      ? []
-      : [
-          `${plural(names.length, 'guest')} ${names.length === 1 ? one : several}: ${names.slice(0, listed).join(', ')}${names.length > listed ? ` and ${names.length - listed} more` : ''}.`,
-        ];
-  const moved = say(namesOf('migrate'), 'moves back', 'move back');
+export function leftoverLines(
+  plan: DrainPlan,
+  run: Pick<IntentRun, 'results' | 'drain_node' | 'remaining_guests'>,
+): string[] {
+  const itemOf = (vmid: number) => run.results.find((item) => item.vmid === vmid);
+  const isDone = (vmid: number): boolean => isItemGood(itemOf(vmid) ?? { status: 'queued' });
+  const why = (vmid: number): string => {
+    const item = itemOf(vmid);
+    if (item !== undefined)
+      return isDone(vmid) ? 'It is running here again.' : (item.message ?? 'The step failed.');
+    const step = plan.steps.find((one) => one.vmid === vmid);
+    if (step === undefined) return 'It was not running here when the drain was planned.';
+    return step.verb === 'maintenance'
+      ? 'HA will move it once the node is in maintenance.'
+      : (step.reason ?? 'It was left running.');
+  };
+  // Aggregators before 0.3.0 do not report the remaining guests.
+  const guests = run.remaining_guests ?? plan.steps.filter(({ vmid }) => !isDone(vmid));
   return [
-    ...moved,
-    ...(moved.length === 0
-      ? []
-      : ['Virtual machines keep running; containers are stopped and started again.']),
-    ...say(namesOf('start'), 'is started again', 'are started again'),
+    ...guests.map((guest) => `${changeLabel(guest)}: ${plainText(why(guest.vmid), 200)}`),
+    ...(run.drain_node != null && run.remaining_guests == null
+      ? ['The node could not be read afterwards, so other guests may still run on it.']
+      : []),
   ];
 }

@@ -260,7 +260,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./operate/operateNode.ts')).maintainNode(await write.load(), false, argument),
   );
   on('proxbox.node.returnGuests', async (argument) =>
-    (await import('./operate/operateNode.ts')).returnGuests(await write.load(), argument),
+    (await import('./operate/returnGuests.ts')).returnGuests(await write.load(), argument),
   );
   on('proxbox.deletion.refresh', async () => (await write.load()).desk.refresh());
   on('proxbox.netbox.connect', async () =>

@@ -3,9 +3,10 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import { RunFollower } from '../../../console/intent/runFollower.ts';
-import { isItemEnded, isRunGood } from '../../../console/intent/runStates.ts';
+import { isItemEnded, isRunGood, waitingMessage } from '../../../console/intent/runStates.ts';
 import { taskOfRun } from '../../../console/intent/taskLogText.ts';
 import { operatedSentence } from '../../../console/operate/operateWords.ts';
+import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { createIntentPort } from '../../intent/intentPorts.ts';
@@ -24,16 +25,25 @@ export interface Operation {
   /** "vm 105 db-01". */
   readonly whom: string;
   readonly isCancellable: boolean;
+  /** The `node` of the drain plan that the steps come from. */
+  readonly drainNode?: string | null;
+  /** Reports the end of the run in its own way; resolves to `false` to get the usual notification instead. */
+  readonly report?: (run: IntentRun, summary: string) => Promise<boolean>;
 }
 
 /** Begins a run, shows it in a notice until its end, and says how it ended. */
 export async function followOperation(views: WriteViews, operation: Operation): Promise<void> {
-  const { connection, cluster, steps, atOnce, doing, whom } = operation;
+  const { connection, cluster, steps, atOnce, drainNode, doing, whom } = operation;
   const port = createIntentPort(views.services, connection.id);
   if (port === null)
     throw new OperatorError(`${plainText(connection.name, 60)} is switched off. Switch it on first.`);
   const runUuid = randomUUID();
-  const first = await port.operate(cluster, { runUuid, steps, ...(atOnce === undefined ? {} : { atOnce }) });
+  const first = await port.operate(cluster, {
+    runUuid,
+    steps,
+    ...(atOnce === undefined ? {} : { atOnce }),
+    ...(drainNode == null ? {} : { drainNode }),
+  });
   const follower = new RunFollower({
     uuid: runUuid,
     cluster,
@@ -60,6 +70,7 @@ export async function followOperation(views: WriteViews, operation: Operation): 
     if (watched !== 'ended' || run === null || run.state !== 'done') return;
     const address = task();
     const text = operatedSentence(run, `${doing} ${whom}`);
+    if ((await operation.report?.(run, text)) === true) return;
     const choice = isRunGood(run)
       ? await showInfo(text)
       : await showWarning(text, ...(address === null ? [] : ['Open Task Log']));
@@ -76,8 +87,9 @@ function progressOf({ run }: RunFollower): { readonly words: string; readonly sh
     (sum, { status, progress }) => sum + (status === 'running' ? (progress ?? 0) : 0),
     0,
   );
+  const count = items.length > 1 ? `${ended} of ${items.length}` : null;
   return {
-    words: items.length > 1 ? `${ended} of ${items.length}` : '',
+    words: [count, waitingMessage({ results: items })].filter((part) => part !== null).join('. '),
     share: items.length === 0 ? 0 : (100 * (ended + parts)) / items.length,
   };
 }

@@ -5,31 +5,32 @@ import { changeLabel } from '../../../console/intent/planWords.ts';
 import {
   drainLines,
   drainSteps,
-  returnLines,
-  returnSteps,
+  leftoverLines,
   undecidedSteps,
 } from '../../../console/operate/drainWords.ts';
 import { nodeOffLines } from '../../../console/operate/nodeOffWords.ts';
 import { verbWords } from '../../../console/operate/verbWords.ts';
-import type { DrainStep } from '../../../contract/operate/drain.ts';
+import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { NodeVerb } from '../../../contract/operate/nodeVerbs.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
-import { askModal } from '../../messages.ts';
+import { askModal, showWarning } from '../../messages.ts';
 import { chooseSome } from '../../pick.ts';
 import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
-import { accessCluster, askOnCluster } from './clusterAccess.ts';
+import { accessCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
 import { requirePossible } from './requirePossible.ts';
 
 /** Guests that are moved at a time: more would share the same network. */
-const movesAtOnce = 2;
+export const movesAtOnce = 2;
 const wakesAtOnce = 10;
+/** The editor truncates a notification after this many characters. */
+const noticeLength = 1_000;
 
 /** The node that a command was called on, or one that is picked, with its cluster and connection. */
-async function chooseNode(
+export async function chooseNode(
   views: WriteViews,
   argument: unknown,
   question: string,
@@ -95,11 +96,12 @@ export async function operateNode(
 export async function drainNode(views: WriteViews, argument: unknown): Promise<void> {
   const chosen = await chooseNode(views, argument, 'Drain which node?', 'Drain Node');
   if (chosen === undefined) return;
-  const { node, connection, cluster, active } = chosen;
+  const { node, connection, cluster, clusterId, active } = chosen;
   const plan = await active.intent.drainPlan(cluster, node).catch((error: unknown) => {
     throw new OperatorError(intentSentence(error, connection.name));
   });
   if (plan.steps.length === 0) throw new OperatorError(`Nothing runs on ${node}: there is nothing to drain.`);
+  await requirePossible(chosen, 'Drain Node', drainSteps(plan));
   const undecided = undecidedSteps(plan);
   const [drain, terminal] = ['Drain…', 'Maintenance Terminal'];
   const choice = await askModal(
@@ -130,7 +132,39 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
     doing: 'Draining',
     whom: `node ${node}`,
     isCancellable: true,
+    drainNode: plan.node,
+    async report(run, summary) {
+      const lines = leftoverLines(plan, run);
+      if (lines.length === 0) return false;
+      const nodeId = views.services.model.nodeId(clusterId, node);
+      await offerRetry(views, nodeId, plan, `${summary} The drain of ${node} is incomplete.`, lines);
+      return true;
+    },
   });
+}
+
+/** Shows the guests that a drain left behind, and offers the ways to finish it. */
+async function offerRetry(
+  views: WriteViews,
+  nodeId: string,
+  plan: DrainPlan,
+  summary: string,
+  lines: readonly string[],
+): Promise<void> {
+  const [retry, terminal, all] = ['Retry Drain…', 'Maintenance Terminal', 'Show All'];
+  const text = `${summary} Still on the node: ${lines.join(' ')}`;
+  const choice = await showWarning(
+    text,
+    retry,
+    ...(plan.steps.some(({ verb }) => verb === 'maintenance') ? [terminal] : []),
+    ...(text.length > noticeLength ? [all] : []),
+  );
+  if (choice === retry) await drainNode(views, nodeId);
+  if (choice === terminal) await maintainNode(views, true, nodeId);
+  if (choice === all) {
+    const content = [summary, '', ...lines, ''].join('\n');
+    await vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ content }));
+  }
 }
 
 /** Guests to shut down, of those that may or may not be able to go elsewhere; `undefined` when the list was closed. */
@@ -171,27 +205,4 @@ function openMaintenanceTerminal(node: string, isOn: boolean): void {
     `ssh root@${node} ha-manager crm-command node-maintenance ${isOn ? 'enable' : 'disable'} ${node}`,
     false,
   );
-}
-
-/** Brings back what the last drain of a node took away. */
-export async function returnGuests(views: WriteViews, argument: unknown): Promise<void> {
-  const chosen = await chooseNode(views, argument, 'Bring guests back to which node?', 'Bring Guests Back');
-  if (chosen === undefined) return;
-  const { node, connection, cluster, clusterId } = chosen;
-  await views.desk.refresh();
-  const steps = returnSteps(views.desk.picture(connection.id)?.runs ?? [], cluster, node);
-  if (steps.length === 0)
-    throw new OperatorError(`No drain is known that moved guests off ${node}. Move them one by one.`);
-  const button = 'Bring Back';
-  const question = { title: `Bring guests back to ${node}`, lines: returnLines(steps) };
-  if ((await askOnCluster(views, clusterId, question, button)) !== button) return;
-  await followOperation(views, {
-    connection,
-    cluster,
-    steps,
-    atOnce: movesAtOnce,
-    doing: 'Bringing guests back to',
-    whom: `node ${node}`,
-    isCancellable: true,
-  });
 }

@@ -1,10 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  drainLines,
-  drainSteps,
-  returnLines,
-  returnSteps,
-} from '../../../../src/console/operate/drainWords.ts';
+import { drainLines, drainSteps, leftoverLines } from '../../../../src/console/operate/drainWords.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
 
@@ -42,33 +37,20 @@ describe('draining a node', () => {
     assert.deepEqual(drainSteps(plan, [202]).at(-1), { verb: 'shutdown', vmid: 202, name: 'silent' });
   });
 
-  it('has a way back: what left returns, what was shut down starts, what failed is left alone', () => {
-    const item = (index: number, op: string, vmid: number, status = 'succeeded', node = 'pve1') => ({
-      ...{ index, op, vmid, status, node },
-      name: `g${vmid}`,
-      kind: 'qemu',
-    });
-    const run = (run_uuid: string, results: object[]) =>
-      runSchema.parse({ run_uuid, state: 'done', cluster: 'lab', results });
-    const runs = [
-      run('one shutdown that is no drain', [item(0, 'shutdown', 300)]),
-      run('another node', [item(0, 'migrate', 301, 'succeeded', 'pve2')]),
-      run('the drain', [
-        item(0, 'migrate', 102),
-        item(1, 'migrate', 103, 'failed'),
-        item(2, 'shutdown', 201),
-      ]),
-      run('an older drain', [item(0, 'migrate', 999)]),
+  it('names every guest that is left, including those left to HA maintenance', () => {
+    const results = [
+      { index: 0, op: 'migrate', vmid: 102, status: 'succeeded' },
+      { index: 1, op: 'migrate', vmid: 103, status: 'failed' },
+      { index: 2, op: 'shutdown', vmid: 201, status: 'succeeded' },
     ];
-    assert.deepEqual(returnSteps(runs, 'lab', 'pve1'), [
-      { verb: 'migrate', vmid: 102, name: 'g102', options: { target: 'pve1' } },
-      { verb: 'start', vmid: 201, name: 'g201' },
-    ]);
-    assert.deepEqual(returnLines(returnSteps(runs, 'lab', 'pve1')), [
-      '1 guest moves back: 102 g102.',
-      'Virtual machines keep running; containers are stopped and started again.',
-      '1 guest is started again: 201 g201.',
-    ]);
-    assert.deepEqual(returnSteps(runs, 'prod', 'pve1'), []);
+    const left = (run: object): string[] =>
+      leftoverLines(plan, runSchema.parse({ run_uuid: 'r', state: 'done', results, ...run })).map(
+        (line) => /\d+/.exec(line)?.[0] ?? 'unread',
+      );
+    const remaining_guests = [101, 103, 555].map((vmid) => ({ vmid, kind: 'qemu' }));
+    assert.deepEqual(left({ drain_node: 'pve1', remaining_guests }), ['101', '103', '555']);
+    assert.deepEqual(left({ drain_node: 'pve1', remaining_guests: [] }), []);
+    assert.deepEqual(left({}), ['101', '103', '202', '204']);
+    assert.equal(left({ drain_node: 'pve1' }).at(-1), 'unread');
   });
 });

@@ -1,0 +1,90 @@
+import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+
+/** The guests of a cluster as they were last read. */
+export interface KnownGuests {
+  /** Steps that ended after this time may not show yet, server seconds. */
+  readonly asOfS: number;
+  find(vmid: number): Pick<Guest, 'node' | 'status'> | undefined;
+}
+
+/** A guest that was moved off a node, or shut down on it. */
+interface Departure {
+  readonly item: RunItem;
+  readonly vmid: number;
+  readonly node: string;
+  /** Whether it was a single migration rather than part of a drain or bulk run. */
+  readonly isSingle: boolean;
+  readonly order: number;
+}
+
+/**
+ * Returns the steps that bring back every guest that left a node and has not returned: migrated guests move back, and guests that a
+ * drain shut down are started. Single migrations from before the oldest such drain are taken as deliberate and are not undone.
+ *
+ * @param runs newest first
+ * @param guests used to leave out guests that have returned or were deleted outside of any run
+ */
+export function returnSteps(
+  runs: readonly IntentRun[],
+  cluster: string,
+  node: string,
+  guests: KnownGuests | null = null,
+): OperateStep[] {
+  const isStillAway = ({ vmid, item }: Departure): boolean => {
+    if (guests === null || (item.ended_at ?? 0) > guests.asOfS) return true;
+    const guest = guests.find(vmid);
+    if (guest === undefined) return false;
+    return item.op === 'migrate' ? guest.node !== node : guest.node === node && guest.status !== 'running';
+  };
+  const away = openDepartures(runs.filter((run) => run.cluster === cluster)).filter(
+    (one) => one.node === node && isStillAway(one),
+  );
+  const firstDrain = away.findIndex(({ isSingle }) => !isSingle);
+  // The recorded name stays in the step, so that a new guest with a reused VMID is refused.
+  return away
+    .slice(Math.max(0, firstDrain))
+    .map(({ vmid, item: { op, name } }) =>
+      op === 'migrate'
+        ? { verb: 'migrate', vmid, name, options: { target: node } }
+        : { verb: 'start', vmid, name },
+    );
+}
+
+/** Replays the runs and returns the departures that no later step has undone, oldest first. */
+function openDepartures(runs: readonly IntentRun[]): Departure[] {
+  const byGuest = new Map<number, Departure[]>();
+  let order = 0;
+  for (const run of [...runs].reverse()) {
+    const isDrain = run.drain_node != null;
+    const isSingle = !isDrain && run.results.length === 1;
+    // Earlier versions did not mark their drains. A run of shutdowns alone is deliberate.
+    const isDrainLike = isDrain || run.results.some(({ op }) => op === 'migrate');
+    for (const item of run.results) {
+      const { vmid, op } = item;
+      const node = run.drain_node ?? item.node;
+      if (vmid === null || node === null || !mayHaveHappened(run, item)) continue;
+      // The guest was on this node when the step began, so an earlier departure from it is over.
+      const open = (byGuest.get(vmid) ?? []).filter((one) => one.node !== node);
+      const returnedAt =
+        op === 'migrate' && item.status === 'succeeded'
+          ? open.findIndex((one) => one.node === item.target_node)
+          : -1;
+      if (returnedAt >= 0) open.length = returnedAt;
+      order += 1;
+      const hasLeft = op === 'migrate' ? isDrain || returnedAt < 0 : op === 'shutdown' && isDrainLike;
+      byGuest.set(vmid, hasLeft ? [...open, { item, vmid, node, isSingle, order }] : open);
+    }
+  }
+  return [...byGuest.values()].flat().sort((a, b) => a.order - b.order);
+}
+
+function mayHaveHappened({ drain_node: drained }: IntentRun, { op, status, outcome }: RunItem): boolean {
+  if (status === 'succeeded') return op === 'migrate' || op === 'shutdown' || op === 'start';
+  // A drain skips a guest that HA has already moved along with its partner.
+  return (
+    op === 'migrate' &&
+    (outcome === 'partly_done' || outcome === 'unknown' || (status === 'skipped' && drained != null))
+  );
+}

@@ -1,0 +1,121 @@
+import { intentSentence } from '../../../console/intent/intentErrors.ts';
+import type { FleetModel } from '../../../console/model/fleetModel.ts';
+import { type KnownGuests, returnSteps } from '../../../console/operate/returnSteps.ts';
+import {
+  haFollowers,
+  isInMaintenance,
+  returnLines,
+  stepLabel,
+} from '../../../console/operate/returnWords.ts';
+import type { IntentRun } from '../../../contract/intent/run.ts';
+import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import type { WriteViews } from '../../deletion/writeViews.ts';
+import { askModal } from '../../messages.ts';
+import { chooseSome } from '../../pick.ts';
+import { OperatorError } from '../commandRegistry.ts';
+import { askOnCluster, type ClusterAccess } from './clusterAccess.ts';
+import { followOperation } from './followOperation.ts';
+import { chooseNode, maintainNode, movesAtOnce } from './operateNode.ts';
+import { requirePossible } from './requirePossible.ts';
+
+/** The newest 2,000 runs are searched for guests that left the node. */
+const runsPerPage = 200;
+const maxPages = 10;
+
+/** How far the list of guests may lag behind an operation, seconds. */
+const guestListLagS = 30;
+
+/** Brings back every guest that left a node and has not returned. */
+export async function returnGuests(views: WriteViews, argument: unknown): Promise<void> {
+  const chosen = await chooseNode(views, argument, 'Bring guests back to which node?', 'Bring Guests Back');
+  if (chosen === undefined) return;
+  const { model } = views.services;
+  const { node, connection, cluster, clusterId } = chosen;
+  const all = returnSteps(
+    await readRuns(chosen),
+    cluster,
+    node,
+    knownGuests(model, clusterId, connection.id),
+  );
+  if (all.length === 0)
+    throw new OperatorError(
+      `No guest is known to have left ${node} without returning. Use Migrate to move other guests.`,
+    );
+  if (all.some(({ verb }) => verb === 'migrate') && isInMaintenance(model, clusterId, node)) {
+    const choice = await askModal(
+      `${node} is still in maintenance.`,
+      'Guests cannot be migrated to it. End the maintenance, then run Bring Guests Back again.',
+      'Maintenance Terminal',
+    );
+    if (choice !== undefined) await maintainNode(views, false, model.nodeId(clusterId, node));
+    return;
+  }
+  await requirePossible(chosen, 'Bring Guests Back', all);
+  const steps = await confirmSteps(views, clusterId, node, all);
+  if (steps.length === 0) return;
+  await followOperation(views, {
+    connection,
+    cluster,
+    steps,
+    atOnce: movesAtOnce,
+    doing: 'Bringing guests back to',
+    whom: `node ${node}`,
+    isCancellable: true,
+  });
+}
+
+/** Returns the steps that the user confirmed; none when the question was closed. */
+async function confirmSteps(
+  views: WriteViews,
+  clusterId: string,
+  node: string,
+  steps: readonly OperateStep[],
+): Promise<readonly OperateStep[]> {
+  const [confirm, choose] = ['Bring Back', 'Choose Guests…'];
+  const title = `Bring guests back to ${node}`;
+  const lines = returnLines(steps, haFollowers(views.services.model, clusterId, node, steps));
+  const choice = await askOnCluster(
+    views,
+    clusterId,
+    { title, lines },
+    confirm,
+    ...(steps.length > 1 ? [choose] : []),
+  );
+  if (choice !== choose) return choice === confirm ? steps : [];
+  const picked = await chooseSome(
+    steps.map((step) => ({ label: stepLabel(step), description: step.verb, picked: true, step })),
+    { title, placeHolder: 'Clear the guests that should stay as they are.' },
+  );
+  if (picked === undefined || picked.length === 0) return [];
+  return confirmSteps(
+    views,
+    clusterId,
+    node,
+    picked.map(({ step }) => step),
+  );
+}
+
+async function readRuns({ active, connection }: ClusterAccess): Promise<IntentRun[]> {
+  const runs: IntentRun[] = [];
+  let before: number | null = null;
+  try {
+    for (let page = 0; page < maxPages; page += 1) {
+      const found = await active.intent.runs({ limit: runsPerPage, ...(before === null ? {} : { before }) });
+      runs.push(...found.rows);
+      before = found.nextBefore;
+      if (before === null) break;
+    }
+  } catch (error) {
+    throw new OperatorError(intentSentence(error, connection.name));
+  }
+  return runs;
+}
+
+function knownGuests(model: FleetModel, clusterId: string, connectionId: string): KnownGuests | null {
+  if (model.lastKnown(clusterId) !== null || model.cluster(clusterId)?.sections.resources.state !== 'read')
+    return null;
+  return {
+    asOfS: (Date.now() - model.clockOffsetMs(connectionId)) / 1000 - guestListLagS,
+    find: (vmid) => model.guest(model.guestId(clusterId, vmid)),
+  };
+}
