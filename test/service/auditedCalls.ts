@@ -6,6 +6,8 @@ export interface AuditedCall {
   readonly sends?: readonly string[];
   /** Parameters that every call must have with a matching value, because their default deletes, overwrites or exposes something. */
   readonly requires?: Readonly<Record<string, RegExp>>;
+  /** The same for calls on a guest that HA manages. */
+  readonly requiresWithHa?: Readonly<Record<string, RegExp>>;
   /** Parameters that are never sent and whose default is harmless. */
   readonly omits?: readonly string[];
   /** Parameters whose default deletes something but which cannot be sent, with the reason. */
@@ -17,6 +19,11 @@ export interface AuditedCall {
 const vm = '/nodes/{node}/qemu/{vmid}';
 const ct = '/nodes/{node}/lxc/{vmid}';
 const given = /./;
+// By default, HA powers a guest off after 60s, whatever delay the guest is configured with.
+const shutdown: AuditedCall = {
+  requiresWithHa: { timeout: given },
+  omits: ['forceStop', 'keepActive', 'skiplock'],
+};
 const creationOmits = ['bwlimit', 'force', 'ha-managed', 'pool', 'start', 'unique'];
 const cloneOmits = ['bwlimit', 'description', 'pool', 'snapname'];
 const moveOmits = ['bwlimit', 'digest', 'target-digest', 'target-vmid'];
@@ -28,12 +35,14 @@ const groupSettings = ['comment', 'nodes', 'nofailback', 'restricted'];
 export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   [`POST ${vm}/status/start`]: { omits: ['debug', 'force-cpu', 'machine', 'skiplock', 'timeout'] },
   [`POST ${ct}/status/start`]: { omits: ['debug', 'force-cpu', 'machine', 'skiplock', 'timeout'] },
-  [`POST ${vm}/status/shutdown`]: { sends: ['timeout'], omits: ['forceStop', 'keepActive', 'skiplock'] },
-  [`POST ${ct}/status/shutdown`]: { sends: ['timeout'], omits: ['forceStop', 'keepActive', 'skiplock'] },
+  [`POST ${vm}/status/shutdown`]: shutdown,
+  [`POST ${ct}/status/shutdown`]: shutdown,
   [`POST ${vm}/status/stop`]: { sends: ['overrule-shutdown'], omits: ['keepActive', 'skiplock', 'timeout'] },
   [`POST ${ct}/status/stop`]: { sends: ['overrule-shutdown'], omits: ['keepActive', 'skiplock', 'timeout'] },
-  [`POST ${vm}/status/reboot`]: { sends: ['timeout'] },
-  [`POST ${ct}/status/reboot`]: { sends: ['timeout'] },
+  [`POST ${vm}/status/reboot`]: { omits: ['timeout'] },
+  [`POST ${ct}/status/reboot`]: {
+    acceptedDefaults: { timeout: 'Proxmox kills the container after any timeout.' },
+  },
   [`POST ${vm}/status/reset`]: { omits: ['skiplock'] },
   [`POST ${vm}/status/suspend`]: { omits: ['skiplock', 'statestorage', 'todisk'] },
   [`POST ${vm}/status/resume`]: { omits: ['nocheck', 'skiplock'] },
@@ -62,11 +71,21 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   [`POST ${ct}/snapshot/{snapname}/rollback`]: { sends: ['start'] },
 
   'POST /nodes/{node}/vzdump': {
-    sends: ['compress', 'protected'],
+    sends: ['protected'],
     // The node's vzdump.conf can set `mode: stop` or another storage.
     requires: { remove: /^0$/, mode: given, storage: given, vmid: /^\d+$/ },
     omits: [
-      ...['all', 'bwlimit', 'exclude', 'fleecing', 'ionice', 'lockwait', 'mailnotification', 'mailto'],
+      ...[
+        'all',
+        'bwlimit',
+        'compress',
+        'exclude',
+        'fleecing',
+        'ionice',
+        'lockwait',
+        'mailnotification',
+        'mailto',
+      ],
       ...['notes-template', 'notification-mode', 'pool', 'prune-backups', 'quiet', 'stopwait', 'zstd'],
     ],
   },
@@ -138,9 +157,13 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'POST /nodes/{node}/termproxy': { omits: ['cmd', 'cmd-opts'] },
 };
 
-/** Returns the parameters of a call that `requires` lists and that are missing or have another value. */
-export function missingParameters({ requires = {} }: AuditedCall, params: Params): string[] {
-  return Object.entries(requires)
+/** Returns the parameters of a call that are required and that are missing or have another value. */
+export function missingParameters(
+  { requires, requiresWithHa }: AuditedCall,
+  params: Params,
+  isHaGuest: boolean,
+): string[] {
+  return Object.entries({ ...requires, ...(isHaGuest ? requiresWithHa : {}) })
     .filter(([name, pattern]) => !pattern.test(params[name] ?? ''))
     .map(([name]) => name);
 }

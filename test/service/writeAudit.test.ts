@@ -8,6 +8,7 @@ import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { verbNames } from '../../src/contract/operate/verbs.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
+import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
 import { writeRoutes } from '../../src/simulator/writes/writeTable.ts';
@@ -20,14 +21,14 @@ import { applied, type Order, runOf, sentForGuests, worldOf } from './sentToProx
 
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
-function maySend({ sends = [], requires = {}, settingsOf }: AuditedCall, name: string): boolean {
+function maySend({ sends = [], requires, requiresWithHa, settingsOf }: AuditedCall, name: string): boolean {
   const isSetting = settingsOf !== undefined && ruleFor(configRules[settingsOf], name) !== undefined;
-  return isSetting || sends.includes(name) || name in requires;
+  return isSetting || sends.includes(name) || name in { ...requires, ...requiresWithHa };
 }
 
 /** Performs every kind of write through the aggregator's routes, and records what was requested and what Proxmox received. */
 class WriteTour {
-  readonly received: ReceivedWrite[] = [];
+  readonly received: (ReceivedWrite & { readonly isHaGuest: boolean })[] = [];
   /** Operations, kinds of plans and request actions that were performed. */
   readonly performed = new Set<string>();
   readonly #service: IntentService;
@@ -35,8 +36,11 @@ class WriteTour {
 
   constructor(service: IntentService) {
     this.#service = service;
-    for (const { writes } of service.simulator.world.clusters.values())
-      writes.event((write) => this.received.push(write));
+    for (const { writes, world } of service.simulator.world.clusters.values())
+      writes.event((write) => {
+        const guest = world.guests.get(Number(write.pathParameters.vmid));
+        this.received.push({ ...write, isHaGuest: guest !== undefined && isManaged(world.store, guest) });
+      });
   }
 
   async run(): Promise<void> {
@@ -69,7 +73,7 @@ class WriteTour {
     worldOf(this.#service, 'lab').guests.get(container)?.pending.set('swap', '1');
     await this.#operate('lab', [
       { verb: 'clone', vmid: template, options: { name: 'linked', linked: true } },
-      { verb: 'backup', vmid, options: { storage: 'nas', mode: 'stop' } },
+      { verb: 'backup', vmid, options: { storage: 'nas', mode: 'stop', protected: true } },
       { verb: 'migrate', vmid, options: { target: 'pve2' } },
       { verb: 'move_disk', vmid, options: { disk: 'scsi0', storage: 'nas', keep_original: true } },
       { verb: 'snapshot', vmid: 103, options: { name: 'audit', description: 'text', with_memory: true } },
@@ -198,7 +202,7 @@ describe('the write calls that Proxmox receives', () => {
 
   it('never omit a parameter whose default deletes or overwrites something', () => {
     const omitted = tour.received.flatMap((write) =>
-      missingParameters(auditedCalls[keyOf(write)] ?? {}, write.params).map(
+      missingParameters(auditedCalls[keyOf(write)] ?? {}, write.params, write.isHaGuest).map(
         (name) => `${keyOf(write)} ${name}`,
       ),
     );

@@ -17,6 +17,7 @@ export interface ReceivedWrite {
   readonly method: string;
   /** Path below `/api2/json`, with `{name}` for its parameters. */
   readonly template: string;
+  readonly pathParameters: Params;
   readonly params: Params;
 }
 

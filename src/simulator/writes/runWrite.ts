@@ -21,7 +21,12 @@ export interface WriteCall {
 /** Checks rights, then parameters, then does the write: the order of the API server. Answers with `data`. */
 export function runWrite({ match, view, live, identity, given }: WriteCall): unknown {
   const { route, parameters } = match;
-  live.writes.fire({ method: route.method, template: route.template, params: given });
+  live.writes.fire({
+    method: route.method,
+    template: route.template,
+    pathParameters: parameters,
+    params: given,
+  });
   const context: WriteContext = {
     view,
     parameters,
