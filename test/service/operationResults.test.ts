@@ -146,6 +146,15 @@ describe('the result of an operation', () => {
     assert.equal(world().store.guestNodes.get(vmid), 'px-01');
   });
 
+  it('names the backup limit of a storage, which a protected backup gets past', async () => {
+    const { vmid } = guest();
+    await admin('/storages/pbs/retention', { pruneBackups: 'keep-last=2' });
+    await admin('/storages/pbs/backups', { vmid, days: 2 });
+    assert.equal((await only({ verb: 'backup', vmid, options: { storage: 'pbs' } })).reason, 'backup_limit');
+    const kept = await only({ verb: 'backup', vmid, options: { storage: 'pbs', protected: true } });
+    assert.equal(kept.status, 'succeeded');
+  });
+
   it('is success for a rule whose comment Proxmox alters', async () => {
     const { vmid } = await haGuest();
     const options = {
@@ -188,6 +197,8 @@ describe('the result of an operation', () => {
       user.config.set('scsi1', owner.config.get('scsi0') ?? '');
       const step = { verb: 'move_disk', vmid: user.vmid, options: { disk: 'scsi1', storage: 'local-zfs' } };
       assert.equal(await refusalOf(step), 'disk_shared');
+      const options = { ...step.options, disk: 'scsi0' };
+      assert.equal(await refusalOf({ ...step, vmid: owner.vmid, options }), 'disk_shared');
     });
 
     it('for an HA guest while HA is frozen', async () => {

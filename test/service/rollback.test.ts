@@ -193,9 +193,10 @@ describe('rolling back a snapshot with two people', () => {
     );
   });
 
-  it('is refused whole where the token may not start the guest', async () => {
+  it('stays approved when Proxmox refuses it', async () => {
     const id = await approved();
-    await grant('VM.Snapshot');
+    const error = 'Permission check failed (/vms/103, VM.PowerMgmt)';
+    await service.admin('/tasks/fault', { kind: 'refuse', status: 403, vmid: 103, error });
     const executed = await ask('tom', 'POST', `/${id}/execute`, target);
     assert.match(executed.text, /was not rolled back.*VM\.PowerMgmt.*stays approved/);
     assert.equal(world().status, 'running');

@@ -64,6 +64,6 @@ function subjects(results: IntentRun['results']): number {
 }
 
 function itemSentence(item: RunItem): string {
-  const said = plainText(item.message ?? '', 300);
+  const said = plainText(item.message ?? '', 500);
   return `${itemLabel(item)}: ${said === '' ? `${runItemState(item).label}.` : said}`;
 }

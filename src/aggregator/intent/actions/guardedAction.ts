@@ -23,8 +23,8 @@ export type Evidence =
 /** A task that ended well. */
 export interface GoodEnd {
   readonly warnings: number;
-  /** Seconds since the order. */
-  readonly sinceSentS: number;
+  /** Seconds since the call, at the moment it is read. */
+  readonly sinceS: number;
   /** Seconds since the end of its task was seen. */
   readonly sinceEndS: number;
 }

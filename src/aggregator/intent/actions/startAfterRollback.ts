@@ -1,8 +1,8 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { failedHaTask } from '../operate/haTasks.ts';
-import { readOperatedGuest } from '../operate/operatedGuest.ts';
+import { locateGuest, readGuestStatus } from '../probe/guestState.ts';
+import { failedHaTask } from '../tasks/haTasks.ts';
 import { listRunningTasks } from '../tasks/listTasks.ts';
 import type { GoodEnd } from './guardedAction.ts';
 
@@ -20,20 +20,22 @@ export const refusedStart = /^(?:(?:CT|VM) \d+ already running|cluster not ready
  */
 export async function leftAfterStart(
   record: DeletionRecord,
-  { sinceSentS, sinceEndS }: GoodEnd,
+  end: GoodEnd,
   api: ClusterApi,
 ): Promise<readonly string[] | null> {
-  const isLate = sinceEndS >= patienceS;
+  const isLate = end.sinceEndS >= patienceS;
   try {
-    const guest = await readOperatedGuest(api, record.vmid);
+    const guest = await locateGuest(api, record.vmid);
     if (guest === null) return ['It is gone since.'];
-    if (guest.status === 'running') return [];
-    const failed = await failedHaTask(api, guest, startTasks, sinceSentS);
+    const { status, qmpstatus, ha } = await readGuestStatus(api, guest.node, guest.type, guest.vmid);
+    const state = status === 'running' ? (qmpstatus ?? status) : status;
+    if (state === 'running') return [];
+    const failed = await failedHaTask(api, guest, startTasks, end);
     // HA tries again by itself.
-    if (!isLate && (failed === null || guest.isManaged !== false)) return null;
+    if (!isLate && (failed === null || ha === null || ha.managed === true)) return null;
     if (failed === null && (await listRunningTasks(api, { ...guest, types: startTasks })).length > 0)
       return null;
-    return [notRunning(record, guest.state), ...(failed === null ? [] : [failed.message])];
+    return [notRunning(record, state), ...(failed === null ? [] : [failed.message])];
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return isLate ? [`It ran before, and whether it runs again cannot be read: ${error.message}.`] : null;

@@ -132,9 +132,14 @@ export class RequestTask {
     const record = this.#record;
     const action = actionOf(record);
     if (call.state === 'ok') {
-      const nowMs = this.#options.clock.now();
-      const sinceSentS = (nowMs - (record.destroy_sent_at_ms ?? nowMs)) / 1000;
-      const end = { warnings: call.warnings, sinceSentS, sinceEndS: elapsedMs / 1000 };
+      const { clock } = this.#options;
+      const end = {
+        get sinceS() {
+          return (clock.now() - (record.destroy_sent_at_ms ?? clock.now())) / 1000;
+        },
+        warnings: call.warnings,
+        sinceEndS: elapsedMs / 1000,
+      };
       return (await action.endWell(record, end, this.#cluster)) ?? 'pending';
     }
     const { message } = call;

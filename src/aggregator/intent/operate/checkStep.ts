@@ -66,8 +66,14 @@ export async function checkStep(
   const label = verb.on.label(step.subject) ?? 'it';
   const who = `${label.charAt(0).toUpperCase()}${label.slice(1)} of ${cluster.key}`;
   try {
-    const membership = await readMembership(api);
-    const subject = await verb.on.read(api, step.subject, membership.offlineNodes);
+    const probe = new ClusterProbe(api);
+    const reading = readMembership(api);
+    const isOffline = async (node: string): Promise<boolean> => (await reading).offlineNodes.has(node);
+    const [membership, subject] = await Promise.all([
+      reading,
+      verb.on.read(api, step.subject, isOffline),
+      probe.rights(),
+    ]);
     if (subject === null) return halt('guest_gone', `${cluster.key} has no ${label} any more.`);
     if (expectedName !== null && subject.name !== expectedName)
       return halt(
@@ -79,7 +85,7 @@ export async function checkStep(
       return { ...alreadySo(verb, subject, options), status: 'skipped', reason: 'already_so' };
     const asked = { verb: step.name, vmid: subject.vmid, options };
     const obstacle =
-      (await sharedObstacle(step, subject, membership, api)) ??
+      (await sharedObstacle(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
         : ((await verb.obstacle(subject, options, api)) ??
@@ -126,6 +132,7 @@ async function sharedObstacle(
   subject: Subject,
   { isQuorate }: Membership,
   api: ClusterApi,
+  probe: ClusterProbe,
 ): Promise<VerbObstacle | null> {
   const blocker = operationBlocker(name, { isQuorate, ...(await verb.on.conditions?.(subject, api)) });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject.vmid) };
@@ -134,7 +141,7 @@ async function sharedObstacle(
     paths: [path] as const,
     what: 'this operation',
   }));
-  const [lacking = null] = await lackFindings(needs, new ClusterProbe(api));
+  const [lacking = null] = await lackFindings(needs, probe);
   return lacking;
 }
 

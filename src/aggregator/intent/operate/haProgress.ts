@@ -1,8 +1,9 @@
 import type { ClusterApi } from '../intentCluster.ts';
+import type { GivenUp } from '../tasks/haTasks.ts';
+import { failedHaTask, haWorkerTasks } from '../tasks/haTasks.ts';
 import { readHaSight } from './haSight.ts';
-import { failedHaTask, haWorkerTasks } from './haTasks.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
-import type { GivenUp, Progress, SentOperation } from './verb.ts';
+import type { Progress, SentOperation } from './verb.ts';
 
 const workingStates: ReadonlySet<string | null> = new Set([
   'request_start',
@@ -41,10 +42,10 @@ export async function whyHaGaveUp(
   { node, vmid }: { readonly node: string | null; readonly vmid: number },
   haState: string | null,
   api: ClusterApi,
-  { sinceS }: SentOperation,
+  sent: SentOperation,
 ): Promise<GivenUp | null> {
   if (haState !== 'error') return null;
-  const task = node === null ? null : await failedHaTask(api, { node, vmid }, haWorkerTasks, sinceS);
+  const task = node === null ? null : await failedHaTask(api, { node, vmid }, haWorkerTasks, sent);
   return {
     upid: task?.upid ?? null,
     message: `HA gave up on it. ${task?.message ?? 'Look at its last tasks.'} Fix the cause, then run Recover.`,

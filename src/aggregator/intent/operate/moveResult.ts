@@ -1,7 +1,8 @@
 import type { ClusterApi } from '../intentCluster.ts';
+import type { GivenUp } from '../tasks/haTasks.ts';
+import { failedHaTask, migrationTasks, startTasks } from '../tasks/haTasks.ts';
 import { isHaWorking, whyHaGaveUp } from './haProgress.ts';
-import { failedHaTask, migrationTasks, startTasks } from './haTasks.ts';
-import type { GivenUp, SentOperation } from './verb.ts';
+import type { SentOperation } from './verb.ts';
 
 /** A guest during a move, whether it was requested from the guest or from HA. */
 export interface MovingGuest {
@@ -30,13 +31,13 @@ export async function whyMoveFailed(
   const failedStart =
     node === target || isHaWorking(haState)
       ? null
-      : await failedHaTask(api, { node: target, vmid }, startTasks, sent.sinceS);
+      : await failedHaTask(api, { node: target, vmid }, startTasks, sent);
   if (failedStart !== null)
     return { ...failedStart, message: `HA could not start it on ${target}. ${failedStart.message}` };
   if (haState === 'error') return whyHaGaveUp(guest, haState, api, sent);
   return node === target || isHaWorking(haState)
     ? null
-    : failedHaTask(api, { node, vmid }, migrationTasks, sent.sinceS);
+    : failedHaTask(api, { node, vmid }, migrationTasks, sent);
 }
 
 /** What to do about a guest that a failed move left off; `null` if it did not. */

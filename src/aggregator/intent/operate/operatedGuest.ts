@@ -1,9 +1,7 @@
 import { guestPermission } from '../../../contract/operate/guest/guestVerb.ts';
-import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../plan/haConsequences.ts';
-import { isNumberFree } from '../probe/guestNumber.ts';
-import { findGuest, readGuestStatus } from '../probe/guestState.ts';
+import { locateGuest, readGuestStatus } from '../probe/guestState.ts';
 import { disarmedOf, readHaSight } from './haSight.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
@@ -40,19 +38,12 @@ export class NodeOffline extends Error {
 export async function readOperatedGuest(
   api: ClusterApi,
   vmid: number,
-  offlineNodes?: ReadonlySet<string>,
+  isOffline?: (node: string) => Promise<boolean>,
 ): Promise<OperatedGuest | null> {
-  const row = await findGuest(api, vmid);
-  if (row === null || row.node === null) {
-    if (row === null && (await isNumberFree(api, vmid))) return null;
-    throw new HttpFailure(
-      'unexpectedShape',
-      'the cluster',
-      `it has a guest ${vmid} that it does not show; the token may lack VM.Audit on it`,
-    );
-  }
+  const row = await locateGuest(api, vmid);
+  if (row === null) return null;
   const { node, type: kind } = row;
-  if (offlineNodes?.has(node) === true) throw new NodeOffline(node);
+  if ((await isOffline?.(node)) === true) throw new NodeOffline(node);
   const data = await readGuestStatus(api, node, kind, vmid);
   const status = data.status === 'running' ? (data.qmpstatus ?? data.status) : data.status;
   const state = status ?? 'in an unknown state';
@@ -76,8 +67,7 @@ export async function readOperatedGuest(
 export const guests: SubjectKind<OperatedGuest> = {
   permission: guestPermission,
   label: ({ vmid }) => (vmid === null ? null : `guest ${vmid}`),
-  read: async (api, { vmid }, offlineNodes) =>
-    vmid === null ? null : readOperatedGuest(api, vmid, offlineNodes),
+  read: async (api, { vmid }, isOffline) => (vmid === null ? null : readOperatedGuest(api, vmid, isOffline)),
   async conditions({ kind, vmid, lock, isManaged }, api) {
     const ha = isManaged === true ? await readHaSight(api) : null;
     const haState = ha?.services.get(haSid(kind, vmid))?.state ?? null;

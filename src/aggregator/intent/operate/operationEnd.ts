@@ -1,7 +1,7 @@
 import { plural } from '../../../base/format.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
 import type { CallResult } from '../tasks/taskJob.ts';
-import { proxmoxSays } from './proxmoxSays.ts';
+import { backupLimit, proxmoxSays } from './proxmoxSays.ts';
 import type { Subject } from './subject.ts';
 import type { Verb } from './verb.ts';
 
@@ -61,6 +61,8 @@ export function notReached(
         const message = ['Cancelled.', state, ...(afterCancel === null ? [] : [afterCancel])].join(' ');
         return { outcome: 'refused', status: 'cancelled', reason: 'cancelled', message };
       }
+      if (backupLimit.test(call.message))
+        return endWith('none', 'error', proxmoxSays(call.message), 'backup_limit');
       return call.state === 'abandoned' && !isVisible
         ? unknown(`${call.message}. ${stateClause}`)
         : refused(`${proxmoxSays(call.message)} ${state}`);

@@ -147,9 +147,15 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
 
   #sent(call: CallResult | null): SentOperation {
     const { sentMs, statusBefore, newVmid } = this.#of.record();
-    const nowMs = this.#of.clock.now();
-    const isConfirmed = call?.state === 'ok' && call.isAdopted !== true;
-    return { sinceS: (nowMs - (sentMs ?? nowMs)) / 1000, statusBefore, newVmid, isConfirmed };
+    const { clock } = this.#of;
+    return {
+      get sinceS() {
+        return sentMs === null ? 0 : (clock.now() - sentMs) / 1000;
+      },
+      statusBefore,
+      newVmid,
+      isConfirmed: call?.state === 'ok' && call.isAdopted !== true,
+    };
   }
 
   async #doneByOthers(): Promise<ChangeEnd | null> {

@@ -1,10 +1,14 @@
+/** Proxmox's error when a backup without pruning would exceed the retention of its storage. */
+export const backupLimit = /There is a max backup limit/;
+
 /** What somebody can do about errors of Proxmox that do not say so. */
 const nextSteps: readonly (readonly [RegExp, string])[] = [
   [/^can't lock file '.*lock-\d+\.conf'/, 'Another task is at work on the guest: wait until that has ended.'],
   [
-    /There is a max backup limit/,
-    'No backup was deleted. Delete an old one in Proxmox, choose another storage, or use the option `protected`, which the limit does not count.',
+    backupLimit,
+    'No backup was deleted. Delete an old one in Proxmox, choose another storage, or make a protected backup, which the limit does not count.',
   ],
+  [/Wide character/, 'Proxmox cannot store some characters in this comment. Use ASCII letters.'],
   [
     /^No wake on LAN MAC address defined/,
     'Enter it in Proxmox among the options of the node, or press its power button.',

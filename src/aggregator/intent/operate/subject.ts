@@ -34,9 +34,13 @@ export interface SubjectKind<Of extends Subject> {
   label(name: SubjectName): string | null;
   /**
    * Reads it now; `null` when it is gone. Rejects with `HttpFailure` when it cannot be read, and with `NodeOffline` when that
-   * would take one of the `offlineNodes`.
+   * would take a node that `isOffline`.
    */
-  read(api: ClusterApi, name: SubjectName, offlineNodes?: ReadonlySet<string>): Promise<Of | null>;
+  read(
+    api: ClusterApi,
+    name: SubjectName,
+    isOffline?: (node: string) => Promise<boolean>,
+  ): Promise<Of | null>;
   /** Reads what the shared preconditions need to know about it. Rejects with `HttpFailure`. */
   conditions?(subject: Of, api: ClusterApi): Promise<Omit<OperationConditions, 'isQuorate'>>;
 }

@@ -1,5 +1,6 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { ClusterApi } from '../intentCluster.ts';
+import type { GivenUp } from '../tasks/haTasks.ts';
 import type { VerbCall } from './sendVerb.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
@@ -7,14 +8,6 @@ import type { Subject, SubjectKind } from './subject.ts';
 export interface VerbObstacle {
   readonly code: string;
   readonly message: string;
-}
-
-/** Why an accepted operation will not reach its intended state. */
-export interface GivenUp {
-  /** Whole sentences. */
-  readonly message: string;
-  /** The task whose log has the details; `null` to keep the step's own. */
-  readonly upid: string | null;
 }
 
 /** What the choices for an option depend on besides the subject. */
@@ -27,7 +20,7 @@ export interface ChoiceQuestion {
 
 /** What is known about an operation after its call was sent. */
 export interface SentOperation {
-  /** Seconds since the call. */
+  /** Seconds since the call, at the moment it is read. */
   readonly sinceS: number;
   /** The run state of the guest before the call; `null` if it is not known. */
   readonly statusBefore: string | null;

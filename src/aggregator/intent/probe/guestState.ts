@@ -5,6 +5,7 @@ import { type PveGuestStatus, pveGuestStatus } from '../../../pve/guestDetail.ts
 import { type PendingConfig, parsePending } from '../../../pve/guestPending.ts';
 import { pveFlag } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { isNumberFree } from './guestNumber.ts';
 
 /** A guest's configuration now and after its next start. */
 export type GuestState = PendingConfig;
@@ -33,6 +34,21 @@ export async function findGuest(api: ClusterApi, vmid: number): Promise<PveGuest
   const data = await api.get('/cluster/resources?type=vm');
   const { guests } = parseResources(Array.isArray(data) ? data : []);
   return guests.rows.find((row) => row.vmid === vmid) ?? null;
+}
+
+/** Like {@link findGuest}, but `null` only if the VMID is free. Rejects with `HttpFailure` for a guest that the token cannot see. */
+export async function locateGuest(
+  api: ClusterApi,
+  vmid: number,
+): Promise<(PveGuestRow & { readonly node: string }) | null> {
+  const row = await findGuest(api, vmid);
+  if (row?.node != null) return { ...row, node: row.node };
+  if (row === null && (await isNumberFree(api, vmid))) return null;
+  throw new HttpFailure(
+    'unexpectedShape',
+    'the cluster',
+    `it has a guest ${vmid} that it does not show; the token may lack VM.Audit on it`,
+  );
 }
 
 /**

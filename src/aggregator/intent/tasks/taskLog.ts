@@ -53,7 +53,7 @@ const causeIsEarlier =
 
 /** Lines that follow a cause without adding to it. */
 const noise =
-  /^(?:ERROR: |TASK ERROR: |INFO: |Requesting HA |task started by HA|\s*(?:OK)?$)|\bFailed to (?:run|initialize|spawn)\b|\bScript exited with status\b|\bstartup for container\b/;
+  /^(?:ERROR: |TASK ERROR: |INFO: |Requesting HA |task started by HA|trying to acquire lock|\s*(?:OK)?$)|\bFailed to (?:run|initialize|spawn)\b|\bScript exited with status\b|\bstartup for container\b/;
 
 /** Adds the cause from the log to an exit status that does not state one, such as `migration problems`. */
 export async function withCause(api: ClusterApi, upid: string, exitStatus: string): Promise<string> {

@@ -8,13 +8,15 @@ import { operateConfirmation } from '../../../console/operate/operateConfirmatio
 import { type GuestRowVerb, guestRefusal, isHaVerb } from '../../../console/operate/operateGate.ts';
 import { inRunOrder } from '../../../console/operate/runOrder.ts';
 import { verbWords } from '../../../console/operate/verbWords.ts';
+import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
+import { showWarning } from '../../messages.ts';
 import { protectionOf } from '../../settings/protectionSetting.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { accessCluster } from './clusterAccess.ts';
-import { followOperation } from './followOperation.ts';
+import { followOperation, type Operation } from './followOperation.ts';
 import { askForHaOptions } from './haOptions.ts';
 import { requirePossible } from './requirePossible.ts';
 import { type AskForOptions, askForOptions } from './verbOptions.ts';
@@ -90,14 +92,34 @@ async function operateCluster(
     await requirePossible(access, title, steps);
     if (!(await confirmed(question))) return;
   }
-  await followOperation(views, {
+  const operation: Operation = {
     connection,
     cluster,
     steps,
     doing: verbWords[verb].doing,
     whom: guests.length === 1 ? changeLabel(only) : `${guests.length} guests`,
     isCancellable: guests.length > 1 || verbWords[verb].isCancellable === true,
+  };
+  await followOperation(views, {
+    ...operation,
+    report: (run, summary) => offerProtectedBackup(views, operation, run, summary),
   });
+}
+
+/** A storage with a nightly job is always at its backup limit. Resolves to `false` if no step failed for that reason. */
+async function offerProtectedBackup(
+  views: WriteViews,
+  operation: Operation,
+  { results }: IntentRun,
+  summary: string,
+): Promise<boolean> {
+  const steps = operation.steps
+    .filter((_step, index) => results[index]?.reason === 'backup_limit')
+    .map((step) => ({ ...step, options: { ...step.options, protected: true } }));
+  if (steps.length === 0) return false;
+  if ((await showWarning(summary, 'Make Protected Backup')) !== undefined)
+    await followOperation(views, { ...operation, steps });
+  return true;
 }
 
 /** What the server says against a question is said in words. */

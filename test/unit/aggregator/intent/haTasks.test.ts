@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { failedHaTask } from '../../../../src/aggregator/intent/operate/haTasks.ts';
+import { failedHaTask } from '../../../../src/aggregator/intent/tasks/haTasks.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCluster } from './fakeCluster.ts';
 
@@ -26,13 +26,31 @@ describe('the task that HA began for an order', () => {
 
   it('is not one that failed shortly before', async () => {
     failedAgo(25);
-    assert.equal(await failedHaTask(cluster.api, guest, ['qmigrate'], 5), null);
+    assert.equal(await failedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 5 }), null);
+  });
+
+  it('is found although the node answers slowly', async () => {
+    const sentMs = clock.now();
+    failedAgo(0);
+    const api = {
+      ...cluster.api,
+      get: async (path: string) => {
+        await clock.advance(3_000);
+        return cluster.api.get(path);
+      },
+    };
+    const sent = {
+      get sinceS() {
+        return (clock.now() - sentMs) / 1000;
+      },
+    };
+    assert.equal((await failedHaTask(api, guest, ['qmigrate'], sent))?.upid, upid);
   });
 
   it('is one that failed since, also when HA took the order up late', async () => {
     failedAgo(5);
     assert.match(
-      (await failedHaTask(cluster.api, guest, ['qmigrate'], 35))?.message ?? '',
+      (await failedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 35 }))?.message ?? '',
       /no route to host/,
     );
   });

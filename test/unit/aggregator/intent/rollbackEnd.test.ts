@@ -24,7 +24,7 @@ describe('the end of a rollback', () => {
     const { snapshot, node } = live;
     return { ...{ kind, vmid, node, snapshot }, was_running: 1, target: { name: 's' } } as DeletionRecord;
   };
-  const seen = (sinceEndS: number): GoodEnd => ({ warnings: 0, sinceSentS: sinceEndS + 5, sinceEndS });
+  const seen = (sinceEndS: number): GoodEnd => ({ warnings: 0, sinceS: sinceEndS + 5, sinceEndS });
 
   it('is waited for while the guest may still come up, and not for ever', async () => {
     const record = await of('qemu', 105);

@@ -1,9 +1,11 @@
+import { forEachBounded } from '../../../../base/boundedWork.ts';
 import { formatBytes } from '../../../../base/format.ts';
 import { moveDisk as declared } from '../../../../contract/operate/guest/moveDisk.ts';
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
 import { configuredParts } from '../../../../pve/guestParts.ts';
 import { parsePropertyString } from '../../../../pve/propertyString.ts';
 import { type ClusterApi, guestPath } from '../../intentCluster.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { guestVerb, misfit } from '../guestVerb.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
@@ -79,6 +81,27 @@ function isShared({ volume, isMarkedShared }: Disk, vmid: number): boolean {
   return isMarkedShared || (owner !== undefined && Number(owner) !== vmid);
 }
 
+const configReadsAtOnce = 8;
+
+/** Whether another guest has the volume attached. Guests that cannot be read do not count. */
+async function isAttachedElsewhere(
+  api: ClusterApi,
+  { vmid, node }: OperatedGuest,
+  disk: Disk,
+): Promise<boolean> {
+  const { guests, storages, nodes } = await new ClusterProbe(api).facts();
+  const isOnSharedStorage = storages.some(({ storage, shared }) => storage === disk.storage && shared);
+  const reachable = new Set(nodes.flatMap(({ name, online }) => (online === false ? [] : [name])));
+  let isAttached = false;
+  await forEachBounded(guests.values(), configReadsAtOnce, async (other) => {
+    if (other.vmid === vmid || other.node === null || !reachable.has(other.node)) return;
+    if (isAttached || (!isOnSharedStorage && other.node !== node)) return;
+    const config = await api.get(`${guestPath(other.node, other.kind, other.vmid)}/config`).catch(() => null);
+    if ([...volumesOf(config).values()].includes(disk.volume)) isAttached = true;
+  });
+  return isAttached;
+}
+
 export const moveDisk = guestVerb(declared, {
   isIdempotent: true,
   afterCancel: 'The disk stays where it was. Check the target storage for a partial copy.',
@@ -93,7 +116,7 @@ export const moveDisk = guestVerb(declared, {
     const disk = (await readDisks(api, guest)).find((one) => one.key === key);
     if (disk === undefined)
       return { code: 'disk_unknown', message: `Guest ${guest.vmid} has no disk ${key}.` };
-    if (isKept !== true && isShared(disk, guest.vmid))
+    if (isKept !== true && (isShared(disk, guest.vmid) || (await isAttachedElsewhere(api, guest, disk))))
       return {
         code: 'disk_shared',
         message: `Disk ${key} of guest ${guest.vmid} belongs to, or is shared with, another guest, and moving it would delete the original. Move it with the option keep_original.`,

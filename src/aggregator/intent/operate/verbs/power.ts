@@ -6,10 +6,10 @@ import { nodeTimeBefore } from '../../clusterTime.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { haSid } from '../../plan/haConsequences.ts';
 import { readGuestConfig } from '../../probe/clusterProbe.ts';
+import { failedHaTask, startTasks } from '../../tasks/haTasks.ts';
 import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
 import { guestVerb, misfit } from '../guestVerb.ts';
 import { haProgress, isHaWorking, readHaState, whyHaGaveUp } from '../haProgress.ts';
-import { failedHaTask, startTasks } from '../haTasks.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
 import { wishOf } from '../operatedResource.ts';
 import type { SentOperation, Verb } from '../verb.ts';
@@ -136,7 +136,7 @@ export const reboot = guestVerb(declared.reboot, {
   async whyGivenUp(guest, _options, api, sent) {
     const haState = await readHaState(guest, api);
     if (haState !== null) return whyHaGaveUp(guest, haState, api, sent);
-    return isOff(guest) ? failedHaTask(api, guest, startTasks, sent.sinceS) : null;
+    return isOff(guest) ? failedHaTask(api, guest, startTasks, sent) : null;
   },
 });
 

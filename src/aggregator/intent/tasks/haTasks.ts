@@ -1,8 +1,15 @@
 import { nodeTimeBefore } from '../clusterTime.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { readTaskEnd } from '../tasks/followTask.ts';
-import { listRecentTasks } from '../tasks/listTasks.ts';
-import type { GivenUp } from './verb.ts';
+import { readTaskEnd } from './followTask.ts';
+import { listRecentTasks } from './listTasks.ts';
+
+/** Why an accepted operation will not reach its intended state. */
+export interface GivenUp {
+  /** Whole sentences. */
+  readonly message: string;
+  /** The task whose log has the details; `null` to keep the step's own. */
+  readonly upid: string | null;
+}
 
 /** Types of the tasks with which HA, or a reboot, starts a guest. */
 export const startTasks = ['qmstart', 'vzstart'];
@@ -14,19 +21,19 @@ export const haWorkerTasks = [...startTasks, ...stopTasks, ...migrationTasks];
  * Returns the newest task of these types that started since an operation was sent, if that task failed. HA itself never reports
  * why it gave up. Rejects with `HttpFailure` if the tasks cannot be read.
  *
- * @param sinceS seconds since the operation was sent
+ * @param sent its `sinceS` is read only after the node has reported its time, so that slow replies hide no task
  */
 export async function failedHaTask(
   api: ClusterApi,
   { node, vmid }: { readonly node: string; readonly vmid: number },
   types: readonly string[],
-  sinceS: number,
+  sent: { readonly sinceS: number },
 ): Promise<GivenUp | null> {
   const [task] = await listRecentTasks(api, { node, vmid, types });
   if (task === undefined || task.endS === null) return null;
+  const nodeS = await nodeTimeBefore(api, node, 0);
   // Nodes report whole seconds.
-  const sentS = await nodeTimeBefore(api, node, sinceS + 1);
-  if (sentS === null || (task.startS ?? sentS) < sentS) return null;
+  if (nodeS === null || (task.startS ?? nodeS) < Math.floor(nodeS - sent.sinceS - 1)) return null;
   const end = await readTaskEnd(api, task.upid);
   return end === null || end.state === 'ok'
     ? null
