@@ -43,6 +43,7 @@ import { StreamHub, type StreamLimits } from './serve/stream/streamHub.ts';
 import type { Store } from './store/store.ts';
 import { isStoreAway } from './store/storeAway.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
+import { StoreHealth } from './store/storeHealth.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -125,6 +126,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     writeSide === null
       ? null
       : new RunEventStreams({ intent: writeSide.intent, clock, logger, maxStreams: maxRunStreams });
+  const storeHealth = writeSide === null ? null : new StoreHealth(writeSide.store, clock);
   const siteNames = { hosts: options.allowedHosts, publicOrigin: options.publicOrigin ?? null };
   const revocations = keys.onDidRevoke((keyId) => {
     hub.endStreamsOfKey(keyId);
@@ -171,7 +173,10 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       durationMs: Math.round(reply.elapsedTime),
     });
   });
-  app.setErrorHandler((error: FastifyError, request, reply) => answerError(error, request, reply, logger));
+  app.setErrorHandler((error: FastifyError, request, reply) => {
+    if (isUnusableStore(error)) storeHealth?.noteFailure(error);
+    return answerError(error, request, reply, logger);
+  });
 
   const registrar = new RouteRegistrar({
     app,
@@ -182,7 +187,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     waitAtMostMs: options.waitAtMostMs ?? 9_000,
     pluginClusters: plugin == null ? undefined : () => plugin.endpoints.clustersById(),
   });
-  registerMetaRoutes(registrar);
+  registerMetaRoutes(registrar, storeHealth);
   registerHaRoutes(registrar);
   registerClusterRoutes(registrar);
   registerFleetRoutes(registrar, {
@@ -289,6 +294,10 @@ function answerError(
     .send(JSON.stringify(answer.body));
 }
 
+function isUnusableStore(error: Error): boolean {
+  return isStoreFailure(error) || error instanceof AuditUnavailable;
+}
+
 /** The framework's own refusals keep their status; anything unforeseen is a 500 that tells nothing of the inside. */
 function toReplyError(error: Error | FastifyError, request: FastifyRequest, logger: Logger): ReplyError {
   const status = 'statusCode' in error ? error.statusCode : undefined;
@@ -296,7 +305,7 @@ function toReplyError(error: Error | FastifyError, request: FastifyRequest, logg
     const texts: Readonly<Record<number, string>> = { 413: 'Request body too large', 414: 'URI too long' };
     return ReplyError.detail(status, texts[status] ?? 'Bad Request');
   }
-  if (isStoreFailure(error) || error instanceof AuditUnavailable) {
+  if (isUnusableStore(error)) {
     logger.error('the store cannot be used', { error });
     return storeFailure(request.method === 'GET', isStoreAway(error));
   }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Permission } from './intent/permissions.ts';
-import { lenientRows } from './lenient.ts';
+import { lenientRows, openEnum } from './lenient.ts';
 import { clusterAddressesSchema } from './model/clusterAddresses.ts';
 import { failedTasksQuerySchema, failedTasksSchema } from './model/failedTasks.ts';
 import { fleetSnapshotSchema } from './model/fleet.ts';
@@ -45,6 +45,8 @@ export interface Route<
   readonly permission?: Permission | null;
   /** What the key must permit besides: one of these, by what the request is about. */
   readonly oneOf?: readonly Permission[];
+  /** A sentence that says which permission applies when, where `oneOf` alone would mislead. */
+  readonly permissionRule?: string;
   readonly summary: string;
   /** Strict: unknown keys are refused with their path. */
   readonly params: Params;
@@ -53,6 +55,10 @@ export interface Route<
   readonly body?: Body;
   /** Longest body that is read at all, bytes. Left out: enough for a form, not for a document. */
   readonly maxBodyBytes?: number;
+  /** Status codes of success. Left out: 200. */
+  readonly statuses?: readonly (101 | 200 | 201 | 202 | 204)[];
+  /** Media types of the reply. Left out: JSON. */
+  readonly mediaTypes?: readonly ('application/json' | 'text/csv' | 'text/event-stream')[];
   /** Lenient: read by clients with an unknown arm. */
   readonly reply: Reply;
 }
@@ -96,6 +102,10 @@ const anyVmid = z.coerce.number().int();
 /** Path parameter of a name. */
 export const segment = z.string().min(1).max(255);
 
+const storeStates = ['ok', 'unwritable', 'unreachable', 'none'] as const;
+/** State of the store in `GET /health`. An aggregator that only reads has `none`. */
+export type StoreState = (typeof storeStates)[number];
+
 export const routes = {
   root: route({
     method: 'GET',
@@ -110,10 +120,14 @@ export const routes = {
     method: 'GET',
     path: '/health',
     keyless: true,
-    summary: 'Whether the server is up; always 200',
+    summary: 'Whether the server is up and its store accepts writes; always 200',
     params: noParams,
     query: noQuery,
-    reply: z.object({ status: z.string(), init_ok: z.boolean().catch(false) }),
+    reply: z.object({
+      status: z.string().describe('`ready`, or `degraded` while the store cannot be written.'),
+      init_ok: z.boolean().catch(false),
+      store: openEnum(storeStates),
+    }),
   }),
   openapi: route({
     method: 'GET',
@@ -242,6 +256,7 @@ export const routes = {
     summary: 'Server-sent events: snapshot, then deltas and heartbeats',
     params: noParams,
     query: noQuery,
+    mediaTypes: ['text/event-stream'],
     reply: z.unknown(),
   }),
   fleetRefresh: route({
@@ -289,6 +304,7 @@ export const routes = {
     summary: 'What happened in the clusters as a file, newest first: JSON or CSV',
     params: noParams,
     query: fleetEventsExportQuerySchema,
+    mediaTypes: ['application/json', 'text/csv'],
     reply: z.unknown(),
   }),
   explainPlacement: route({

@@ -16,6 +16,7 @@ import { runningBefore } from './migrations/012RunningBefore.ts';
 import { earlierRotations } from './migrations/013EarlierRotations.ts';
 import { sentCalls } from './migrations/014SentCalls.ts';
 import { runContinuation } from './migrations/015RunContinuation.ts';
+import { writeProbeTable } from './migrations/016WriteProbe.ts';
 import type { StoreSchema } from './schema.ts';
 import { StoreError } from './storeError.ts';
 
@@ -37,6 +38,7 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
     '013EarlierRotations': { up: earlierRotations },
     '014SentCalls': { up: sentCalls },
     '015RunContinuation': { up: runContinuation },
+    '016WriteProbe': { up: writeProbeTable },
   };
 }
 

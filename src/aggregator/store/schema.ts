@@ -323,6 +323,7 @@ export interface StoreSchema {
   timeline_lanes: TimelineLanesTable;
   timeline_events: TimelineEventsTable;
   plugin_endpoints: PluginEndpointsTable;
+  write_probe: { id: number; filler: string };
   acknowledgements: AcknowledgementsTable;
 }
 

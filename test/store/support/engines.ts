@@ -16,6 +16,7 @@ export interface Places {
 
 /** Stores of one test file on one engine. */
 export interface Stores {
+  readonly engine: string;
   readonly clock: FakeClock;
   next(): Promise<ResolvedStore>;
   open(place: ResolvedStore, secrets?: readonly string[]): Promise<Store>;
@@ -59,6 +60,7 @@ export function describeOnEngines(title: string, define: (stores: Stores) => voi
         await Promise.all(opened.splice(0).map((store) => store.close()));
       });
       const stores: Stores = {
+        engine,
         get clock() {
           return clock;
         },

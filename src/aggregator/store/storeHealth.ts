@@ -1,0 +1,65 @@
+import { randomBytes } from 'node:crypto';
+import type { Clock } from '../../base/clock.ts';
+import type { StoreState } from '../../contract/routes.ts';
+import { withLimit } from '../collect/withLimit.ts';
+import type { Store } from './store.ts';
+import { isStoreAway } from './storeAway.ts';
+
+/** `/health` needs no key, so callers must not be able to cause more than one write in this time. */
+const maxAgeMs = 5_000;
+/** NetBox's plugin waits five seconds for `/health`. */
+const timeoutMs = 3_000;
+
+const smallProbeBytes = 8;
+/** A full store can still overwrite a few bytes in place. Recovery is proven by a write that needs new pages. */
+const largeProbeBytes = 128 * 1024;
+
+/** Finds out whether the store accepts writes, by writing to it. */
+export class StoreHealth {
+  readonly #store: Pick<Store, 'db'>;
+  readonly #clock: Clock;
+  #state: StoreState = 'ok';
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
+  #probing: Promise<void> | null = null;
+
+  constructor(store: Pick<Store, 'db'>, clock: Clock) {
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  /** Records that a request failed because of the store. The state stays bad until a probe succeeds. */
+  noteFailure(error: unknown): void {
+    this.#state = isStoreAway(error) ? 'unreachable' : 'unwritable';
+  }
+
+  /** Returns the state of the store as of the last five seconds. Never rejects. */
+  async check(): Promise<StoreState> {
+    if (this.#clock.monotonicMs() - this.#checkedAtMs >= maxAgeMs)
+      this.#probing ??= this.#probe().finally(() => {
+        this.#checkedAtMs = this.#clock.monotonicMs();
+        this.#probing = null;
+      });
+    if (this.#probing !== null) await withLimit(this.#probing, this.#clock, timeoutMs);
+    return this.#probing === null ? this.#state : 'unreachable';
+  }
+
+  async #probe(): Promise<void> {
+    try {
+      if (this.#state !== 'ok') await this.#write(largeProbeBytes);
+      await this.#write(smallProbeBytes);
+      this.#state = 'ok';
+    } catch (error) {
+      this.noteFailure(error);
+    }
+  }
+
+  async #write(bytes: number): Promise<void> {
+    // Random, because PostgreSQL compresses long values and SQLite skips writing equal ones.
+    const filler = randomBytes(bytes).toString('base64');
+    await this.#store.db
+      .insertInto('write_probe')
+      .values({ id: 1, filler })
+      .onConflict((conflict) => conflict.column('id').doUpdateSet({ filler }))
+      .execute();
+  }
+}
