@@ -80,6 +80,7 @@ export const consoleRoutes = {
       'Websocket of a console, for the key that opened it. A screen speaks RFB. A terminal takes 0:LENGTH:DATA for what is typed, 1:COLUMNS:ROWS: for its size and 2 to stay open, and answers with what it writes',
     params: z.strictObject({ console_id: z.uuid() }),
     query: noQuery,
+    statuses: [101],
     reply: z.unknown(),
   }),
 } as const;

@@ -80,6 +80,7 @@ export const netboxRoutes = {
     params: noParams,
     query: noQuery,
     body: netboxUpdateSchema,
+    statuses: [202],
     reply: netboxStateSchema,
   }),
 };

@@ -6,7 +6,7 @@ import { guestSchema } from '../../contract/model/guest.ts';
 import { clusterNodeSchema } from '../../contract/model/node.ts';
 import { haGroupSchema, haResourceSchema, haRuleSchema } from '../../contract/model/placement.ts';
 import { clusterStorageSchema } from '../../contract/model/storage.ts';
-import { apiKeyHeader, routes } from '../../contract/routes.ts';
+import { apiKeyHeader } from '../../contract/routes.ts';
 import { clusterResourceSchema, clusterStatusSchema, wireNodeSchema } from '../../contract/wire/cluster.ts';
 import {
   haSectionErrorSchema,
@@ -66,15 +66,16 @@ export function openApiDocument(rows: readonly AnyRoute[]): JsonSchema {
 }
 
 function operation(row: AnyRoute): JsonSchema {
-  const isStream = row === routes.fleetStream;
   const failure = (description: string): JsonSchema => ({
     description,
     content: { 'application/json': { schema: { type: 'object', additionalProperties: {} } } },
   });
-  const needed = permissionsOf(row);
+  const permission = row.keyless || row.permission === null ? null : (row.permission ?? 'view');
+  const description = describePermissions(permission, row);
   return {
     summary: row.summary,
-    ...(needed === null ? {} : { description: `${needed}.`, 'x-permission': row.permission ?? 'view' }),
+    ...(description === '' ? {} : { description }),
+    ...(permission === null ? {} : { 'x-permission': permission }),
     ...(row.oneOf === undefined ? {} : { 'x-permission-one-of': row.oneOf }),
     parameters: [...parameters(row.params, 'path'), ...parameters(row.query, 'query')],
     ...(row.body === undefined
@@ -86,17 +87,12 @@ function operation(row: AnyRoute): JsonSchema {
           },
         }),
     responses: {
-      200: {
-        description: 'Successful Response',
-        content: isStream
-          ? { 'text/event-stream': { schema: { type: 'string' } } }
-          : { 'application/json': { schema: toSchema(row.reply) } },
-      },
+      ...Object.fromEntries((row.statuses ?? [200]).map((status) => [status, success(status, row)])),
       422: failure('Validation Error'),
       ...(row.keyless
         ? {}
         : {
-            ...(needed === null ? {} : { 403: failure('Permission missing') }),
+            ...(description === '' ? {} : { 403: failure('Permission missing') }),
             401: failure(`Key missing or wrong (header ${apiKeyHeader})`),
             429: failure('Rate limit or lockout'),
           }),
@@ -105,12 +101,30 @@ function operation(row: AnyRoute): JsonSchema {
   };
 }
 
-/** What the key of a request must permit, in words; `null` where any key will do, or none. */
-export function permissionsOf(row: AnyRoute): string | null {
-  if (row.keyless || row.permission === null) return null;
-  const besides =
-    row.oneOf === undefined ? '' : `, and by what the request is about one of ${row.oneOf.join(', ')}`;
-  return `Needs the permission ${row.permission ?? 'view'}${besides}`;
+const successTexts = {
+  101: 'Switched to a websocket',
+  200: 'Successful Response',
+  201: 'Created',
+  202: 'Accepted; the work continues after this response',
+  204: 'Done; the response has no body',
+} as const;
+
+function success(status: keyof typeof successTexts, row: AnyRoute): JsonSchema {
+  const description = successTexts[status];
+  if (status === 101 || status === 204) return { description };
+  const content = (row.mediaTypes ?? ['application/json']).map((type) => [
+    type,
+    { schema: type === 'application/json' ? toSchema(row.reply) : { type: 'string' } },
+  ]);
+  return { description, content: Object.fromEntries(content) };
+}
+
+/** Returns the permissions of a route as sentences; empty if it needs none. */
+function describePermissions(permission: string | null, { oneOf, permissionRule }: AnyRoute): string {
+  const sentences = permission === null ? [] : [`Needs the permission ${permission}.`];
+  if (permissionRule !== undefined) sentences.push(permissionRule);
+  else if (oneOf !== undefined) sentences.push(`Depending on the request, needs one of ${oneOf.join(', ')}.`);
+  return sentences.join(' ');
 }
 
 function parameters(schema: z.ZodType, place: 'path' | 'query'): JsonSchema[] {

@@ -103,6 +103,7 @@ export const auditRoutes = {
     summary: 'The journal as a file, oldest first: rows of the chain as JSON or CSV',
     params: noParams,
     query: z.strictObject({ ...auditFilter, format: z.enum(['json', 'csv']) }),
+    mediaTypes: ['application/json', 'text/csv'],
     reply: z.unknown(),
   }),
 } as const;

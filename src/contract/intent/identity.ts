@@ -101,6 +101,7 @@ export const identityRoutes = {
     }),
     // Whoever comes without a key gets little of our time.
     maxBodyBytes: 4 * 1024,
+    statuses: [201],
     reply: z.object({ detail: z.string() }),
   }),
   keys: route({
@@ -112,6 +113,7 @@ export const identityRoutes = {
       'Every key that ever was, newest first, for admin; for netbox_plugin the key of the request alone',
     params: noParams,
     query: noQuery,
+    oneOf: ['admin', 'netbox_plugin'],
     reply: z.object({ keys: lenientRows(keyRowSchema) }),
   }),
   createKey: route({
@@ -123,6 +125,7 @@ export const identityRoutes = {
     params: noParams,
     query: noQuery,
     body: newKeySchema,
+    statuses: [201],
     reply: newKeyReplySchema,
   }),
   rotateKey: route({
@@ -143,6 +146,7 @@ export const identityRoutes = {
     summary: 'Voids a key for good',
     params: keyId,
     query: noQuery,
+    statuses: [204],
     reply: z.unknown(),
   }),
 } as const;

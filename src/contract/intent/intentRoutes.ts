@@ -21,6 +21,24 @@ const runUuid = z.strictObject({ run_uuid: z.string().min(1).max(255) });
 /** Enough for thousands of changes in one request. */
 const maxDocumentBytes = 4 * 1024 * 1024;
 
+const changePermissions = permissions.filter((one) => one.startsWith('intent_'));
+
+/** Who may pause, resume or cancel a run. */
+const runControl = {
+  oneOf: [...changePermissions, 'operate_guests', 'operate_nodes', 'manage_ha', 'admin'],
+  permissionRule:
+    'Needs admin, or every permission that the steps of the run need. The actor who started the run needs neither.',
+} as const;
+
+const requestPermissions = [
+  'intent_delete_vm',
+  'intent_delete_lxc',
+  'intent_update_vm',
+  'intent_update_lxc',
+] as const;
+const requestRule =
+  'intent_delete_vm or intent_delete_lxc for a deletion, and intent_update_vm or intent_update_lxc for a rollback';
+
 /** Routes of the intent path: plan, apply, runs and deletion requests. */
 export const intentRoutes = {
   plan: route({
@@ -43,7 +61,8 @@ export const intentRoutes = {
     query: applyQuerySchema,
     body: applyRequestSchema,
     maxBodyBytes: maxDocumentBytes,
-    oneOf: permissions.filter((one) => one.startsWith('intent_')),
+    oneOf: changePermissions,
+    statuses: [200, 202],
     reply: runSchema,
   }),
   runs: route({
@@ -75,16 +94,18 @@ export const intentRoutes = {
     summary: 'Server-sent events of a run; resumed by Last-Event-ID',
     params: runUuid,
     query: noQuery,
+    mediaTypes: ['text/event-stream'],
     reply: z.unknown(),
   }),
   cancelRun: route({
     method: 'POST',
     path: '/intent/runs/{run_uuid}/cancel',
     keyless: false,
-    summary: 'Leaves out the items of a run that have not begun; for whoever began it and for administrators',
+    summary: 'Cancels the steps of a run that have not started',
     params: runUuid,
     query: noQuery,
     body: z.strictObject({}).optional(),
+    ...runControl,
     reply: runSchema,
   }),
   pauseRun: route({
@@ -95,6 +116,7 @@ export const intentRoutes = {
     params: runUuid,
     query: noQuery,
     body: z.strictObject({}).optional(),
+    ...runControl,
     reply: runSchema,
   }),
   resumeRun: route({
@@ -105,6 +127,7 @@ export const intentRoutes = {
     params: runUuid,
     query: noQuery,
     body: z.strictObject({}).optional(),
+    ...runControl,
     reply: runSchema,
   }),
   deletionRequests: route({
@@ -120,11 +143,12 @@ export const intentRoutes = {
     method: 'POST',
     path: '/intent/deletion-requests',
     keyless: false,
-    summary: 'Asks for the deletion of a guest; nothing is destroyed',
+    summary: 'Requests the deletion or rollback of a guest; nothing is changed yet',
     params: noParams,
     query: noQuery,
     body: deletionCreateSchema,
-    oneOf: ['intent_delete_vm', 'intent_delete_lxc'],
+    oneOf: requestPermissions,
+    permissionRule: `Needs ${requestRule}.`,
     reply: deletionRequestSchema,
   }),
   deletionRequest: route({
@@ -160,22 +184,24 @@ export const intentRoutes = {
     method: 'POST',
     path: '/intent/deletion-requests/{id}/reject',
     keyless: false,
-    summary:
-      'Refuses a deletion request, with a reason; for authorize_deletion_request and for whoever asked for it',
+    summary: 'Rejects a deletion or rollback request, with a reason',
     params: requestId,
     query: noQuery,
     body: deletionRejectSchema,
+    oneOf: ['authorize_deletion_request'],
+    permissionRule: 'Needs authorize_deletion_request, unless the requester withdraws their own request.',
     reply: deletionRequestSchema,
   }),
   executeDeletion: route({
     method: 'POST',
     path: '/intent/deletion-requests/{id}/execute',
     keyless: false,
-    summary: 'Destroys the guest of an approved request, as a job',
+    summary: 'Starts the deletion or rollback of an approved request',
     params: requestId,
     query: noQuery,
     body: deletionTargetSchema,
-    oneOf: ['intent_delete_vm', 'intent_delete_lxc', 'authorize_deletion_request'],
+    oneOf: [...requestPermissions, 'authorize_deletion_request'],
+    permissionRule: `Needs authorize_deletion_request, or else ${requestRule}. With netbox_plugin, the id is that of a deletion request in NetBox.`,
     reply: deletionExecutionSchema,
   }),
   taskLog: route({

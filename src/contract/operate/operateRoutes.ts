@@ -79,6 +79,7 @@ export const operateRoutes = {
     body: operateRequestSchema,
     maxBodyBytes: 1024 * 1024,
     oneOf: ['operate_guests', 'operate_nodes', 'manage_ha'],
+    statuses: [200, 202],
     reply: runSchema,
   }),
   check: route({

@@ -39,6 +39,7 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     /** What the verb takes; `online` is accepted and ignored, because the guest tells whether it runs. */
     body: z.record(z.string(), z.unknown()).optional(),
     oneOf: permissions,
+    statuses: [200, 202],
     reply: dispatchedVerbSchema,
   }),
   migrationStream: route({
@@ -48,6 +49,7 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     summary: 'Server-sent events of a migration',
     params: z.strictObject({ vmid, upid: z.string().min(1).max(255) }),
     query: noQuery,
+    mediaTypes: ['text/event-stream'],
     reply: z.unknown(),
   }),
   cancelMigration: route({
@@ -57,7 +59,8 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     summary: 'Tries to end a migration; the guest stays where it was',
     params: z.strictObject({ vmid, upid: z.string().min(1).max(255) }),
     query: noQuery,
-    oneOf: permissions,
+    oneOf: ['admin'],
+    permissionRule: 'Needs admin, unless the same actor started the migration.',
     reply: z.object({ cancelled: z.boolean() }),
   }),
 });
