@@ -18,7 +18,7 @@ function hasBundler() {
  * For `npm install --global git+…`, npm 11 also installs globally what the package is built with: the copy it builds in
  * gets no dependencies, and where the package belongs there is a link to that copy, which is removed in the end.
  */
-function mendGlobalInstall() {
+function unlinkGlobalCopy() {
   const { name } = JSON.parse(readFileSync(path.join(rootDir, 'package.json'), 'utf8'));
   const prefix = process.env.npm_config_global_prefix ?? process.env.npm_config_prefix ?? '';
   for (const folder of ['lib/node_modules', 'node_modules']) {
@@ -31,19 +31,40 @@ function mendGlobalInstall() {
       mkdirSync(place);
     }
   }
-  const install = ['ci', '--global=false', `--prefix=${rootDir}`, '--ignore-scripts', '--include=dev'];
-  spawnSync('npm', install, { cwd: rootDir, env: cleanNpmEnv(), stdio: 'inherit' });
 }
 
-if (!hasBundler() && process.env.npm_config_global === 'true') mendGlobalInstall();
+/** Only errors are logged: the engine warnings concern packages that are bundled for every supported Node. */
+function installBuildTools() {
+  process.stderr.write('prepare: installing the build tools with npm ci\n');
+  const options = [
+    '--global=false',
+    `--prefix=${rootDir}`,
+    '--ignore-scripts',
+    '--include=dev',
+    '--dry-run=false',
+  ];
+  spawnSync('npm', ['ci', ...options, '--loglevel=error', '--no-audit', '--no-fund'], {
+    cwd: rootDir,
+    env: cleanNpmEnv(),
+    // Standard output of `npm pack` is the name of the archive.
+    stdio: ['ignore', 2, 2],
+  });
+}
+
+const isGlobal = process.env.npm_config_global === 'true';
+// A checkout may be installed without its development dependencies, but a package must have its programs.
+const needsPrograms = isGlobal || /^(pack|publish)$/.test(process.env.npm_command ?? '');
+
+if (needsPrograms && !hasBundler()) {
+  if (isGlobal) unlinkGlobalCopy();
+  installBuildTools();
+}
 if (hasBundler()) {
   const { buildPrograms } = await import('../esbuild.mjs');
   await buildPrograms(path.join(rootDir, 'dist', 'programs'));
 } else {
-  process.stderr.write('prepare: without the development dependencies nothing is built\n');
-  // A checkout without them is one thing, a package without its programs another.
-  process.exitCode =
-    /^(pack|publish)$/.test(process.env.npm_command ?? '') || process.env.npm_config_global === 'true'
-      ? 1
-      : 0;
+  process.stderr.write(
+    'prepare: nothing was built, because the build tools are missing. Run npm ci first.\n',
+  );
+  process.exitCode = needsPrograms ? 1 : 0;
 }

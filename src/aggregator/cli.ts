@@ -17,6 +17,7 @@ import {
   resolveConfig,
   secretsOf,
 } from './config.ts';
+import { KeyRefusal } from './identity/keyRepository.ts';
 import { KeysUsageError, keysUsage, readKeysCommand } from './identity/keysCommand.ts';
 import { reportLines } from './netbox/reportLines.ts';
 import { readSyncArguments, SyncUsageError, syncUsage } from './netbox/syncArguments.ts';
@@ -32,10 +33,10 @@ import { openStore } from './store/openStore.ts';
 import type { ResolvedStore, Store } from './store/store.ts';
 import { StoreError } from './store/storeError.ts';
 
-const usage = `Usage: aggregator --config FILE [--port N] [--host H] [--log-level LEVEL]
-       aggregator --embedded
-       aggregator keys (list | bootstrap | create | rotate | revoke) --config FILE …
-       aggregator sync --config FILE …
+const usage = `Usage: proxbox-aggregator --config FILE [--port N] [--host H] [--log-level LEVEL]
+       proxbox-aggregator --embedded
+       proxbox-aggregator keys (list | bootstrap | create | rotate | revoke) --config FILE …
+       proxbox-aggregator sync --config FILE …
 
 Reads Proxmox VE clusters and serves their quorum and high-availability state. With a store in its configuration it also
 plans and applies changes, and keeps deletion requests and the audit journal.
@@ -48,8 +49,7 @@ plans and applies changes, and keeps deletion requests and the audit journal.
   --log-level LEVEL  ${logLevels.join(', ')} (default info)
   --embedded         reads one JSON line {"config", "apiKey"} from standard input, listens on a free loopback
                      port and ends when standard input closes, with the runs that were begun
-  --help             shows this text; aggregator keys --help tells about keys,
-                     aggregator sync --help about NetBox
+  --help             shows this text; the commands keys and sync have a --help of their own
   --version          prints the version
 
 Prints one line of JSON when it is ready: {"ready":true,"url":"http://..."}. Logs are JSON lines on standard error.
@@ -57,6 +57,9 @@ Prints one line of JSON when it is ready: {"ready":true,"url":"http://..."}. Log
 
 /** A start that cannot succeed as asked; its text is for the person who asked. */
 class StartError extends Error {}
+
+/** Wrong arguments: the only kind of failure that the help text can resolve. */
+class UsageError extends StartError {}
 
 interface StartPlan {
   readonly config: ResolvedConfig;
@@ -107,12 +110,16 @@ async function manageKeys(args: readonly string[]): Promise<void> {
     process.stdout.write(keysUsage);
     return;
   }
-  const config = resolveConfig(parseConfigText(readConfigFile(command.config)), process.env);
+  const { store } = parseConfigText(readConfigFile(command.config));
+  // Only the store is opened, so the other secrets of the configuration need not be in the environment.
+  const config = resolveConfig(parseConfig({ clusters: [], store }), process.env);
   if (config.store === null)
-    throw new StartError(`${command.config}: keys are kept in a store, and it has none`);
+    throw new StartError(
+      `${command.config} has no store, and keys are kept in one. Add store.sqlite or store.postgres.`,
+    );
   const warn = (text: string): void => void process.stderr.write(`aggregator: ${text}\n`);
   process.stdout.write(
-    await withStore(config, config.store, (store) => command.run(store, store.clock.now(), warn)),
+    await withStore(config, config.store, (opened) => command.run(opened, opened.clock.now(), warn)),
   );
 }
 
@@ -146,7 +153,7 @@ async function readSyncConfig(file: string): Promise<ResolvedConfig> {
     return await withStore(config, config.store, (store) => withRegistered(config, store.plugin, vault));
   } catch (error) {
     throw error instanceof RegistrationRefusal
-      ? new SyncUsageError(`${file} names no netbox. ${error.message}`)
+      ? new StartError(`${file} names no netbox. ${error.message}`)
       : error;
   }
 }
@@ -198,12 +205,12 @@ function readFlags() {
       },
     }).values;
   } catch (error) {
-    throw new StartError(error instanceof Error ? error.message : 'unreadable arguments');
+    throw new UsageError(error instanceof Error ? error.message : 'unreadable arguments');
   }
 }
 
 function planFromFile(flags: Flags): StartPlan {
-  if (flags.config === undefined) throw new StartError('--config FILE is required');
+  if (flags.config === undefined) throw new UsageError('--config FILE is required');
   const config = parseConfigText(readConfigFile(flags.config));
   return {
     config: resolveConfig(withNames(config, flags), process.env),
@@ -222,7 +229,7 @@ function withNames(config: AggregatorConfig, flags: Flags): AggregatorConfig {
   const parsed = siteConfigSchema.safeParse(named);
   if (parsed.success) return { ...config, ...parsed.data };
   const [issue] = parsed.error.issues;
-  throw new StartError(
+  throw new UsageError(
     `${issue?.path[0] === 'publicUrl' ? '--public-url' : '--allowed-host'}: ${issue?.message}`,
   );
 }
@@ -238,7 +245,7 @@ function readConfigFile(file: string): string {
 /** The parent hands over credentials on standard input, because arguments and environment are visible to others. */
 async function planFromInput(flags: Flags): Promise<StartPlan> {
   if (flags.config !== undefined || flags.port !== undefined || flags.host !== undefined) {
-    throw new StartError('--embedded takes no --config, --port or --host');
+    throw new UsageError('--embedded takes no --config, --port or --host');
   }
   let value: unknown;
   try {
@@ -285,14 +292,14 @@ function firstInputLine(): Promise<string> {
 function readPort(text: string | undefined): number {
   if (text === undefined) return defaultPort;
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
-  if (!(port <= 65_535)) throw new StartError('--port: expected a number from 0 to 65535');
+  if (!(port <= 65_535)) throw new UsageError('--port: expected a number from 0 to 65535');
   return port;
 }
 
 function readLogLevel(flags: Flags): LogLevel {
   const text = flags['log-level'] ?? 'info';
   const level = logLevels.find((candidate) => candidate === text);
-  if (level === undefined) throw new StartError(`--log-level: expected one of ${logLevels.join(', ')}`);
+  if (level === undefined) throw new UsageError(`--log-level: expected one of ${logLevels.join(', ')}`);
   return level;
 }
 
@@ -414,12 +421,13 @@ process.stderr.on('error', () => undefined);
 
 main().catch((error: unknown) => {
   const isUsage =
-    error instanceof StartError || error instanceof KeysUsageError || error instanceof SyncUsageError;
+    error instanceof UsageError || error instanceof KeysUsageError || error instanceof SyncUsageError;
+  const isExplained = isUsage || error instanceof StartError || error instanceof KeyRefusal;
   const lines =
     error instanceof ConfigError
       ? error.findings.map((finding) => `config: ${finding}`)
-      : [isUsage ? error.message : 'unexpected error at start'];
+      : [isExplained ? error.message : 'unexpected error at start'];
   process.stderr.write(lines.map((line) => `aggregator: ${line}\n`).join(''));
   if (isUsage) process.stderr.write('Try --help.\n');
-  process.exit(isUsage || error instanceof ConfigError ? 2 : 1);
+  process.exit(isExplained || error instanceof ConfigError ? 2 : 1);
 });

@@ -277,7 +277,9 @@ async function openWriteSide(
   // Over the network the first to come would own the server, so there the command line makes the first key.
   const isOffered = !hasConfiguredKeys && !ring.isConfigured && allowedHosts !== null;
   const folder = config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : ownFolder;
-  return { store, ring, intent, consoles, firstKey: isOffered ? offerFirstKey(logger, folder) : null };
+  const firstKey = isOffered ? offerFirstKey(logger, folder) : null;
+  ring.onDidAdd(() => firstKey?.dispose());
+  return { store, ring, intent, consoles, firstKey };
 }
 
 function offerFirstKey(logger: Logger, folder: string | undefined): FirstKeyOffer | null {

@@ -161,10 +161,34 @@ apiKeys:
     });
   }
 
+  it('points to the help for wrong arguments only', async () => {
+    const file = configFile('noStore.yaml', {
+      clusters: [],
+      store: { sqlite: join(folder, 'absent.db'), mustExist: true },
+    });
+    const storeFault = await start(['--config', file]).ended;
+    assert.equal(storeFault.code, 2);
+    assert.doesNotMatch(storeFault.stderr, /--help/);
+    assert.match((await start(['--confg', file]).ended).stderr, /--help/);
+  });
+
+  it('makes keys without the secrets of clusters, keys and NetBox', async () => {
+    const file = configFile('keys.yaml', {
+      clusters: [{ name: 'lab', endpoints: [{ url: 'https://pve1.example.net:8006', tokenEnv: 'NOT_SET' }] }],
+      apiKeys: [{ keyEnv: 'NOT_SET' }],
+      netbox: { url: 'https://netbox.example.net', tokenEnv: 'NOT_SET' },
+      store: { sqlite: join(folder, 'keys.db') },
+    });
+    const { code, stdout, stderr } = await start(['keys', 'bootstrap', '--config', file, '--actor', 'mira'])
+      .ended;
+    assert.equal(code, 0, stderr);
+    assert.match(stdout, /^pbx_\S+\n$/);
+  });
+
   it('explains itself', async () => {
     const { code, stdout } = await start(['--help']).ended;
     assert.equal(code, 0);
-    assert.match(stdout, /--config FILE/);
+    assert.match(stdout, /proxbox-aggregator --config FILE/);
   });
 
   it('says that a port is taken', async () => {

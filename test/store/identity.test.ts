@@ -217,6 +217,17 @@ describeOnEngines('identity', (stores) => {
     });
   });
 
+  it('removes the secret for the first key once the command line has made that key', async () => {
+    const place = await stores.next();
+    const { writeSide } = (await start(place, { apiKeys: [] })).opened;
+    const file = writeSide?.firstKey?.file ?? '';
+    assert.ok(existsSync(file));
+    const command = readKeysCommand(['bootstrap', '--config', 'unused', '--actor', 'mira']);
+    await command?.run(await stores.open(place), stores.clock.now(), assert.fail);
+    await writeSide?.ring.refresh();
+    assert.ok(!existsSync(path.dirname(file)));
+  });
+
   it('is bootstrapped only by who can read what the process wrote for its owner', async () => {
     const server = await start(await stores.next(), { apiKeys: [] });
     const file = server.opened.writeSide?.firstKey?.file ?? '';

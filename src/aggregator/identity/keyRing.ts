@@ -27,6 +27,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   readonly #used = new Set<string>();
   readonly #expired = new Set<string>();
   readonly #revoked = new Emitter<string>();
+  readonly #added = new Emitter<string>();
   #notedAtMs: number;
   /** The read of the store that is under way, and the one that begins after it for those who came meanwhile. */
   #reading: Promise<void> = Promise.resolve();
@@ -46,6 +47,11 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
 
   get onDidRevoke(): Event<string> {
     return this.#revoked.event;
+  }
+
+  /** Fires with the id of each new key, including keys that another process stored. */
+  get onDidAdd(): Event<string> {
+    return this.#added.event;
   }
 
   /** Reads the keys and follows them from now on. @throws when the store cannot be read. */
@@ -103,11 +109,13 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     this.#isDisposed = true;
     this.#timer?.dispose();
     this.#revoked.dispose();
+    this.#added.dispose();
   }
 
   #take(stored: StoredKey): void {
     const before = this.#known.get(stored.id);
     this.#known.set(stored.id, stored);
+    if (before === undefined) this.#added.fire(stored.id);
     if (before === undefined || before.revokedAtMs !== null) return;
     if (stored.revokedAtMs !== null || stored.digest !== before.digest) this.#revoked.fire(stored.id);
   }

@@ -6,17 +6,18 @@ import {
   permissionListSchema,
   permissions,
 } from '../../contract/intent/permissions.ts';
+import { serverActorSuffix } from '../intent/intentActor.ts';
 import type { Store } from '../store/store.ts';
-import { isUsable, type KeyChanger, KeyRefusal, type StoredKey } from './keyRepository.ts';
+import { isUsable, type KeyChanger, type StoredKey } from './keyRepository.ts';
 
 /** What is wrong with the arguments of `keys`, for the person who typed them. */
 export class KeysUsageError extends Error {}
 
-export const keysUsage = `Usage: aggregator keys list --config FILE
-       aggregator keys bootstrap --config FILE --actor NAME [--permissions LIST] [--label TEXT]
-       aggregator keys create --config FILE --actor NAME --permissions LIST [--label TEXT] [--expires-in-days N]
-       aggregator keys rotate --config FILE --id ID
-       aggregator keys revoke --config FILE --id ID [--even-last]
+export const keysUsage = `Usage: proxbox-aggregator keys list --config FILE
+       proxbox-aggregator keys bootstrap --config FILE --actor NAME [--permissions LIST] [--label TEXT]
+       proxbox-aggregator keys create --config FILE --actor NAME --permissions LIST [--label TEXT] [--expires-in-days N]
+       proxbox-aggregator keys rotate --config FILE --id ID
+       proxbox-aggregator keys revoke --config FILE --id ID [--even-last]
 
   bootstrap   makes the very first key (default: view,admin); works once
   create      makes another; a key is printed once and stored nowhere
@@ -30,7 +31,12 @@ Every key needs view; the others are of no use without it.
 /** Arguments of `keys`, checked. */
 export interface KeysCommand {
   readonly config: string;
-  /** Answers with what goes to standard output. @param warn tells the person more, beside it. */
+  /**
+   * Returns the text for standard output.
+   *
+   * @param warn takes notes for standard error.
+   * @throws KeyRefusal
+   */
   run(store: Pick<Store, 'keys'>, nowMs: number, warn: (text: string) => void): Promise<string>;
 }
 
@@ -75,7 +81,7 @@ function parse(args: readonly string[]) {
 }
 
 function actionOf(verb: string, values: Values): KeysCommand['run'] {
-  const by: KeyChanger = { actor: `${userInfo().username} on the machine`, keyId: null };
+  const by: KeyChanger = { actor: `${userInfo().username}${serverActorSuffix}`, keyId: null };
   const id = (): string => {
     if (values.id === undefined) throw new KeysUsageError('--id ID is required; keys list tells ids');
     return values.id;
@@ -110,7 +116,7 @@ function actionOf(verb: string, values: Values): KeysCommand['run'] {
     case 'revoke': {
       const which = id();
       return async ({ keys }, nowMs) => {
-        const key = await refusing(() => keys.revoke(which, by, values['even-last'] !== true));
+        const key = await keys.revoke(which, by, values['even-last'] !== true);
         return `${describe(key, nowMs)}\n`;
       };
     }
@@ -147,16 +153,7 @@ function daysOf(values: Values): number | null {
 
 /** The key goes to standard output alone, so that it can be piped to where it is kept. */
 async function reported(make: () => Promise<{ readonly key: string }>): Promise<string> {
-  return `${(await refusing(make)).key}\n`;
-}
-
-async function refusing<T>(change: () => Promise<T>): Promise<T> {
-  try {
-    return await change();
-  } catch (error) {
-    if (error instanceof KeyRefusal) throw new KeysUsageError(error.message);
-    throw error;
-  }
+  return `${(await make()).key}\n`;
 }
 
 function describe(key: StoredKey, nowMs: number): string {

@@ -90,7 +90,7 @@ function registerKeyRoutes(
     if (firstKey?.matches(body.bootstrap_secret ?? body.api_key) !== true)
       throw ReplyError.detail(
         403,
-        'The first key is made by who runs the aggregator: aggregator keys bootstrap --config FILE --actor NAME, or send bootstrap_secret from the file that it named when it started.',
+        'The first key is made by who runs the aggregator: proxbox-aggregator keys bootstrap --config FILE --actor NAME, or send bootstrap_secret from the file that it named when it started.',
       );
     const label = body.label ?? null;
     const named = actorSchema.safeParse(label);
@@ -103,7 +103,6 @@ function registerKeyRoutes(
       ),
     );
     await ring.refresh();
-    firstKey.dispose();
     reply.code(201);
     return { detail: 'API key registered.' };
   });
