@@ -51,12 +51,14 @@ describe('nodes with certificates of their own', () => {
   });
 
   it('are read on through the others when the first one falls silent, each pinned to its own', async () => {
-    await start(configFor);
-    assert.equal((await lab())?.endpoints.length, 3);
+    // Failover does not wait for the deadline, so a long one only keeps slow nodes from counting as failed.
+    await start((clusters) => configFor(clusters, { callDeadlineMs: 30_000 }));
+    const isReadAfter = (timeMs: number) => (cluster: Cluster | undefined) =>
+      cluster?.freshness.error === null && (cluster.freshness.lastSuccessMs ?? 0) > timeMs;
+    await eventually(lab, isReadAfter(0));
     await service.fault('lab', { kind: 'hang', endpoint: 0 });
-    const lostMs = Date.now();
-    const after = await eventually(lab, (cluster) => (cluster?.freshness.lastSuccessMs ?? 0) > lostMs);
-    assert.equal(after?.freshness.error, null);
+    await eventually(lab, (cluster) => cluster?.endpoints[0]?.state === 'failing');
+    const after = await eventually(lab, isReadAfter(Date.now()));
     assert.deepEqual(
       after?.endpoints.map(({ state }) => state === 'failing'),
       [true, false, false],

@@ -1,18 +1,21 @@
 import assert from 'node:assert/strict';
+import { FakeClock } from '../support/fakeClock.ts';
 import { type Service, startService } from './harness.ts';
 
 describe('calls to Proxmox', () => {
   let service: Service;
-  before(async () => {
-    service = await startService({ simulator: { clusters: 2, nodes: 3, guests: 60, ha: 50 } });
+  beforeEach(async () => {
+    service = await startService({
+      simulator: { clusters: 2, nodes: 3, guests: 60, ha: 50 },
+      clock: new FakeClock(),
+    });
   });
-  after(() => service.stop());
+  afterEach(() => service.stop());
 
   const callsPerCluster = (): number[] =>
     [...service.simulator.requests.values()].map((log) => log.counts.sinceReset);
 
   it('number at most five per cluster for a summary, whatever the number of resources', async () => {
-    for (const log of service.simulator.requests.values()) log.reset();
     const { body } = await service.ask('/proxmox/cluster/ha/summary');
     assert.equal((body as { resources: unknown[] }).resources.length, 100);
     for (const [name, log] of service.simulator.requests) {
@@ -21,10 +24,8 @@ describe('calls to Proxmox', () => {
   });
 
   it('are shared by requests that come together', async () => {
-    for (const log of service.simulator.requests.values()) log.reset();
     await Promise.all(Array.from({ length: 10 }, () => service.ask('/proxmox/cluster/ha/summary')));
-    // Ten summaries one after the other cost 40 calls; those that overlap share them.
-    for (const calls of callsPerCluster()) assert.ok(calls <= 20, String(calls));
+    for (const calls of callsPerCluster()) assert.ok(calls > 0 && calls <= 5, String(calls));
   });
 
   it('are not made while nobody asks', async () => {

@@ -4,7 +4,7 @@ import type { FleetCollector } from '../../src/aggregator/collector.ts';
 import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
-import { systemClock } from '../../src/base/clock.ts';
+import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { type Logger, nullLogger } from '../../src/base/logger.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
 import type { Fault } from '../../src/simulator/faults/fault.ts';
@@ -95,6 +95,8 @@ export interface ServiceOptions {
   /** Makes the configuration from the clusters that run. */
   readonly config?: (clusters: readonly SimulatedCluster[]) => AggregatorConfigInput;
   readonly logger?: Logger;
+  /** The aggregator's clock. With a fake one, no deadline passes and nothing is read ahead. */
+  readonly clock?: Clock;
 }
 
 /** The real aggregator over the real simulator, in this process, over real sockets. */
@@ -116,7 +118,7 @@ export async function startService(options: ServiceOptions = {}): Promise<Servic
   const logger = options.logger ?? nullLogger;
   const aggregator = await openAggregator({
     config,
-    clock: systemClock,
+    clock: options.clock ?? systemClock,
     logger,
     random: () => 0.5,
     allowedHosts: loopbackHosts,
