@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { Reading } from '../../src/aggregator/collector.ts';
 import { noTraitsKnown } from '../../src/aggregator/model/buildContext.ts';
 import { buildRecords } from '../../src/aggregator/model/buildRecords.ts';
@@ -9,9 +9,10 @@ import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';
 import { readingOf } from '../support/readings.ts';
+import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
 
 /** Recorded answers of Proxmox VE; the folder is beside the project and may be absent. */
-const folder = new URL('../../../shared/pve-ha/captures/', import.meta.url);
+const folder = referenceData('pve-ha/captures/');
 const own = new URL('../support/fixtures/captures/', import.meta.url);
 
 interface Frame {
@@ -123,8 +124,7 @@ function check(frame: Frame, records: ReturnType<typeof emptyRecords>, where: st
 
 describe('recorded answers of Proxmox', () => {
   for (const source of [own, folder]) {
-    if (!existsSync(source)) continue;
-    for (const name of readdirSync(source).filter((file) => file.endsWith('.json')))
+    for (const name of jsonFilesOrSkip(source))
       it(`${name} becomes records that say what the rows said`, () => replay(new URL(name, source)));
   }
 });

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
 import { type Row, WorldProbe } from './support/worldProbe.ts';
 
-const folder = new URL('../../../shared/pve-ha/captures/', import.meta.url);
+const folder = referenceData('pve-ha/captures/');
 
 interface Frame {
   rows: Row[];
@@ -89,8 +90,8 @@ describe('simulated payloads', () => {
   });
 
   describe('compared with recorded answers', () => {
-    if (!existsSync(folder)) return;
-    const files = readdirSync(folder).filter((name) => name.endsWith('.json'));
+    const files = jsonFilesOrSkip(folder);
+    if (files.length === 0) return;
     const framesOf = (pattern: RegExp): Frame[] =>
       files
         .filter((name) => pattern.test(name))

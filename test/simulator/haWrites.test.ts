@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { itWith, referenceData } from '../support/referenceData.ts';
 import { WritingClient } from './support/writingClient.ts';
 
-const folder = new URL('../../../shared/pve-ha/', import.meta.url);
+const folder = referenceData('pve-ha/');
 
 interface RecordedCall {
   readonly method: string;
@@ -62,8 +63,7 @@ describe('simulated HA resources are written to', () => {
 
   for (const release of ['8.4', '9.2'] as const) {
     const file = new URL(`ha-api-calls-${release}.json`, folder);
-    if (!existsSync(file)) continue;
-    it(`${release}: every recorded call gets the recorded answer`, async () => {
+    itWith(file)(`${release}: every recorded call gets the recorded answer`, async () => {
       const calls = (JSON.parse(readFileSync(file, 'utf8')) as RecordedCall[]).filter(
         ({ method, path }) => method !== 'GET' && /^\/cluster\/ha\/resources(\/[^/]+)?$/.test(path),
       );

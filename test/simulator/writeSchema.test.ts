@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
 import { matchWrite } from '../../src/simulator/writes/writeTable.ts';
+import { itWith, referenceData } from '../support/referenceData.ts';
 
-const folder = new URL('../../../shared/pve-ha/', import.meta.url);
+const folder = referenceData('pve-ha/');
 
 interface Schema {
   readonly type?: string;
@@ -60,8 +61,7 @@ function* samples({ type, enum: words, minimum, maximum }: Schema): Generator<re
 describe('parameters of simulated writes', () => {
   for (const release of ['8.3', '9.1']) {
     const file = new URL(`pve-api-${release}.json`, folder);
-    if (!existsSync(file)) continue;
-    it(`take the options of disks and cards of ${release}, with the same bounds`, () => {
+    itWith(file)(`take the options of disks and cards of ${release}, with the same bounds`, () => {
       const { paths } = JSON.parse(readFileSync(file, 'utf8')) as {
         paths: Record<string, Record<string, Operation>>;
       };

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
 import { ClusterSim } from '../../../src/ha/sim/clusterSim.ts';
 import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
 import { batchesAt, eventsOfFrames, type Frame } from './captureLog.ts';
 
 /** Recorded API answers lie beside the project on machines that have them; they hold the daemons' log as well. */
-const folder = new URL('../../../../shared/pve-ha/captures/', import.meta.url);
+const folder = referenceData('pve-ha/captures/');
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -99,11 +100,7 @@ function sectionsOf(value: unknown, idField: string): Row[] {
 
 describe('recorded logs of the HA daemons', () => {
   // Two captures hold states that were written by hand: nothing ran.
-  const files = existsSync(folder)
-    ? readdirSync(folder)
-        .filter((name) => /^\d.*\.json$/.test(name) && !/^1[89]-/.test(name))
-        .sort()
-    : [];
+  const files = jsonFilesOrSkip(folder).filter((name) => /^\d/.test(name) && !/^1[89]-/.test(name));
   for (const file of files)
     it(`${file} is told again, line by line, and ends with the same records`, () => {
       const frames = JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as Frame[];

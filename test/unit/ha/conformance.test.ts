@@ -1,17 +1,14 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { compareRun } from '../../../src/ha/sim/conformance.ts';
 import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
 
 /** Recorded scenarios lie beside the project on machines that have them; the others have our own below. */
-const folder = new URL('../../../../shared/pve-ha/scenarios/', import.meta.url);
+const folder = referenceData('pve-ha/scenarios/');
 
 describe('recorded scenarios of the HA manager', () => {
-  const files = existsSync(folder)
-    ? readdirSync(folder)
-        .filter((name) => name.endsWith('.json'))
-        .sort()
-    : [];
+  const files = jsonFilesOrSkip(folder);
   for (const file of files)
     it(`${file} goes as recorded, event by event`, () => {
       const text = readFileSync(new URL(file, folder), 'utf8');

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { runScenario } from '../../../src/ha/sim/clusterSim.ts';
 import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { itWith, referenceData } from '../../support/referenceData.ts';
 
 /** Recorded scenarios lie beside the project on machines that have them. */
-const folder = new URL('../../../../shared/pve-ha/scenarios/', import.meta.url);
+const folder = referenceData('pve-ha/scenarios/');
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -137,15 +138,11 @@ const variations: Readonly<Record<string, Variation>> = {
 };
 
 describe('variations of recorded scenarios', () => {
-  const files = existsSync(folder)
-    ? readdirSync(folder)
-        .filter((name) => name.endsWith('.json'))
-        .sort()
-    : [];
   for (const [name, { change, outcome = keep, isIgnored = never, holds = always }] of Object.entries(
     variations,
   ))
-    it(`go alike ${name}`, () => {
+    itWith(folder)(`go alike ${name}`, () => {
+      const files = readdirSync(folder).filter((file) => file.endsWith('.json'));
       let compared = 0;
       for (const file of files) {
         const scenario = JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as Json;
@@ -154,6 +151,6 @@ describe('variations of recorded scenarios', () => {
         const played = runScenario(readScenario(change(scenario))).filter((event) => !isIgnored(event));
         assert.deepEqual(played, outcome(scenario.expect as Json[]), file);
       }
-      assert.ok(compared * 2 >= files.length);
+      assert.ok(compared * 2 > files.length, `${compared} of ${files.length} scenarios were compared`);
     });
 });

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { optionForms } from '../../../../src/aggregator/intent/guest/deviceOptions.ts';
 import { isPublicKey } from '../../../../src/aggregator/intent/guest/publicKey.ts';
 import { makePlan } from '../../../../src/aggregator/intent/plan/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { publicKey } from '../../../support/publicKey.ts';
+import { itWith, referenceData } from '../../../support/referenceData.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
 type Kind = 'qemu' | 'lxc';
@@ -144,67 +145,66 @@ describe('the form of disks, cards and addresses', () => {
       assert.ok(!isPublicKey(line), line);
   });
 
-  const schema = new URL('../../../../../shared/pve-ha/pve-api-9.1.json', import.meta.url);
-  if (existsSync(schema))
-    it('agrees with the published schema on every option that a document may set', () => {
-      const { paths } = JSON.parse(readFileSync(schema, 'utf8')) as {
-        paths: Record<string, { put: { requestBody: { content: Record<string, Body> } } }>;
-      };
-      const differences: string[] = [];
-      let seen = 0;
-      for (const kind of ['qemu', 'lxc'] as const) {
-        const [body] = Object.values(
-          paths[`/nodes/{node}/${kind}/{vmid}/config`]?.put.requestBody.content ?? {},
-        );
-        for (const key of [
-          'scsi0',
-          'virtio0',
-          'sata0',
-          'ide0',
-          'efidisk0',
-          'tpmstate0',
-          'mp0',
-          'rootfs',
-          'net0',
-        ]) {
-          const properties = body?.schema.properties ?? {};
-          const reported = (properties[key] ?? properties[key.replace('0', '[n]')])?.['x-pve-format'];
-          if (reported === undefined) continue;
-          for (const [name, form] of Object.entries(optionForms(kind, key))) {
-            const { type, enum: words, minimum, maximum, 'x-pve-alias': alias } = reported[name] ?? {};
-            // These came after 9.1.
-            if (name === 'ms-cert') continue;
-            seen += 1;
-            const samples: [string, boolean][] = [
-              ...(words ?? []).map((word) => [word, true]),
-              ...(words === undefined ? [] : [['nonsense', false]]),
-              ...(type === 'boolean'
-                ? [
-                    ['1', true],
-                    ['perhaps', false],
-                  ]
-                : []),
-              ...(minimum === undefined
-                ? []
-                : [
-                    [String(minimum), true],
-                    [String(minimum - 1), false],
-                  ]),
-              ...(maximum === undefined
-                ? []
-                : [
-                    [String(maximum), true],
-                    [String(maximum + 1), false],
-                  ]),
-            ] as [string, boolean][];
-            if (reported[name] === undefined) differences.push(`${kind} ${key}: ${name} is unknown`);
-            if (alias !== undefined) continue;
-            for (const [value, isRight] of samples)
-              if (form.takes(value) !== isRight) differences.push(`${kind} ${key}: ${name}=${value}`);
-          }
+  const schema = referenceData('pve-ha/pve-api-9.1.json');
+  itWith(schema)('agrees with the published schema on every option that a document may set', () => {
+    const { paths } = JSON.parse(readFileSync(schema, 'utf8')) as {
+      paths: Record<string, { put: { requestBody: { content: Record<string, Body> } } }>;
+    };
+    const differences: string[] = [];
+    let seen = 0;
+    for (const kind of ['qemu', 'lxc'] as const) {
+      const [body] = Object.values(
+        paths[`/nodes/{node}/${kind}/{vmid}/config`]?.put.requestBody.content ?? {},
+      );
+      for (const key of [
+        'scsi0',
+        'virtio0',
+        'sata0',
+        'ide0',
+        'efidisk0',
+        'tpmstate0',
+        'mp0',
+        'rootfs',
+        'net0',
+      ]) {
+        const properties = body?.schema.properties ?? {};
+        const reported = (properties[key] ?? properties[key.replace('0', '[n]')])?.['x-pve-format'];
+        if (reported === undefined) continue;
+        for (const [name, form] of Object.entries(optionForms(kind, key))) {
+          const { type, enum: words, minimum, maximum, 'x-pve-alias': alias } = reported[name] ?? {};
+          // These came after 9.1.
+          if (name === 'ms-cert') continue;
+          seen += 1;
+          const samples: [string, boolean][] = [
+            ...(words ?? []).map((word) => [word, true]),
+            ...(words === undefined ? [] : [['nonsense', false]]),
+            ...(type === 'boolean'
+              ? [
+                  ['1', true],
+                  ['perhaps', false],
+                ]
+              : []),
+            ...(minimum === undefined
+              ? []
+              : [
+                  [String(minimum), true],
+                  [String(minimum - 1), false],
+                ]),
+            ...(maximum === undefined
+              ? []
+              : [
+                  [String(maximum), true],
+                  [String(maximum + 1), false],
+                ]),
+          ] as [string, boolean][];
+          if (reported[name] === undefined) differences.push(`${kind} ${key}: ${name} is unknown`);
+          if (alias !== undefined) continue;
+          for (const [value, isRight] of samples)
+            if (form.takes(value) !== isRight) differences.push(`${kind} ${key}: ${name}=${value}`);
         }
       }
-      assert.ok(seen > 100, String(seen));
-      assert.deepEqual(differences, []);
-    });
+    }
+    assert.ok(seen > 100, String(seen));
+    assert.deepEqual(differences, []);
+  });
 });

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { kindFacts } from '../../../../src/netbox/kinds.ts';
 import { netboxFields } from '../../../support/netbox/netboxFields.ts';
+import { itWith, referenceData } from '../../../support/referenceData.ts';
 
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -31,26 +32,25 @@ describe('what the stand-in knows of NetBox', () => {
     );
   });
 
-  const file = new URL('../../../../../shared/netbox/openapi-4.7.3.json.gz', import.meta.url);
-  if (existsSync(file))
-    it('agrees with the OpenAPI schema of NetBox', () => {
-      const { paths, components } = JSON.parse(gunzipSync(readFileSync(file)).toString()) as Document;
-      for (const [path, fields] of Object.entries(netboxFields)) {
-        // Only tests make tenants, and the schema at hand leaves them out.
-        if (path === '/tenancy/tenants/') continue;
-        const operation = paths[`/api${path}`]?.post ?? paths[`/api${path}{id}/`]?.patch;
-        const body = operation?.requestBody.content['application/json']?.schema;
-        const name = (body?.oneOf?.[0] ?? body)?.$ref?.split('/').at(-1) ?? '';
-        const schema = components.schemas[name] ?? assert.fail(`${path} has no schema`);
-        for (const [field, facts] of Object.entries(fields)) {
-          const known = schema.properties?.[field] ?? assert.fail(`${path} has no field ${field}`);
-          const place = `${path} ${field}`;
-          assert.equal(schema.required?.includes(field) === true, facts.isRequired === true, place);
-          if (facts.maxLength !== undefined)
-            assert.equal(known.maxLength ?? known.oneOf?.[0]?.maxLength, facts.maxLength, place);
-          for (const choice of facts.choices ?? [])
-            assert.ok(known.enum?.includes(choice), `${place} ${choice}`);
-        }
+  const file = referenceData('netbox/openapi-4.7.3.json.gz');
+  itWith(file)('agrees with the OpenAPI schema of NetBox', () => {
+    const { paths, components } = JSON.parse(gunzipSync(readFileSync(file)).toString()) as Document;
+    for (const [path, fields] of Object.entries(netboxFields)) {
+      // Only tests make tenants, and the schema at hand leaves them out.
+      if (path === '/tenancy/tenants/') continue;
+      const operation = paths[`/api${path}`]?.post ?? paths[`/api${path}{id}/`]?.patch;
+      const body = operation?.requestBody.content['application/json']?.schema;
+      const name = (body?.oneOf?.[0] ?? body)?.$ref?.split('/').at(-1) ?? '';
+      const schema = components.schemas[name] ?? assert.fail(`${path} has no schema`);
+      for (const [field, facts] of Object.entries(fields)) {
+        const known = schema.properties?.[field] ?? assert.fail(`${path} has no field ${field}`);
+        const place = `${path} ${field}`;
+        assert.equal(schema.required?.includes(field) === true, facts.isRequired === true, place);
+        if (facts.maxLength !== undefined)
+          assert.equal(known.maxLength ?? known.oneOf?.[0]?.maxLength, facts.maxLength, place);
+        for (const choice of facts.choices ?? [])
+          assert.ok(known.enum?.includes(choice), `${place} ${choice}`);
       }
-    });
+    }
+  });
 });
