@@ -13,6 +13,7 @@ import { measureFleetSize } from './fleetSizeBench.ts';
 import { measureForesight } from './foresightBench.ts';
 import { measureHaEngine } from './haBench.ts';
 import { measureIntent } from './intentBench.ts';
+import { measureLimits } from './limitsBench.ts';
 import { measureNetBox } from './netboxBench.ts';
 import { measureOperate } from './operateBench.ts';
 import { measurePage } from './pageBench.ts';
@@ -25,6 +26,7 @@ const measures = {
   connections: measureConnections,
   intent: measureIntent,
   operate: measureOperate,
+  limits: measureLimits,
   netbox: measureNetBox,
   ha: measureHaEngine,
   foresight: measureForesight,

@@ -1,11 +1,22 @@
 import { plainText } from '../../base/text.ts';
+import { defaultLimits, defaultMaxEntries, type SizeLimits, tooManyText } from '../../contract/sizeLimits.ts';
 
 /** Objects and lists inside each other; what we take is a few levels deep, and others' programs recurse. */
 const maxDepth = 100;
 
+/** Totals for one text, which bound the memory of parsing it. A plan of 1,000 guests with 32 disks and 32 cards each fits. */
+const maxContainers = 100_000;
+const maxEntries = 300_000;
+
+/** Validation reports each unknown field. With more than this many, the request is refused at once instead. */
+const maxUnknownFields = 1_000;
+
+/** Field names are quoted in refusals. */
+const maxKeyLength = 255;
+
 /** Why a text is no JSON that is taken here. Never quotes a value. */
 export class JsonError extends Error {
-  readonly code: 'json_invalid' | 'json_too_deep' | 'json_duplicate_key';
+  readonly code: 'json_invalid' | 'json_too_deep' | 'json_duplicate_key' | 'too_big' | 'unrecognized_keys';
   /** Keys and indexes that lead to the fault. */
   readonly path: readonly (string | number)[];
 
@@ -23,16 +34,17 @@ interface Level {
   at: string | number;
   /** Whether the next text is a key. */
   isKeyNext: boolean;
+  readonly limits: SizeLimits;
 }
 
 /**
- * `JSON.parse` for texts from outside: refuses deep nesting, and a key that an object has twice, of which another reader
- * would take the other value. One pass before parsing, so that neither costs more than the text is long.
+ * `JSON.parse` for texts from outside: refuses deep nesting, oversized lists and objects, and a key that an object has twice, of which another reader
+ * would take the other value. One pass before parsing, so that no refusal costs more than the text is long.
  *
  * @throws JsonError
  */
-export function readJson(text: string): unknown {
-  check(text);
+export function readJson(text: string, limits: SizeLimits = defaultLimits): unknown {
+  check(text, limits);
   try {
     return JSON.parse(text);
   } catch {
@@ -42,8 +54,17 @@ export function readJson(text: string): unknown {
 }
 
 /** Looks at brackets and keys only; what is not JSON at all is the parser's to refuse. */
-function check(text: string): void {
+function check(text: string, limits: SizeLimits): void {
   const levels: Level[] = [];
+  const tooBig = (message: string): JsonError =>
+    new JsonError(
+      'too_big',
+      message,
+      levels.slice(0, -1).map((one) => one.at),
+    );
+  let containers = 0;
+  let entries = 0;
+  let unknownFields = 0;
   for (let at = 0; at < text.length; at += 1) {
     const level = levels.at(-1);
     switch (text[at]) {
@@ -51,6 +72,9 @@ function check(text: string): void {
         const end = endOfText(text, at);
         if (level?.isKeyNext === true && level.keys !== null) {
           const key = keyOf(text.slice(at, end + 1));
+          if (key.length > maxKeyLength)
+            throw tooBig(`Too big: expected field names of at most ${maxKeyLength} characters`);
+          if (level.keys.size >= defaultMaxEntries) throw tooBig(tooManyText('fields', defaultMaxEntries));
           level.at = key;
           level.isKeyNext = false;
           if (level.keys.has(key))
@@ -60,26 +84,49 @@ function check(text: string): void {
               levels.map((one) => one.at),
             );
           level.keys.add(key);
+          if (level.limits.refuses(key)) unknownFields += 1;
+          if (unknownFields > maxUnknownFields)
+            throw new JsonError(
+              'unrecognized_keys',
+              `unknown field, after ${maxUnknownFields} others`,
+              levels.map((one) => one.at),
+            );
         }
         at = end;
         break;
       }
       case '{':
-        levels.push({ keys: new Set(), at: '', isKeyNext: true });
+      case '[': {
+        const isList = text[at] === '[';
+        const inner = level?.limits.of(level.at) ?? limits;
+        levels.push({
+          keys: isList ? null : new Set(),
+          at: isList ? 0 : '',
+          isKeyNext: !isList,
+          limits: inner,
+        });
+        containers += 1;
         break;
-      case '[':
-        levels.push({ keys: null, at: 0, isKeyNext: false });
-        break;
+      }
       case '}':
       case ']':
         levels.pop();
         break;
       case ',':
         if (level === undefined) break;
-        if (typeof level.at === 'number') level.at += 1;
-        else level.isKeyNext = true;
+        entries += 1;
+        if (typeof level.at === 'string') level.isKeyNext = true;
+        else {
+          level.at += 1;
+          if (level.at >= level.limits.maxItems) throw tooBig(tooManyText('items', level.limits.maxItems));
+        }
         break;
     }
+    if (containers > maxContainers || entries > maxEntries)
+      throw new JsonError(
+        'too_big',
+        `Too big: expected at most ${maxEntries} values and ${maxContainers} objects and lists in total. Split the request`,
+      );
     if (levels.length > maxDepth)
       throw new JsonError('json_too_deep', `more than ${maxDepth} objects and lists inside each other`);
   }

@@ -6,6 +6,10 @@ export type ErrorBody =
   | { readonly reason: string; readonly detail: string; readonly [extra: string]: unknown }
   | { readonly message: string; readonly detail: unknown; readonly python_exception: null };
 
+/** A refusal can quote the request, so its size is limited: characters of a text, and entries of a list. */
+const maxTextLength = 2_000;
+const maxFindings = 50;
+
 /** An answer other than 200 that a handler or hook decided on. Its texts are written for the client to read. */
 export class ReplyError extends Error {
   readonly status: number;
@@ -15,7 +19,7 @@ export class ReplyError extends Error {
   private constructor(status: number, body: ErrorBody, headers: Readonly<Record<string, string>>) {
     super(`reply ${status}`);
     this.status = status;
-    this.body = body;
+    this.body = { ...body, detail: bounded(body.detail) } as ErrorBody;
     this.headers = headers;
   }
 
@@ -43,6 +47,20 @@ export class ReplyError extends Error {
   ): ReplyError {
     return new ReplyError(status, { message, detail, python_exception: null }, headers);
   }
+}
+
+function bounded(detail: unknown): unknown {
+  if (typeof detail === 'string')
+    return detail.length <= maxTextLength
+      ? detail
+      : `${detail.slice(0, maxTextLength / 2)}…${detail.slice(-maxTextLength / 2)}`;
+  if (!Array.isArray(detail) || detail.length <= maxFindings) return detail;
+  const more = {
+    type: 'too_many_errors',
+    loc: [],
+    msg: `${detail.length - maxFindings} more errors are not listed`,
+  };
+  return [...detail.slice(0, maxFindings), more];
 }
 
 /** 403 of a key that is valid and may not do this. */

@@ -3,6 +3,7 @@ import type { z } from 'zod';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Route, SelectorQuery } from '../../contract/routes.ts';
+import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import type { ClusterList, ClusterReader } from '../collector.ts';
 import { isPluginKey } from './access/apiKeys.ts';
 import { askClusters, type ClusterAnswer, failureOf } from './askClusters.ts';
@@ -182,7 +183,10 @@ function readBody(schema: z.ZodType | undefined, request: FastifyRequest): unkno
   const bytes = request.body;
   let value: unknown;
   try {
-    value = Buffer.isBuffer(bytes) && bytes.length > 0 ? readJson(bytes.toString('utf8')) : undefined;
+    value =
+      Buffer.isBuffer(bytes) && bytes.length > 0
+        ? readJson(bytes.toString('utf8'), sizeLimitsOf(schema))
+        : undefined;
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
     throw ReplyError.detail(422, [{ type: error.code, loc: ['body', ...error.path], msg: error.message }]);

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { plainLine } from '../plainLine.ts';
+import { parseWithinLimits } from '../sizeLimits.ts';
 import { type GuestKind, type GuestPayload, guestPayloadSchema } from './guestPayload.ts';
 
 export const intentOps = ['create', 'update', 'delete'] as const;
@@ -100,7 +101,7 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
         path: `payload.${contradicted}`,
       },
     };
-  const parsed = guestPayloadSchema.safeParse(merged);
+  const parsed = parseWithinLimits(guestPayloadSchema, merged);
   if (parsed.success) {
     const { node = '' } = parsed.data;
     if (node === '' && diff.op === 'create')

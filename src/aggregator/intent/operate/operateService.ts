@@ -6,6 +6,7 @@ import type { GuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
 import type { OperateStep, StepCheck } from '../../../contract/operate/operateRoutes.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import { isVerb, verbOptionsSchema } from '../../../contract/operate/verbs.ts';
+import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
@@ -241,7 +242,7 @@ function storedStep({ op, vmid, node, name, options_json: options }: RunItemReco
 }
 
 function readStep(step: OperateStep): ReadStep {
-  const parsed = verbOptionsSchema(step.verb).safeParse(step.options ?? {});
+  const parsed = parseWithinLimits(verbOptionsSchema(step.verb), step.options ?? {});
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
     throw new IntentRefusal(

@@ -1,0 +1,94 @@
+import * as z from 'zod';
+
+type JsonSchema = z.core.JSONSchema.JSONSchema;
+
+/** Items of a list whose schema sets no maximum, and fields of any object. */
+export const defaultMaxEntries = 1_000;
+
+/** The maximum lengths of a value and of the values inside it, as a schema declares them. */
+export class SizeLimits {
+  /** Maximum number of items, if the value is a list. */
+  readonly maxItems: number;
+  readonly #fields = new Map<string, SizeLimits>();
+  readonly #others: SizeLimits | null;
+  readonly #isStrict: boolean;
+
+  /** @param schemas the alternatives that the value may match. The most generous limit applies. */
+  constructor(schemas: readonly unknown[]) {
+    const forms = schemas.flatMap(alternativesOf);
+    const lists = forms.filter(({ type }) => type === 'array');
+    this.maxItems =
+      lists.length === 0
+        ? defaultMaxEntries
+        : Math.max(...lists.map(({ maxItems }) => maxItems ?? defaultMaxEntries));
+    for (const name of new Set(forms.flatMap(({ properties = {} }) => Object.keys(properties))))
+      this.#fields.set(name, new SizeLimits(forms.map(({ properties }) => properties?.[name])));
+    const objects = forms.filter(({ type }) => type === 'object');
+    this.#isStrict = objects.length > 0 && objects.every((form) => form.additionalProperties === false);
+    const others = forms.flatMap((form) => alternativesOf(form.items ?? form.additionalProperties));
+    this.#others = others.length === 0 ? null : new SizeLimits(others);
+  }
+
+  /** Returns whether the schema will refuse a field of this name. */
+  refuses(field: string): boolean {
+    return this.#isStrict && !this.#fields.has(field);
+  }
+
+  /** Returns the limits of a field or an item. */
+  of(key: string | number): SizeLimits {
+    return (typeof key === 'string' ? this.#fields.get(key) : undefined) ?? this.#others ?? defaultLimits;
+  }
+}
+
+/** The limits of a value that no schema describes. */
+export const defaultLimits: SizeLimits = new SizeLimits([]);
+
+const cache = new WeakMap<z.ZodType, SizeLimits>();
+
+/** Returns the limits that a schema declares with `.max()` on its lists. */
+export function sizeLimitsOf(schema: z.ZodType): SizeLimits {
+  const limits =
+    cache.get(schema) ?? new SizeLimits([z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' })]);
+  cache.set(schema, limits);
+  return limits;
+}
+
+/** The message for a list or an object that exceeds its limit. */
+export function tooManyText(what: 'items' | 'fields', maximum: number): string {
+  return `Too big: expected at most ${maximum} ${what}`;
+}
+
+/** Like `safeParse`, but refuses an oversized list by its length. Zod alone would validate every item first. */
+export function parseWithinLimits<T>(schema: z.ZodType<T>, value: unknown): z.ZodSafeParseResult<T> {
+  const issue = oversizedList(value, sizeLimitsOf(schema), []);
+  if (issue === null) return schema.safeParse(value);
+  return { success: false, error: new z.ZodError([issue]) as z.ZodError<T> };
+}
+
+function oversizedList(
+  value: unknown,
+  limits: SizeLimits,
+  path: readonly (string | number)[],
+): z.core.$ZodIssueTooBig | null {
+  if (typeof value !== 'object' || value === null) return null;
+  const { maxItems: maximum } = limits;
+  if (Array.isArray(value) && value.length > maximum)
+    return {
+      code: 'too_big',
+      origin: 'array',
+      maximum,
+      path: [...path],
+      message: tooManyText('items', maximum),
+    };
+  for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
+    const issue = typeof inner === 'object' ? oversizedList(inner, limits.of(key), [...path, key]) : null;
+    if (issue !== null) return issue;
+  }
+  return null;
+}
+
+function alternativesOf(schema: unknown): JsonSchema[] {
+  if (typeof schema !== 'object' || schema === null) return [];
+  const { anyOf = [], oneOf = [], allOf = [] } = schema as JsonSchema;
+  return [schema as JsonSchema, ...[...anyOf, ...oneOf, ...allOf].flatMap(alternativesOf)];
+}
