@@ -231,6 +231,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registerAuditRoutes(registrar, store.audit);
     acknowledgements = registerAcknowledgementRoutes(registrar, {
       kept: store.acknowledgements,
+      journal: store.audit,
       collector,
       clock,
       logger,

@@ -87,4 +87,16 @@ describe('an alarm that one of a shift has acknowledged', function () {
       await service.stop();
     }
   });
+
+  it('names only guests that exist, each once', async () => {
+    const service = await startIntentService();
+    try {
+      await service.ask('mira', 'POST', '/fleet/refresh');
+      const sent = { alarm: 'nodeLost node:lab/pve3', guests: [104, 104, 777_777] };
+      const { body } = await service.ask('mira', 'POST', '/fleet/clusters/lab/acknowledgements', sent);
+      assert.deepEqual(body.guests, [104]);
+    } finally {
+      await service.stop();
+    }
+  });
 });

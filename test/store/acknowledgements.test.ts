@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { acknowledgementLimits } from '../../src/aggregator/serve/acknowledgementLimits.ts';
 import { describeOnEngines } from './support/engines.ts';
 import { miraKey, startWriteServer, tomKey, viewerKey, type WriteServer } from './support/writeServer.ts';
 
@@ -64,6 +65,36 @@ describeOnEngines('who acknowledged an alarm', (stores) => {
       await kept?.save('edge', { ...old, alarm: `${more}`, atMs: old.atMs + more });
     await kept?.forgetBefore(stores.clock.now());
     assert.equal((await kept?.list(0))?.get('lab')?.length, 1);
+  });
+
+  it('is journaled once when it is made and once when it ends', async () => {
+    const { atMs } = (await ask(viewerKey, 'POST', place, { alarm, guests: [] })).body;
+    for (const key of [tomKey, miraKey]) await ask(key, 'POST', `${place}/end`, { alarm, atMs });
+    const entries = (await ask(viewerKey, 'GET', '/audit')).body.entries as Record<string, unknown>[];
+    assert.deepEqual(
+      entries.map(({ action, actor, target, result }) => [action, actor, target, result]),
+      [
+        ['alarm_acknowledgement_end', 'tom', alarm, 'succeeded'],
+        ['alarm_acknowledge', 'vera', alarm, 'succeeded'],
+      ],
+    );
+  });
+
+  it('is limited per cluster, also where an earlier release stored more', async () => {
+    const { acknowledgements: kept, clock } = servers[0]?.opened.writeSide?.store ?? assert.fail();
+    for (let index = 0; index <= acknowledgementLimits.alarms; index += 1)
+      await kept.save('lab', { alarm: `${index}`, by: 'vera', atMs: clock.now(), guests: [] });
+    const { status, body } = await ask(viewerKey, 'POST', place, { alarm, guests: [] });
+    assert.deepEqual([status, body.reason], [409, 'too_many_acknowledgements']);
+    assert.equal((await seen())[0]?.length, acknowledgementLimits.alarms);
+  });
+
+  it('is limited in its guests while the cluster cannot be read', async () => {
+    const guests = Array.from({ length: 10_000 }, (_, index) => 100 + index);
+    const statuses = [];
+    for (const name of ['a', 'b', 'c', 'a'])
+      statuses.push((await ask(viewerKey, 'POST', place, { alarm: name, guests })).status);
+    assert.deepEqual(statuses, [200, 200, 409, 200]);
   });
 
   it('is refused for a cluster that is not there, without a key, and with a name of its own', async () => {

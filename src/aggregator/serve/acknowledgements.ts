@@ -2,14 +2,17 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
+import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { AcknowledgementRepository } from '../store/acknowledgementRepository.ts';
-import { identityOf } from './identityRoutes.ts';
-import { unknownCluster } from './replyError.ts';
+import { acknowledgementLimits, withinLimits } from './acknowledgementLimits.ts';
+import { changerOf } from './identityRoutes.ts';
+import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 export interface AcknowledgementsOptions {
   readonly kept: AcknowledgementRepository;
+  readonly journal: Pick<AuditJournal, 'begin' | 'complete'>;
   readonly collector: FleetCollector;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -21,16 +24,21 @@ const renewEveryMs = 5_000;
 /** A month later nobody remembers why an alarm was to be quiet, milliseconds. */
 const keptForMs = 30 * 24 * 3_600_000;
 
+/** Maximum age of the guest list that an acknowledgement is checked against, and how long to wait for it, milliseconds. */
+const guestsMaxAgeMs = 60_000;
+const guestsWaitMs = 2_000;
+
 /** Takes acknowledgements of alarms, and puts them into the picture that every console gets. Ends with what it returns. */
 export function registerAcknowledgementRoutes(
   registrar: RouteRegistrar,
-  { kept, collector, clock, logger }: AcknowledgementsOptions,
+  { kept, journal, collector, clock, logger }: AcknowledgementsOptions,
 ): Disposable {
   let renewedMs = Number.NEGATIVE_INFINITY;
   let last: Promise<void> = Promise.resolve();
   const show = async (): Promise<void> => {
     const byCluster = await kept.list(clock.now() - keptForMs);
-    for (const { key } of collector.readers) collector.setAcknowledgements(key, byCluster.get(key) ?? []);
+    for (const { key } of collector.readers)
+      collector.setAcknowledgements(key, withinLimits(byCluster.get(key) ?? []));
   };
   /** One after the other, so that an older list never replaces a newer one. */
   const renew = (): Promise<void> => {
@@ -45,24 +53,74 @@ export function registerAcknowledgementRoutes(
   const requireCluster = (key: string): void => {
     if (!collector.readers.some((reader) => reader.key === key)) throw unknownCluster();
   };
+  /** Drops unknown guests instead of refusing them, because a guest may have been removed since the alarm was shown. */
+  const existingGuests = async (cluster: string, vmids: readonly number[]): Promise<number[]> => {
+    if (vmids.length > 0) await collector.ensureFresh(guestsMaxAgeMs, guestsWaitMs, cluster);
+    const records = collector.records(cluster);
+    const known = new Set(records?.guests.map(({ vmid }) => vmid));
+    // A cluster that was never read has no lists to check against.
+    const isRead = (records?.nodes.length ?? 0) > 0;
+    return [...new Set(vmids)].filter((vmid) => !isRead || known.has(vmid));
+  };
 
   registrar.route(acknowledgementRoutes.acknowledge, async ({ params: { cluster }, body }, request) => {
     requireCluster(cluster);
-    const acknowledgement = { ...body, by: identityOf(request).actor, atMs: clock.now() };
+    const by = changerOf(request);
+    const { alarm } = body;
+    const guests = await existingGuests(cluster, body.guests);
+    const acknowledgement = { alarm, guests, by: by.actor, atMs: clock.now() };
+    const current = (await kept.list(clock.now() - keptForMs)).get(cluster) ?? [];
+    const all = [...current.filter((one) => one.alarm !== alarm), acknowledgement];
+    if (withinLimits(all).length < all.length) throw tooMany(cluster);
+    const details = { guests: guests.length };
+    const entry = await journal.begin({
+      ...by,
+      action: 'alarm_acknowledge',
+      cluster,
+      target: alarm,
+      details,
+    });
     await kept.forgetBefore(clock.now() - keptForMs);
     await kept.save(cluster, acknowledgement);
+    await journal.complete(entry, { result: 'succeeded' });
     await renew();
     return acknowledgement;
   });
 
-  registrar.route(acknowledgementRoutes.endAcknowledgement, async ({ params: { cluster }, body }) => {
-    requireCluster(cluster);
-    const ended = await kept.end(cluster, body.alarm, body.atMs);
-    if (ended) await renew();
-    return { ended };
-  });
+  registrar.route(
+    acknowledgementRoutes.endAcknowledgement,
+    async ({ params: { cluster }, body }, request) => {
+      requireCluster(cluster);
+      const { alarm, atMs } = body;
+      // Every console reports the end of an alarm, and only the first report is worth a journal entry.
+      const found = (await kept.list(atMs))
+        .get(cluster)
+        ?.find((one) => one.alarm === alarm && one.atMs === atMs);
+      if (found === undefined) return { ended: false };
+      const entry = await journal.begin({
+        ...changerOf(request),
+        action: 'alarm_acknowledgement_end',
+        cluster,
+        target: alarm,
+        details: { acknowledged_by: found.by },
+      });
+      const ended = await kept.end(cluster, alarm, atMs);
+      await journal.complete(entry, { result: ended ? 'succeeded' : 'skipped' });
+      if (ended) await renew();
+      return { ended };
+    },
+  );
 
   renewIfDue();
   // While clusters are read, their records change all the time; while nobody looks, nothing is read here either.
   return collector.onDidChange(renewIfDue);
+}
+
+function tooMany(cluster: string): ReplyError {
+  const { alarms, guests } = acknowledgementLimits;
+  return ReplyError.refusal(
+    409,
+    'too_many_acknowledgements',
+    `The alarm was not acknowledged, because ${cluster} has reached the limit of ${alarms} acknowledged alarms or ${guests} guests in them. An acknowledgement is removed when its alarm ends, or after 30 days.`,
+  );
 }
