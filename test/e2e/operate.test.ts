@@ -225,7 +225,10 @@ describe('everyday jobs from the row where the trouble shows', function () {
 
   it('puts a node into maintenance, and watches it drain', async () => {
     await menu('pve1', 'Enter Maintenance in Terminal…');
-    await terminalText(workbench, /ssh root@pve1 ha-manager crm-command node-maintenance enable pve1/);
+    await terminalText(
+      workbench,
+      /ssh root@192\.0\.2\.11 ha-manager crm-command node-maintenance enable pve1/,
+    );
     // Enter would send it to a real node: the shell is played here.
     steps += 1;
     const maintain = (isOn: boolean) =>

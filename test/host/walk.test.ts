@@ -101,8 +101,9 @@ describe('a day of an operator', function () {
   /** Presses Enter in the node's shell that the console opened, which is played here. */
   const shell = async (name: string): Promise<void> => {
     const [text = ''] = await typedInTerminals(() => command(name, node));
-    const [, host, word] =
-      /^ssh root@(\S+) ha-manager crm-command node-maintenance (enable|disable) \1$/.exec(text) ?? [];
+    const [, word, host] =
+      /^ssh root@192\.0\.2\.\d+ ha-manager crm-command node-maintenance (enable|disable) (\S+)$/.exec(text) ??
+      [];
     assert.ok(host, text);
     await admin(`/nodes/${host}/maintenance`, { enabled: word === 'enable' });
   };

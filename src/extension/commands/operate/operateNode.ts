@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { intentSentence } from '../../../console/intent/intentErrors.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
+import type { FleetModel } from '../../../console/model/fleetModel.ts';
 import {
   drainLines,
   drainSteps,
@@ -22,6 +23,7 @@ import { pickBySearch } from '../searchPick.ts';
 import { accessCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
 import { requirePossible } from './requirePossible.ts';
+import { openSshTerminal } from './sshTerminal.ts';
 
 /** Guests that are moved at a time: more would share the same network. */
 export const movesAtOnce = 2;
@@ -110,7 +112,7 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
     ...(drainSteps(plan).length + undecided.length === 0 ? [] : [drain]),
     ...(plan.steps.some(({ verb }) => verb === 'maintenance') ? [terminal] : []),
   );
-  if (choice === terminal) openMaintenanceTerminal(node, true);
+  if (choice === terminal) openMaintenanceTerminal(views.services.model, chosen.clusterId, node, true);
   if (choice !== drain) return;
   const down = undecided.length === 0 ? [] : await chooseDown(node, undecided);
   if (down === undefined) return;
@@ -194,15 +196,16 @@ export async function maintainNode(
   const called = model.node(knownRecordId(model, argument) ?? '');
   const id = called?.id ?? (await pickBySearch(model, 'is:node', 'Which node?'))?.id;
   const node = called ?? (id === undefined ? undefined : model.node(id));
-  if (node !== undefined) openMaintenanceTerminal(node.name, isOn);
+  if (node !== undefined) openMaintenanceTerminal(model, model.clusterIdOf(node.id), node.name, isOn);
 }
 
-/** An SSH terminal with the command typed and not sent: whoever looks at it sends it. */
-function openMaintenanceTerminal(node: string, isOn: boolean): void {
-  const terminal = vscode.window.createTerminal({ name: `${node}: maintenance` });
-  terminal.show();
-  terminal.sendText(
-    `ssh root@${node} ha-manager crm-command node-maintenance ${isOn ? 'enable' : 'disable'} ${node}`,
-    false,
-  );
+/** Opens a terminal with the command that puts a node into HA maintenance or takes it out. */
+function openMaintenanceTerminal(
+  model: FleetModel,
+  clusterId: string | undefined,
+  node: string,
+  isOn: boolean,
+): void {
+  const words = ['ha-manager', 'crm-command', 'node-maintenance', isOn ? 'enable' : 'disable', node];
+  openSshTerminal(model, { clusterId, node, purpose: 'maintenance', words });
 }

@@ -1,10 +1,10 @@
-import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
 import { lockReason } from '../../../console/operate/lockReason.ts';
 import { askModal } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { openSshTerminal } from './sshTerminal.ts';
 
 /**
  * Says why a guest is locked, and offers the command that unlocks it. Proxmox lets only root do so, with a password and for
@@ -23,7 +23,10 @@ export async function unlockGuest({ model }: Services, guestId: string): Promise
     button,
   );
   if (chosen !== button) return;
-  const terminal = vscode.window.createTerminal({ name: `${node}: unlock ${vmid}` });
-  terminal.show();
-  terminal.sendText(`ssh root@${node} ${kind === 'lxc' ? 'pct' : 'qm'} unlock ${vmid}`, false);
+  openSshTerminal(model, {
+    clusterId: model.clusterIdOf(guestId),
+    node,
+    purpose: `unlock ${vmid}`,
+    words: [kind === 'lxc' ? 'pct' : 'qm', 'unlock', String(vmid)],
+  });
 }

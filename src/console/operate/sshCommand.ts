@@ -1,0 +1,21 @@
+import * as z from 'zod';
+
+/** A node as its cluster reports it. A compromised cluster can report anything, so no value is trusted. */
+export interface SshTarget {
+  readonly name: string;
+  readonly ip: string | null;
+}
+
+const hostName = /^(?=.{1,253}$)[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\d-]*[a-z\d])?)*$/i;
+
+/**
+ * Returns the `ssh` command line that runs a command on a node, or `null` if a value is not safe to type into a shell.
+ * It uses the node's address where there is one, because a node's bare name rarely resolves on a workstation.
+ *
+ * @param words the command and its arguments. Each must have the form of a host name, which no shell interprets.
+ */
+export function sshCommand({ name, ip }: SshTarget, words: readonly string[]): string | null {
+  if (![name, ...words].every((word) => hostName.test(word))) return null;
+  const isAddress = ip !== null && (z.regexes.ipv4.test(ip) || z.regexes.ipv6.test(ip));
+  return `ssh root@${isAddress ? ip : name} ${words.join(' ')}`;
+}
