@@ -35,6 +35,13 @@ export interface PveConsoles {
   openConsole(wish: ConsoleWish): Promise<PveConsole>;
 }
 
+/** A terminal closed the connection instead of accepting an API token's ticket, as older versions of Proxmox do. */
+export class TokenTerminalClosed extends HttpFailure {
+  constructor(endpoint: string) {
+    super('nodeUnreachable', endpoint, 'the terminal did not accept the login');
+  }
+}
+
 const offerSchema = z.object({
   port: z.union([z.string(), z.number()]).transform(String),
   ticket: z.string().min(1),
@@ -92,7 +99,7 @@ export async function joinConsole(
     const said = await messages.first(greeting.length);
     if (said?.toString('latin1') !== greeting) {
       socket.terminate();
-      throw closed(host.endpoint, null);
+      throw user.includes('!') ? new TokenTerminalClosed(host.endpoint) : closed(host.endpoint, null);
     }
   }
   socket.pause();

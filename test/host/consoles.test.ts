@@ -89,6 +89,9 @@ describe('consoles in a real extension host', () => {
   });
 
   it('open the shell of a node', async () => {
+    // The cluster plays Proxmox VE 8, which opens no node shell for a token.
+    const { world } = simulated.simulator.world.cluster('lab');
+    Object.assign(world, { release: { ...world.release, tokenTerminals: ['node', 'guest'] } });
     await open('node:consoles.lab/pve2');
     const terminal = await eventually('the terminal', () => vscode.window.activeTerminal);
     assert.match(terminal.name, /^pve2 · lab$/);

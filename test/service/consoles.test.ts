@@ -24,7 +24,7 @@ describe('consoles of guests and nodes', () => {
   const logger: Logger = { trace: log, debug: log, info: log, warn: log, error: log };
   let service: IntentService;
   before(async () => {
-    service = await startIntentService({ logger });
+    service = await startIntentService({ logger, clusters: ['lab', 'edge'] });
   });
   after(() => service.stop());
 
@@ -64,7 +64,7 @@ describe('consoles of guests and nodes', () => {
   it('opens none while writing is switched off', async () => {
     const { status, body } = await open({ vmid: container });
     assert.deepEqual([status, body.reason], [403, 'writes_disabled']);
-    await switchOn(service);
+    await switchOn(service, ['lab', 'edge']);
   });
 
   it('opens the terminal of a container, journals that twice and nothing that was typed', async () => {
@@ -121,10 +121,25 @@ describe('consoles of guests and nodes', () => {
   });
 
   it('opens the shell of a node, also of one that is not asked itself', async () => {
-    const { answer, reader } = await enter({ node: 'pve3' });
-    assert.equal(answer.body.node, 'pve3');
-    await reader.until('pve3 login: ');
+    const node = [...service.simulator.world.cluster('edge').world.nodes.keys()].at(-1);
+    const { answer, reader } = await enter({ cluster: 'edge', node });
+    assert.equal(answer.body.node, node);
+    await reader.until(`${node} login: `);
     reader.socket.close();
+  });
+
+  it('names the version that a node shell needs when Proxmox VE 8 refuses the token', async () => {
+    const { status, body } = await open({ node: 'pve3' });
+    assert.deepEqual([status, body.reason], [403, 'token_not_allowed']);
+    assert.match(String(body.detail), /pve-manager 9\.0\.13.*password/);
+  });
+
+  it('names the version that a container terminal needs when Proxmox VE 9.1.1 closes it', async () => {
+    const guests = [...service.simulator.world.cluster('edge').world.guests.values()];
+    const { vmid } = guests.find((one) => one.type === 'lxc' && one.startedAtMs !== null) ?? assert.fail();
+    const { status, body } = await open({ cluster: 'edge', vmid });
+    assert.deepEqual([status, body.reason], [502, 'console_failed']);
+    assert.match(String(body.detail), /pve-container 6\.1\.3.*password/);
   });
 
   it('says why there is no console', async () => {

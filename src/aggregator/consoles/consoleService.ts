@@ -14,6 +14,7 @@ import type { IntentCluster } from '../intent/intentCluster.ts';
 import { IntentRefusal } from '../intent/intentRefusal.ts';
 import type { IntentService } from '../intent/intentService.ts';
 import { requireWrites, writeBlocker } from '../intent/intentSettings.ts';
+import { consoleRefusal } from './consoleRefusal.ts';
 import { relay } from './consoleRelay.ts';
 import { type ConsoleTarget, findTarget } from './consoleTarget.ts';
 
@@ -195,7 +196,7 @@ export class ConsoleService {
       if (consoles === undefined)
         throw new IntentRefusal(404, 'endpoint_not_found', `${cluster.key} was removed from this server.`);
       console = await consoles.openConsole(target.wish).catch((error: unknown) => {
-        throw error instanceof HttpFailure ? refusedConsole(cluster.key, target, error) : error;
+        throw error instanceof HttpFailure ? consoleRefusal(cluster.key, target, error) : error;
       });
     } catch (error) {
       const message = error instanceof IntentRefusal ? error.detail : 'It could not be opened.';
@@ -290,22 +291,4 @@ async function readable<T>(cluster: IntentCluster, reading: Promise<T>): Promise
       `${cluster.key} cannot be read: ${error.message}. No console was opened. Try again when it answers.`,
     );
   }
-}
-
-/** Why Proxmox opened no console, with the next step. */
-function refusedConsole(key: string, { target, node }: ConsoleTarget, failure: HttpFailure): IntentRefusal {
-  const said = `${key}: Proxmox opened no console of ${target} on ${node}: ${failure.message}.`;
-  if (/look like a valid user name|not available with API token/i.test(failure.message))
-    return new IntentRefusal(
-      403,
-      'token_not_allowed',
-      `${said} It opens this one for users with a password only, not for API tokens. Open it in Proxmox's own interface.`,
-    );
-  if (failure.code === 'forbidden')
-    return new IntentRefusal(
-      403,
-      'proxmox_permission_missing',
-      `${said} Give the token of this cluster VM.Console on guests and Sys.Console on nodes.`,
-    );
-  return new IntentRefusal(502, 'console_failed', `${said} Try again.`);
 }

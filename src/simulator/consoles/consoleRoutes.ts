@@ -47,7 +47,10 @@ export const consoleRoutes: readonly WriteRoute[] = [
     template: '/nodes/{node}/termproxy',
     privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Console'] }],
     rules: shellRules,
-    handle: (context) => open(context, 'terminal', `/nodes/${pathNode(context).name}`, 'vncshell', ''),
+    handle(context) {
+      if (!context.view.cluster.release.tokenTerminals.includes('node')) refuseToken(context.user);
+      return open(context, 'terminal', `/nodes/${pathNode(context).name}`, 'vncshell', '');
+    },
   },
   ...['vncshell', 'spiceshell'].map(
     (shell): WriteRoute => ({
@@ -57,13 +60,16 @@ export const consoleRoutes: readonly WriteRoute[] = [
       privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Console'] }],
       rules: { ...shellRules, ...pictureRules },
       handle({ user }) {
-        if (user.includes('!'))
-          throw new PveError(500, `value '${user}' does not look like a valid user name\n`);
+        refuseToken(user);
         throw new PveError(501, `The simulator has no ${shell}\n`);
       },
     }),
   ),
 ];
+
+function refuseToken(user: string): void {
+  if (user.includes('!')) throw new PveError(500, `value '${user}' does not look like a valid user name\n`);
+}
 
 function openGuest(context: WriteContext, kind: ConsoleKind): unknown {
   const guest = pathGuest(context);

@@ -122,10 +122,13 @@ export class ConsoleSockets {
   }
 
   #terminal(session: Session): { read(bytes: Buffer): boolean } {
-    const { ticket, socket } = session;
+    const { ticket, socket, guest } = session;
+    // Older terminal processes check the ticket as a user's password, which fails for a token.
+    const acceptsTokens =
+      guest === null || this.#options.cluster.world.release.tokenTerminals.includes('guest');
     const write = (output: string): void => socket.send(Buffer.from(output));
     return new TermproxyReader(
-      (line) => line === `${ticket.user}:${ticket.ticket}`,
+      (line) => (acceptsTokens || !ticket.user.includes('!')) && line === `${ticket.user}:${ticket.ticket}`,
       () => {
         write('OK');
         return this.#shell(session, write);

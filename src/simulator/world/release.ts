@@ -20,6 +20,8 @@ export interface Release {
   readonly memhost: boolean;
   /** Rows of type `network` in the cluster resources (9.1); older ones call them `sdn`. */
   readonly networkRows: boolean;
+  /** Terminals that accept an API token: node shells since pve-manager 9.0.13, those of guests since 8.4.19 and 9.1.9. */
+  readonly tokenTerminals: readonly ('node' | 'guest')[];
   readonly kernel: string;
   readonly qemu: string;
 }
@@ -34,18 +36,20 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     fencingRow: false,
     memhost: false,
     networkRows: false,
+    tokenTerminals: [],
     kernel: '6.8.12-4-pve',
     qemu: '9.0.2',
   },
   '8.4': {
     name: '8.4',
-    version: '8.4.14',
+    version: '8.4.19',
     repoid: 'b502d23c55afcba1',
     messageInBody: true,
     haRules: false,
     fencingRow: false,
     memhost: false,
     networkRows: false,
+    tokenTerminals: ['guest'],
     kernel: '6.8.12-15-pve',
     qemu: '9.2.0',
   },
@@ -58,6 +62,7 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     fencingRow: false,
     memhost: true,
     networkRows: true,
+    tokenTerminals: ['node'],
     kernel: '6.17.2-1-pve',
     qemu: '10.1.2',
   },
@@ -70,6 +75,7 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     fencingRow: true,
     memhost: true,
     networkRows: true,
+    tokenTerminals: ['node', 'guest'],
     kernel: '6.17.13-4-pve',
     qemu: '10.2.1',
   },

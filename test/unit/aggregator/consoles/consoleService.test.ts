@@ -142,7 +142,7 @@ describe('opening consoles', () => {
     );
     const { reason, detail } = await refusal({ node: 'n1' });
     assert.equal(reason, 'token_not_allowed');
-    assert.match(detail, /not for API tokens\. Open it in Proxmox's own interface\.$/);
+    assert.match(detail, /pve-manager 9\.0\.13.*n1:8006.*password/);
     assert.deepEqual(written.at(-1)?.result, 'failed');
   });
 
