@@ -45,6 +45,23 @@ const behindColon = new RegExp(
 /** The word behind "token:" may go on with a sentence, so only what looks made up is hidden. */
 const madeUp = new RegExp(`${kept}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
 
+/** An option of a command line and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. */
+const option = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
+const optionValue = new RegExp(`${kept}(?!--|<hidden>)(?:${quotedValue}|\\S+)`, 'y');
+
+function withoutOptionValues(text: string): string {
+  let result = '';
+  let doneTo = 0;
+  for (const { 0: head, 1: name = '', index } of text.matchAll(option)) {
+    if (index < doneTo || secretAtEnd(name) === null) continue;
+    optionValue.lastIndex = index + head.length;
+    if (!optionValue.test(text)) continue;
+    result += `${text.slice(doneTo, index)}${head}[redacted]`;
+    doneTo = optionValue.lastIndex;
+  }
+  return result + text.slice(doneTo);
+}
+
 function patternOf({ name, isQuoted, separator }: Setting): RegExp | null {
   if (separator === '=') return isSecretName(name) ? inQuery : null;
   const sure = secretAtEnd(name);
@@ -62,7 +79,7 @@ export function redactText(text: string): string {
     (result, [pattern, replacement]) => result.replace(pattern, replacement),
     cutText(text),
   );
-  return replaceValues(withoutForms, patternOf, '[redacted]');
+  return replaceValues(withoutOptionValues(withoutForms), patternOf, '[redacted]');
 }
 
 /** Deep copy of plain data in which values under secret-sounding keys, and secrets inside texts, are replaced. */

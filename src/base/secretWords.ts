@@ -45,8 +45,8 @@ export function cutText(text: string): string {
   return text.length <= longestText ? text : `${text.slice(0, longestText)}…`;
 }
 
-/** A name and what sets its value off. It begins where a name begins only, so that a long one is read once. */
-const setting = /(?<![\w.-])([\w.-]+)(["']?)\s*([:=])\s*/g;
+/** A name and what sets its value off. It begins where a name begins only, so that a long one is read once. Markdown may emphasize it. */
+const setting = /(?<![\w.-])([\w.-]+)(?:(["'])|\*{1,2}|`)?\s*([:=])(?:\*{1,2}(?=[ \t]))?\s*/g;
 
 /** A name in a text and how its value is set off from it. */
 export interface Setting {
@@ -70,7 +70,7 @@ export function replaceValues(
   let doneTo = 0;
   setting.lastIndex = 0;
   for (let found = setting.exec(text); found !== null; found = setting.exec(text)) {
-    const [, name = '', quote, separator] = found;
+    const [, name = '', quote = '', separator] = found;
     const value = patternOf({ name, isQuoted: quote !== '', separator: separator === '=' ? '=' : ':' });
     if (value === null) continue;
     const begin = setting.lastIndex;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { redactFreeText } from '../base/freeText.ts';
 import {
   keepGuestRow,
   type PveResources,
@@ -34,7 +35,8 @@ import {
 } from './haStatus.ts';
 import { keepRows } from './keepRows.ts';
 import { type PveManagerStatus, pveManagerStatus } from './managerStatus.ts';
-import { RowList, type RowTaker } from './rowForm.ts';
+import { redactAnswer } from './redactAnswer.ts';
+import { RowList, type RowTaker, type RowValues } from './rowForm.ts';
 import { RowScanner } from './rowScanner.ts';
 import { isRow, type PveRows, parsePveRows, pveText, type RawRow } from './values.ts';
 
@@ -115,6 +117,8 @@ const singles: ReadonlySet<PveListName> = new Set(['qdevice', 'managerStatus', '
 /** A list with a row for each guest or HA resource, of which a few fields are looked at. */
 interface LongList<Parsed> {
   readonly scanner: RowScanner;
+  /** Index of the comment among the scanned values, if the rows have one. */
+  readonly commentAt?: number;
   readonly begin: () => RowTaker<Parsed>;
   readonly keep: Keep<Parsed>;
 }
@@ -127,11 +131,13 @@ const longLists: { readonly [Name in PveListName]?: LongList<ParsedLists[Name]> 
   },
   haStatus: {
     scanner: new RowScanner(haStatusFields),
+    commentAt: haStatusFields.indexOf('comment'),
     begin: () => new RowList(haStatusOf),
     keep: keepHaStatus,
   },
   haResources: {
     scanner: new RowScanner(haResourceFields),
+    commentAt: haResourceFields.indexOf('comment'),
     begin: () => new RowList(haResourceOf),
     keep: keepHaResources,
   },
@@ -152,9 +158,9 @@ class ScannedList<Name extends PveListName> implements PveList<Name> {
   }
 
   get rows(): readonly RawRow[] {
-    this.#rows ??= (
-      JSON.parse(Buffer.concat(this.#chunks).toString('utf8')) as { readonly data: RawRow[] }
-    ).data;
+    this.#rows ??= redactAnswer(
+      (JSON.parse(Buffer.concat(this.#chunks).toString('utf8')) as { readonly data: RawRow[] }).data,
+    );
     return this.#rows;
   }
 }
@@ -177,9 +183,15 @@ export function scanPveList<Name extends PveListName>(
   let count = 0;
   const isRead = list.scanner.read(chunks, (row) => {
     count += 1;
-    rows.take(row);
+    rows.take(list.commentAt === undefined ? row : withRedactedText(row, list.commentAt));
   });
   return isRead ? new ScannedList(chunks, count, list.keep(rows.taken, before)) : null;
+}
+
+function withRedactedText(row: RowValues, at: number): RowValues {
+  const text = row[at];
+  const redacted = typeof text === 'string' ? redactFreeText(text) : text;
+  return redacted === text ? row : row.map((value, index) => (index === at ? redacted : value));
 }
 
 /**

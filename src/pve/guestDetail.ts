@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { redactText } from '../base/redact.ts';
-import { isSecretName, isSecretSetting, replaceValues } from '../base/secretWords.ts';
+import { redactFreeText, redactSettings } from '../base/freeText.ts';
+import { isSecretName } from '../base/secretWords.ts';
 import { pveFlag, pveKeyNumber, pveNumber, pveText } from './values.ts';
 
 /** Point of `/nodes/{node}/{type}/{vmid}/rrddata`; a gap lacks its figures. */
@@ -35,12 +35,6 @@ export type PveGuestStatus = z.infer<typeof pveGuestStatus>;
  */
 const isSecretConfigKey = (key: string): boolean => isSecretName(key) || /^env$|keys?\d*$/i.test(key);
 
-/** What stands behind `password=` and the like inside a value, as in QEMU `args`; a switch is no secret. */
-const secretInValue = /(?!(?:on|off|yes|no|[01])\b)(?!\[redacted)[^\s,;]+/y;
-
-/** What a QEMU secret object holds. */
-const secretObject = /(\bsecret,(?:(?!secret,)\S){0,500}?\bdata=)[^\s,]+/gi;
-
 /** Guest configuration as texts, without the keys that hold secrets; secrets inside other values are blacked out. */
 export function readableConfig(config: unknown): Record<string, string> | null {
   if (typeof config !== 'object' || config === null || Array.isArray(config)) return null;
@@ -49,14 +43,6 @@ export function readableConfig(config: unknown): Record<string, string> | null {
       .filter(
         ([key, value]) => !isSecretConfigKey(key) && ['string', 'number', 'boolean'].includes(typeof value),
       )
-      .map(([key, value]) => [key, withoutSecrets(String(value))]),
-  );
-}
-
-function withoutSecrets(value: string): string {
-  return replaceValues(
-    redactText(value).replace(secretObject, '$1[redacted]'),
-    ({ name }) => (isSecretSetting(name) ? secretInValue : null),
-    '[redacted]',
+      .map(([key, value]) => [key, (key === 'description' ? redactFreeText : redactSettings)(String(value))]),
   );
 }

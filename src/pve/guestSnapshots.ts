@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { redactAnswer } from './redactAnswer.ts';
 import { parsePveRows, pveFlag, pveNumber, pveText } from './values.ts';
 
 const pveSnapshot = z.object({
@@ -15,10 +16,10 @@ export type PveSnapshot = z.infer<typeof pveSnapshot>;
 
 /**
  * Snapshots of a guest (`/nodes/{node}/{type}/{vmid}/snapshot`) without the row `current`, which stands for the guest as it is
- * now; `null` when the data is no list.
+ * now, and without secrets in their descriptions; `null` when the data is no list.
  */
 export function parseSnapshots(data: unknown): readonly PveSnapshot[] | null {
   return Array.isArray(data)
-    ? parsePveRows(pveSnapshot, data).rows.filter(({ name }) => name !== 'current')
+    ? parsePveRows(pveSnapshot, redactAnswer(data)).rows.filter(({ name }) => name !== 'current')
     : null;
 }

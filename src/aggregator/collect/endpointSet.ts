@@ -12,6 +12,7 @@ import {
   sendDestroy,
 } from '../../pve/pveClient.ts';
 import type { ConsoleWish, PveConsole, PveConsoles } from '../../pve/pveConsole.ts';
+import { redactAnswer } from '../../pve/redactAnswer.ts';
 import {
   type AddressSlot,
   ClusterAddress,
@@ -64,9 +65,12 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   /** Calls that no address answers, and until when they are not tried elsewhere, on the monotonic clock. */
   readonly #unanswered = new Map<string, { readonly failures: number; readonly untilMs: number }>();
   #changedAtMs = Number.NEGATIVE_INFINITY;
-  /** For whoever changes the cluster: they look on until it is done, so each look makes older answers old. */
+  /**
+   * For whoever changes the cluster: they look on until it is done, so each look makes older answers old.
+   * Only these answers keep the secrets in notes and comments, because a change must compare with and preserve the original.
+   */
   readonly forChanges: Pick<PveEndpoint, 'get' | 'write'> = {
-    get: (path) => this.get(path).finally(() => this.#noteChange()),
+    get: (path) => this.#getUnredacted(path).finally(() => this.#noteChange()),
     write: (method, path, params) => this.write(method, path, params),
   };
 
@@ -83,12 +87,16 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   /**
    * GET with failover: all calls that fail together move to the same other endpoint, so a picture is not pieced together
    * from several views. Nor is one that was given up while its answer was under way. Rejects with the preferred endpoint's
-   * failure when no other answers.
+   * failure when no other answers. Secrets in notes, comments and task results are redacted.
    *
    * @param deadlineMs of each call, instead of the usual one, milliseconds.
    * @param scan see {@link PveEndpoint}.
    */
   async get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
+    return redactAnswer(await this.#getUnredacted(path, deadlineMs, scan));
+  }
+
+  async #getUnredacted(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
     if (path === statusPath) return (await this.#getStatus(deadlineMs)).data;
     return this.#read(path, (address) => address.get(path, deadlineMs, scan));
   }
@@ -104,7 +112,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
    */
   getAside(path: string, deadlineMs?: number): Promise<unknown> {
     const { slot, foreign } = this.#preferred;
-    return foreign === null ? slot.reader.get(path, deadlineMs) : Promise.reject(foreign);
+    return foreign === null ? slot.reader.get(path, deadlineMs).then(redactAnswer) : Promise.reject(foreign);
   }
 
   /**

@@ -33,6 +33,10 @@ const pieces = [
   ' ',
   '<title',
   '$6$',
+  '--password ',
+  `-pw '"`,
+  '|a b ',
+  '[redacted],',
 ];
 
 describe('the cost of a text from outside', () => {

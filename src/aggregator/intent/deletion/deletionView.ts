@@ -1,4 +1,5 @@
 import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
+import { redactAnswer } from '../../../pve/redactAnswer.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { pick, seconds } from '../../store/rowOnWire.ts';
 import type { DeletionStepRow } from '../../store/schema.ts';
@@ -35,7 +36,8 @@ export function toWireDeletion(
     approved_at: seconds(record.approved_at_ms),
     executed_at: seconds(record.executed_at_ms),
     tagged: record.tagged === null ? null : record.tagged === 1,
-    snapshot: record.target,
+    // Earlier releases stored the description with its secrets.
+    snapshot: redactAnswer(record.target),
     metadata_snapshot: record.snapshot,
     history: history.map((step) => ({
       ...pick(step, 'actor', 'key_made_by', 'from_state', 'to_state', 'note'),

@@ -1,3 +1,4 @@
+import { redactedTextRefusal, redactFreeText, restoreRedacted } from '../../../base/freeText.ts';
 import { redactText } from '../../../base/redact.ts';
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
@@ -45,8 +46,11 @@ export function guestChanges(
   const name = wantedName(diff);
   if (name !== null) set(kind === 'lxc' ? 'hostname' : 'name', name);
   const { nics: _nics, ...withoutNics } = payload;
-  for (const [key, value] of Object.entries(settingParams(kind, withoutNics)))
-    set(key, key === 'tags' ? withMarkOf(live.tags ?? '', String(value)) : value);
+  for (const [key, value] of Object.entries(settingParams(kind, withoutNics))) {
+    const wanted = key === 'description' ? restoreRedacted(String(value), live.description) : value;
+    if (wanted === null) findings.push({ ...redactedTextRefusal, verdict: 'blocked', field: key });
+    else set(key, key === 'tags' ? withMarkOf(live.tags ?? '', String(wanted)) : wanted);
+  }
   for (const nic of wantedNics(payload)) {
     const before = live[nic.key];
     set(
@@ -110,6 +114,7 @@ export function readable(key: string, value: string | null): string | null {
   if (value === null || value === '') return null;
   if (key === 'cipassword' || key === 'password') return 'set (hidden)';
   if (key === 'cicustom' && !snippets.test(value)) return 'user data (hidden)';
+  if (key === 'description') return redactFreeText(value);
   return redactText(key === 'sshkeys' ? decodeKeys(value) : value);
 }
 

@@ -1,3 +1,4 @@
+import { redactFreeText } from '../../../base/freeText.ts';
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
@@ -54,7 +55,9 @@ export function inGuestTerms(
       });
   }
   const notes = live.description ?? null;
-  if (title !== undefined && !saysNoNotes(title) && title !== notesOf(notes).title) {
+  // NetBox has the redacted title, or the original one if an earlier release wrote it.
+  const titles = [notes, redactFreeText(notes ?? '')].map((text) => notesOf(text).title);
+  if (title !== undefined && !saysNoNotes(title) && !titles.includes(title)) {
     const [, ...others] = (notes ?? '').trim().split('\n');
     payload.description = [title, ...others].join('\n');
   }

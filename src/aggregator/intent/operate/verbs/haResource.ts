@@ -9,6 +9,7 @@ import { readOperatedGuest } from '../operatedGuest.ts';
 import { haResources, type OperatedResource, wishOf } from '../operatedResource.ts';
 import type { SentOperation, Verb, VerbObstacle } from '../verb.ts';
 import { hasComment } from './haComment.ts';
+import { keepingSecrets } from './keepSecrets.ts';
 import { migrate } from './migrate.ts';
 
 /** What HA says of a resource that is as requested. */
@@ -142,7 +143,7 @@ function hasSettings(
   );
 }
 
-export const changeHaResource: Verb<OperatedResource, Settings> = {
+export const changeHaResource: Verb<OperatedResource, Settings> = keepingSecrets({
   ...resourceVerb,
   done: () => 'Its HA settings are changed.',
   already: () => 'Its HA settings are so already.',
@@ -162,7 +163,7 @@ export const changeHaResource: Verb<OperatedResource, Settings> = {
       },
     };
   },
-};
+});
 
 function moveByHa(
   order: 'migrate' | 'relocate',

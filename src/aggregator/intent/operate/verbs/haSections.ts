@@ -8,6 +8,7 @@ import {
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import { haGroups, haRules, type OperatedSection } from '../operatedHaSection.ts';
 import type { VerbObstacle } from '../verb.ts';
+import { keepingSecrets } from './keepSecrets.ts';
 import { type SectionVerbs, sectionVerbs } from './sectionVerbs.ts';
 
 type Nodes = HaGroupOptions['nodes'];
@@ -61,7 +62,7 @@ function strangers(
     : { code: 'not_ha_managed', message: `HA does not manage ${sid}. Add it to HA first.` };
 }
 
-export const groupVerbs: SectionVerbs<PveHaGroup, HaGroupOptions> = sectionVerbs({
+const groups: SectionVerbs<PveHaGroup, HaGroupOptions> = sectionVerbs({
   word: 'group',
   on: haGroups,
   path: '/cluster/ha/groups',
@@ -85,7 +86,7 @@ export const groupVerbs: SectionVerbs<PveHaGroup, HaGroupOptions> = sectionVerbs
   },
 });
 
-export const ruleVerbs: SectionVerbs<PveHaRule, HaRuleOptions> = sectionVerbs({
+const rules: SectionVerbs<PveHaRule, HaRuleOptions> = sectionVerbs({
   word: 'rule',
   on: haRules,
   path: '/cluster/ha/rules',
@@ -120,3 +121,6 @@ export const ruleVerbs: SectionVerbs<PveHaRule, HaRuleOptions> = sectionVerbs({
         },
   keeps: () => null,
 });
+
+export const groupVerbs: typeof groups = { ...groups, change: keepingSecrets(groups.change) };
+export const ruleVerbs: typeof rules = { ...rules, change: keepingSecrets(rules.change) };

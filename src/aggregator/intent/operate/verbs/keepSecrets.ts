@@ -1,0 +1,31 @@
+import { redactedTextRefusal, restoreRedacted } from '../../../../base/freeText.ts';
+import type { Subject } from '../subject.ts';
+import type { Verb } from '../verb.ts';
+
+type Commented = Subject & { readonly entry: { readonly comment: string | null } | null };
+
+/**
+ * Wraps a verb that changes an HA comment. Clients see comments redacted and send them back with their edits, so the verb gets
+ * the comment with its secrets restored, and is refused where a placeholder would overwrite one.
+ */
+export function keepingSecrets<
+  Of extends Commented,
+  Options extends { readonly comment?: string | undefined },
+>(verb: Verb<Of, Options>): Verb<Of, Options> {
+  const commentOf = ({ entry }: Of, { comment }: Options): string | null | undefined =>
+    comment === undefined ? undefined : restoreRedacted(comment, entry?.comment);
+  const restored = (subject: Of, options: Options): Options => ({
+    ...options,
+    comment: commentOf(subject, options) ?? options.comment,
+  });
+  return {
+    ...verb,
+    isSo: (subject, options, ...rest) => verb.isSo(subject, restored(subject, options), ...rest),
+    isNoted: (subject, options, ...rest) =>
+      verb.isNoted?.(subject, restored(subject, options), ...rest) ?? null,
+    obstacle: async (subject, options, ...rest) =>
+      (await verb.obstacle(subject, options, ...rest)) ??
+      (commentOf(subject, options) === null ? redactedTextRefusal : null),
+    call: (subject, options, ...rest) => verb.call(subject, restored(subject, options), ...rest),
+  };
+}

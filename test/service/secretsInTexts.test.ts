@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import type { IntentRun } from '../../src/contract/intent/run.ts';
+import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
+import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
+import { type IntentService, startIntentService, switchOn } from './intentHarness.ts';
+
+const secret = 'hunter2x';
+const notes = `Database, password=${secret}\nroot password: ${secret}\nOwner: ops`;
+const comment = `token=${secret} for the balancer`;
+
+describe('secrets in texts from Proxmox', function () {
+  this.timeout(180_000);
+  let netbox: NetBoxUnderTest;
+  let service: IntentService;
+  let upid: string;
+  const lab = () => service.simulator.world.cluster('lab').world;
+  const guest = () => lab().guests.get(103) ?? assert.fail();
+  const resource = () => lab().store.resources.get('vm:103') ?? assert.fail();
+  const group = () => lab().store.groups.get('dongle') ?? assert.fail();
+
+  before(async () => {
+    netbox = await startStandIn();
+    service = await startIntentService({ netbox: { url: netbox.url, token: netbox.token } });
+    guest().config.set('description', notes);
+    Object.assign(guest().snapshots.get('nightly') ?? assert.fail(), { description: `password=${secret}` });
+    Object.assign(resource(), { comment });
+    Object.assign(group(), { comment });
+    const task = lab().tasks.start('pve1', 'qmconfig', '103', Date.now());
+    task.log.push(`update VM 103: -cipassword ${secret}`, `tool --password ${secret}`);
+    lab().tasks.finish(task, Date.now(), `command 'tool --password ${secret}' failed: exit code 1`);
+    upid = task.upid;
+    await switchOn(service);
+    await service.ask('mira', 'POST', '/fleet/refresh');
+  });
+  after(async () => {
+    await service.stop();
+    await netbox.stop();
+  });
+
+  const operate = async (step: object) => {
+    const uuid = randomUUID();
+    await service.ask('mira', 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps: [step] });
+    await service.opened[0]?.runsEnded();
+    const { results } = (await service.ask('mira', 'GET', `/intent/runs/${uuid}`))
+      .body as unknown as IntentRun;
+    return [results[0]?.status, results[0]?.reason];
+  };
+  const update = async (payload: object) => {
+    const diffs = [{ op: 'update', kind: 'qemu', payload: { vmid: 103, ...payload } }];
+    const { body, text } = await service.ask('mira', 'POST', '/intent/apply?cluster=lab', {
+      run_uuid: randomUUID(),
+      diffs,
+    });
+    assert.ok(!text.includes(secret), text);
+    return (body as unknown as IntentRun).results[0]?.status;
+  };
+
+  it('are redacted on every route that returns such a text', async () => {
+    const request = {
+      cluster: 'lab',
+      vmid: 103,
+      node: 'pve1',
+      kind: 'qemu',
+      action: 'rollback',
+      snapshot: 'nightly',
+    };
+    const { id } = (await service.ask('mira', 'POST', '/intent/deletion-requests', request)).body;
+    for (const route of [
+      '/fleet',
+      '/fleet/clusters/lab/guests/103',
+      '/fleet/failed-tasks?since=0',
+      '/proxmox/cluster/ha/resources',
+      '/proxmox/cluster/ha/groups',
+      '/proxmox/cluster/ha/summary',
+      '/operate/clusters/lab/guests/103/choices/delete_snapshot/name',
+      `/intent/deletion-requests/${id}`,
+      `/intent/clusters/lab/tasks/${encodeURIComponent(upid)}/log`,
+      '/netbox/difference',
+    ]) {
+      const { text } = await service.ask('tom', 'GET', route);
+      assert.ok(!text.includes(secret), route);
+      assert.ok(text.includes('[redacted]'), `${route}: ${text.slice(0, 300)}`);
+    }
+    const stored = await service.opened[0]?.writeSide?.store.deletions.find(Number(id));
+    assert.equal(JSON.stringify(stored).includes(secret), false);
+    await service.ask('mira', 'POST', `/intent/deletion-requests/${id}/reject`, {
+      reason: 'end of the test',
+    });
+  });
+
+  it('survive when a client sends an HA comment back unchanged', async () => {
+    const fleet = (await service.ask('mira', 'GET', '/fleet')).body as unknown as FleetSnapshot;
+    const shown = fleet.groups.find(({ name }) => name === 'dongle')?.comment;
+    const nodes = [{ name: 'pve3' }, { name: 'pve2' }];
+    for (const step of [
+      { verb: 'change_ha_group', name: 'dongle', options: { nodes, comment: shown } },
+      { verb: 'change_ha_resource', vmid: 103, options: { max_restart: 5, comment: shown } },
+    ])
+      assert.deepEqual(await operate(step), ['succeeded', null]);
+    assert.deepEqual([group().comment, resource().comment, resource().max_restart], [comment, comment, 5]);
+  });
+
+  it('are replaced by a new secret, but never by the placeholder', async () => {
+    const change = (text: string) =>
+      operate({ verb: 'change_ha_resource', vmid: 103, options: { comment: text } });
+    assert.deepEqual(await change('token=[redacted] for the proxy'), ['failed', 'text_redacted']);
+    assert.equal(resource().comment, comment);
+    assert.deepEqual(await change('token=other123 for the balancer'), ['succeeded', null]);
+    assert.equal(resource().comment, 'token=other123 for the balancer');
+  });
+
+  it('survive when notes come back from an intent document or from NetBox', async () => {
+    const shown = notes.replaceAll(secret, '[redacted]');
+    assert.equal(await update({ description: shown.replace('ops', 'dev') }), 'succeeded');
+    assert.equal(await update({ notes_title: shown.split('\n')[0] }), 'skipped');
+    assert.equal(await update({ notes_title: 'Old database, password=[redacted]' }), 'failed');
+    assert.equal(guest().config.get('description')?.trim(), notes.replace('ops', 'dev'));
+  });
+});
