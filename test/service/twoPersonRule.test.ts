@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { readKeysCommand } from '../../src/aggregator/identity/keysCommand.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';
 import { type Permission, permissions } from '../../src/contract/intent/permissions.ts';
+import type { RunItem } from '../../src/contract/intent/run.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import type { OptionChoice } from '../../src/contract/operate/optionChoices.ts';
 import { PluginSetting, type RunningBackend } from './pluginHarness.ts';
 
 const destroy = { vmid: 105, node: 'pve2', kind: 'qemu' };
@@ -109,6 +112,34 @@ describe('the two-person rule over HTTP', function () {
     assert.equal((await call(tom, 'POST', `${requests}/${id}/execute`, destroy)).status, 200);
     await backend.opened.writeSide?.intent.executor.settled(Number(id));
     assert.equal(guests().has(destroy.vmid), false);
+  });
+
+  it('keeps the snapshot of an open rollback request, and only that one', async () => {
+    await open();
+    const [mira, tom] = [await issue('mira', allButAdmin), await issue('tom', allButAdmin)];
+    const otto = await issue('otto', ['view', 'operate_guests']);
+    const remove = async (name: string) => {
+      const uuid = randomUUID();
+      const steps = [{ verb: 'delete_snapshot', vmid: rollback.vmid, options: { name } }];
+      await call(otto, 'POST', '/operate', { run_uuid: uuid, cluster: 'lab', steps });
+      await backend.opened.runsEnded();
+      const [item] = (await call(otto, 'GET', `/intent/runs/${uuid}`)).body.results as RunItem[];
+      return item?.reason ?? item?.status;
+    };
+    const { id } = (await file(mira, rollback)).body;
+    const { body } = await call(otto, 'GET', '/operate/clusters/lab/guests/103/choices/delete_snapshot/name');
+    const blocked = (body.choices as OptionChoice[]).filter(({ obstacle }) => obstacle !== null);
+    assert.deepEqual(
+      blocked.map(({ value }) => value),
+      ['nightly'],
+    );
+    assert.equal(await remove('nightly'), 'snapshot_needed');
+    assert.equal(await remove('before-upgrade'), 'succeeded');
+    assert.equal((await call(tom, 'POST', `${requests}/${id}/approve`, rollback)).status, 200);
+    assert.equal(await remove('nightly'), 'snapshot_needed');
+    assert.deepEqual([...(guests().get(rollback.vmid)?.snapshots.keys() ?? [])], ['nightly']);
+    await call(mira, 'POST', `${requests}/${id}/reject`, { reason: 'not needed' });
+    assert.equal(await remove('nightly'), 'succeeded');
   });
 
   describe('with strict approvals', () => {
