@@ -187,13 +187,14 @@ export const aggregatorConfigSchema = z
   })
   .superRefine(({ clusters, netbox }, context) => {
     const names = clusters.map(({ name }) => name);
-    for (const name of Object.keys(netbox?.sites ?? {}))
-      if (!names.includes(name))
-        context.addIssue({
-          code: 'custom',
-          path: ['netbox', 'sites', name],
-          message: 'there is no cluster of this name',
-        });
+    for (const key of ['sites', 'tenants', 'vrfs', 'mappings'] as const)
+      for (const name of Object.keys(netbox?.[key] ?? {}))
+        if (!names.includes(key === 'vrfs' || key === 'mappings' ? name.replace(/\/[^/]+$/, '') : name))
+          context.addIssue({
+            code: 'custom',
+            path: ['netbox', key, name],
+            message: 'there is no cluster of this name',
+          });
     for (const [index, name] of names.entries()) {
       const first = names.indexOf(name);
       if (first !== index)

@@ -52,6 +52,29 @@ export const netboxConfigSchema = z
     caFile: z.string().min(1).optional(),
     /** Slug of the site of a cluster, by the cluster's name here. A cluster without one gets a site of its own. */
     sites: z.record(z.string(), z.string().min(1)).default({}),
+    /** Slug of the tenant for the new objects of a cluster. Default: that of its plugin endpoint, else that of the NetBox cluster. */
+    tenants: z.record(z.string(), z.string().min(1).max(100)).default({}),
+    /** Name or route distinguisher of the VRF for a cluster (`prod`) or one of its VLANs (`prod/20`); `null` for the global table. */
+    vrfs: z.record(z.string(), z.string().min(1).max(100).nullable()).default({}),
+    /** ID or name of the existing NetBox object for a cluster (`prod`) or node (`prod/pve1`); `new` rejects likely matches. */
+    mappings: z
+      .record(z.string(), z.union([z.number().int().positive(), z.string().min(1).max(100)]))
+      .refine((mappings) => !Object.keys(mappings).some((name) => /\/\d+$/.test(name)), {
+        error:
+          'only clusters and nodes can be mapped, because VMIDs are reused; for a guest use --adopt NAME=ID',
+      })
+      .default({}),
+    /** Addresses and prefixes that are neither written nor removed. */
+    excludePrefixes: z
+      .array(
+        z.union([z.ipv4(), z.cidrv4(), z.ipv6(), z.cidrv6()], {
+          error: 'expected an IP address or a prefix such as 172.17.0.0/16',
+        }),
+      )
+      .max(1_000)
+      .default([]),
+    /** Whether templates become virtual machines. */
+    includeTemplates: z.boolean().default(true),
     overwrite: overwriteSchema.prefault({}),
     /** Branch of netbox-branching that updates go into; it is made when it is not there. */
     branch: z.string().trim().min(1).max(100).optional(),

@@ -34,6 +34,10 @@ export const netboxQuestionSchema = z.object({
   origin: z.string().catch('entered by hand'),
   /** Parts that wait for the answer. */
   waiting: z.number().catch(0),
+  /** `name` of a question that has to be answered first, or together with this one. */
+  after: lenientText.optional(),
+  /** What adopting would write. */
+  changes: lenientRows(netboxChangeSchema).optional(),
 });
 
 export type NetBoxQuestion = z.infer<typeof netboxQuestionSchema>;
@@ -48,6 +52,10 @@ export const netboxGoneSchema = z.object({
   status: z.string(),
   /** Whether an earlier run marked it as gone. */
   isMarked: z.boolean().catch(false),
+  /** Everything that NetBox would delete along with it. In dry runs, and for marked VMs. */
+  deletes: z.array(z.string()).catch([]).optional(),
+  /** Its addresses with user data, which a deletion unassigns and keeps. */
+  keeps: z.array(z.string()).catch([]).optional(),
 });
 
 export type NetBoxGone = z.infer<typeof netboxGoneSchema>;

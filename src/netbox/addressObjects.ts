@@ -1,6 +1,7 @@
 import type { OverwriteFlags } from '../contract/netboxConfig.ts';
+import type { NetBoxSettings } from './settings.ts';
 import { markTag } from './sharedObjects.ts';
-import { fact, type Ref, unlessKept, type WantedObjects } from './wanted.ts';
+import { fact, owned, type Ref, unlessKept, type WantedObjects } from './wanted.ts';
 
 export interface WantedAddress {
   /** With its prefix length. */
@@ -13,6 +14,18 @@ export interface WantedAddress {
   readonly dnsName: string | null;
   /** `null` keeps nothing up to date that people may have written. */
   readonly overwrite: OverwriteFlags | null;
+  /** See {@link configuredVrf}. */
+  readonly vrfName: string | null | undefined;
+}
+
+/** The VRF that the configuration names for a VLAN, else for its cluster: `null` for the global table, `undefined` for no entry. */
+export function configuredVrf(
+  { vrfs = {} }: NetBoxSettings,
+  cluster: string,
+  vlan: number | null,
+): string | null | undefined {
+  const key = [`${cluster}/${vlan}`, cluster].find((name) => Object.hasOwn(vrfs, name));
+  return key === undefined ? undefined : vrfs[key];
 }
 
 /** Puts an address on an interface. */
@@ -28,10 +41,11 @@ export function addAddress(
     cluster: wanted.cluster,
     parent: owner.ref,
     label: wanted.label,
+    ...(wanted.vrfName === undefined ? {} : { vrfName: wanted.vrfName }),
     tags: [markTag],
     tagUpkeep: overwrite?.ip_tags === true ? 'always' : 'once',
     fields: {
-      address: fact(address.toLowerCase()),
+      address: owned(address.toLowerCase()),
       assigned_object_type: fact(wanted.ownerType),
       assigned_object_id: fact(owner),
       status: unlessKept(overwrite?.ip_status === true, 'active'),

@@ -1,6 +1,6 @@
 import type { Cluster } from '../contract/model/cluster.ts';
 import type { ClusterNode } from '../contract/model/node.ts';
-import { addAddress } from './addressObjects.ts';
+import { addAddress, configuredVrf } from './addressObjects.ts';
 import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
 import { markTag, type SharedObjects } from './sharedObjects.ts';
 import { slugOf } from './slug.ts';
@@ -33,8 +33,8 @@ export function addCluster(
 ): ClusterInPlan {
   const { overwrite } = settings;
   const endpoint = settings.endpoints?.get(cluster.key);
-  const owner: ClusterInPlan['owner'] =
-    endpoint?.tenantId == null ? {} : { tenant: atFirst(endpoint.tenantId) };
+  const tenant = settings.tenants?.get(cluster.key) ?? endpoint?.tenantId;
+  const owner: ClusterInPlan['owner'] = tenant == null ? {} : { tenant: atFirst(tenant) };
   const siteSlug = settings.sites.get(cluster.key) ?? endpoint?.siteSlug ?? undefined;
   const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.expectedSite(siteSlug);
   const isStandalone = cluster.mode === 'standalone';
@@ -110,8 +110,9 @@ function addNode(
   source: FleetSource,
   objects: WantedObjects,
   shared: SharedObjects,
-  { overwrite }: NetBoxSettings,
+  settings: NetBoxSettings,
 ): Ref {
+  const { overwrite } = settings;
   const id = `${node.cluster}/${node.name}`;
   const key = `device:${id}`;
   const label = place.label ?? node.name;
@@ -121,13 +122,7 @@ function addNode(
     objects.problem(node.cluster, node.name, `interfaces were not read: ${interfaces.unread}`);
   const addresses = isRead
     ? interfaces.flatMap((card) =>
-        addInterface(
-          card,
-          node,
-          addVlan(card.vlan, place, objects, shared),
-          objects,
-          overwrite.node_interface_tags,
-        ),
+        addInterface(card, node, addVlan(card.vlan, place, objects), objects, settings),
       )
     : [];
   const main = addresses.find(({ host }) => host === node.ip);
@@ -140,6 +135,7 @@ function addNode(
     tags: [markTag],
     tagUpkeep: overwrite.device_tags ? 'always' : 'once',
     memory: { id, name: node.name, ...(place.label === null ? {} : { label }) },
+    identity: { macs: [], hosts: node.ip === null ? [] : [node.ip] },
     fields: {
       name: fact(label),
       ...place.owner,
@@ -174,7 +170,7 @@ function addInterface(
   node: ClusterNode,
   vlan: Readonly<Record<string, WantedField>>,
   objects: WantedObjects,
-  overwritesTags: boolean,
+  settings: NetBoxSettings,
 ): ReturnType<typeof addAddress>[] {
   const device = `device:${node.cluster}/${node.name}`;
   const key = `deviceInterface:${node.cluster}/${node.name}/${card.name}`;
@@ -185,7 +181,7 @@ function addInterface(
     parent: device,
     label: `${node.name} ${card.name}`,
     tags: [markTag],
-    tagUpkeep: overwritesTags ? 'always' : 'once',
+    tagUpkeep: settings.overwrite.node_interface_tags ? 'always' : 'once',
     fields: {
       device: fact({ ref: device }),
       name: fact(card.name),
@@ -194,15 +190,18 @@ function addInterface(
       ...vlan,
     },
   });
-  return card.addresses.map((address) =>
-    addAddress(objects, {
-      address,
-      owner: ref,
-      ownerType: 'dcim.interface',
-      cluster: node.cluster,
-      label: `${address} on ${node.name}`,
-      dnsName: null,
-      overwrite: null,
-    }),
-  );
+  return card.addresses
+    .filter((address) => !objects.isExcluded(address))
+    .map((address) =>
+      addAddress(objects, {
+        address,
+        owner: ref,
+        ownerType: 'dcim.interface',
+        cluster: node.cluster,
+        label: `${address} on ${node.name}`,
+        dnsName: null,
+        overwrite: null,
+        vrfName: configuredVrf(settings, node.cluster, card.vlan),
+      }),
+    );
 }

@@ -1,40 +1,147 @@
-import type { Matching } from './matching.ts';
+import { held, type Match } from './match.ts';
+import type { MatchResults } from './matchResults.ts';
 import { fieldOf, type PresentObject } from './present.ts';
-import { isRef, type WantedObject, type WantedObjects } from './wanted.ts';
+import type { SubjectMatching } from './subjectMatching.ts';
+import {
+  atFirst,
+  fact,
+  isRef,
+  type Ref,
+  type WantedField,
+  type WantedObject,
+  type WantedObjects,
+} from './wanted.ts';
+
+/** An existing site by its ID, or a wanted one. */
+type Site = number | Ref;
 
 /**
- * A new cluster or a node's device in the site that people chose, as far as they did: NetBox takes a device only in the site of its
- * cluster. People may have entered or moved either.
- *
- * @param found the object in NetBox; `null` when it is not there
+ * The site that a cluster is scoped to; `null` for none. A new cluster without a configured site takes the site of its nodes' devices,
+ * unless those are in several sites or only one of several nodes has a device.
  */
-export function inChosenSite(
+export function clusterSite(key: string, wanted: WantedObjects, matching: MatchResults): Site | null {
+  const cluster = matching.objectOf(key);
+  if (cluster !== null)
+    return fieldOf(cluster, 'scope_type') === 'dcim.site' ? Number(fieldOf(cluster, 'scope_id')) : null;
+  const hasDevices = nodesOf(key, wanted).some((node) => matching.objectOf(node.key) !== null);
+  return hasConfiguredSite(key, wanted) || !hasDevices
+    ? wantedSite(key, wanted)
+    : commonSite(key, wanted, matching);
+}
+
+/** The site for a new device of a cluster. */
+export function memberSite(key: string, wanted: WantedObjects, matching: MatchResults): Site | null {
+  // In a cluster that is scoped to a location or region, NetBox refuses devices from a site elsewhere.
+  const cluster = matching.objectOf(key);
+  const isScoped = cluster !== null && fieldOf(cluster, 'scope_type') !== null;
+  return (
+    clusterSite(key, wanted, matching) ??
+    commonSite(key, wanted, matching) ??
+    (isScoped && !hasConfiguredSite(key, wanted) ? deviceSites(key, wanted, matching)[0] : undefined) ??
+    wantedSite(key, wanted)
+  );
+}
+
+/** A cluster, device or VM with the site and tenant that follow from what NetBox has. */
+export function placed(
   object: WantedObject,
   found: PresentObject | null,
   wanted: WantedObjects,
-  matching: Matching,
+  matching: MatchResults,
 ): WantedObject {
-  const name = object.kind === 'cluster' ? 'scope_id' : 'site';
-  const field = object.fields[name];
-  const site = found === null ? chosenSite(object, wanted, matching) : fieldOf(found, name);
-  return typeof site === 'number' && field !== undefined
-    ? { ...object, fields: { ...object.fields, [name]: { ...field, value: site } } }
-    : object;
+  if (object.kind === 'cluster') {
+    const { scope_type: _type, scope_id: _id, ...fields } = object.fields;
+    const site = clusterSite(object.key, wanted, matching);
+    return { ...object, fields: site === null ? fields : { ...object.fields, scope_id: atFirst(site) } };
+  }
+  const cluster = matching.objectOf(object.parent);
+  const tenant = cluster === null ? null : fieldOf(cluster, 'tenant');
+  return {
+    ...object,
+    fields: {
+      ...(typeof tenant === 'number' ? { tenant: atFirst(tenant) } : {}),
+      ...object.fields,
+      ...(object.kind === 'device'
+        ? { site: atFirst(deviceSite(object, wanted, matching)) }
+        : movedFields(object, found, wanted, matching)),
+    },
+  };
 }
 
-/** Number of the site of the cluster that an object is in; `null` when that is still to be made as wanted. */
-export function chosenSite(object: WantedObject, wanted: WantedObjects, matching: Matching): unknown {
-  const cluster = object.kind === 'cluster' ? object : wanted.get(object.parent ?? '');
-  const match = matching.of(cluster?.key ?? '');
-  if (match.state === 'found' && fieldOf(match.object, 'scope_type') === 'dcim.site')
-    return fieldOf(match.object, 'scope_id');
-  const configured = cluster?.fields.scope_id?.value;
-  if (match.state === 'missing' && isRef(configured) && wanted.get(configured.ref)?.isExpected === true)
-    return null;
-  // Devices of its nodes that are there, also those that somebody has to be asked about.
-  for (const node of wanted.ofKind('device')) {
-    const device = node.parent === cluster?.key ? matching.of(node.key) : null;
-    if (device?.state === 'found' || device?.state === 'question') return fieldOf(device.object, 'site');
+/** Holds back new clusters and devices whose site depends on a device that is still asked about. */
+export function withoutUndecidedSites(wanted: WantedObjects, subjects: SubjectMatching): Map<string, Match> {
+  const matches = new Map<string, Match>();
+  for (const { key } of wanted.ofKind('cluster')) {
+    const nodes = nodesOf(key, wanted);
+    const match = subjects.of(key);
+    const isScoped = match.state === 'found' && fieldOf(match.object, 'scope_type') === 'dcim.site';
+    if (
+      isScoped ||
+      hasConfiguredSite(key, wanted) ||
+      !nodes.some((node) => subjects.of(node.key).state === 'question')
+    )
+      continue;
+    if (match.state === 'missing')
+      matches.set(key, {
+        state: 'skipped',
+        why: 'is not created yet, because its site depends on its devices. Answer all questions about them in one run',
+      });
+    for (const node of nodes) {
+      const own = subjects.of(node.key);
+      if (own.state === 'missing') matches.set(node.key, held);
+      else if (own.state === 'question') matches.set(node.key, own);
+    }
   }
-  return null;
+  return matches;
+}
+
+/** NetBox refuses a VM whose site or device does not belong to its new cluster or device. */
+function movedFields(
+  vm: WantedObject,
+  found: PresentObject | null,
+  wanted: WantedObjects,
+  matching: MatchResults,
+): Record<string, WantedField> {
+  if (found === null) return {};
+  const ref = vm.fields.device?.value;
+  const node =
+    isRef(ref) && ['found', 'missing'].includes(matching.of(ref.ref).state) ? wanted.get(ref.ref) : undefined;
+  const changesCluster = fieldOf(found, 'cluster') !== matching.idOf(vm.parent ?? '');
+  const site =
+    node === undefined ? clusterSite(vm.parent ?? '', wanted, matching) : deviceSite(node, wanted, matching);
+  const changesDevice = node !== undefined && fieldOf(found, 'device') !== matching.idOf(node.key);
+  return {
+    ...((changesCluster || changesDevice) && fieldOf(found, 'site') !== null ? { site: fact(site) } : {}),
+    ...(changesCluster && node === undefined ? { device: fact(null) } : {}),
+  };
+}
+
+function deviceSite(node: WantedObject, wanted: WantedObjects, matching: MatchResults): Site | null {
+  const device = matching.objectOf(node.key);
+  return device === null ? memberSite(node.parent ?? '', wanted, matching) : Number(fieldOf(device, 'site'));
+}
+
+function commonSite(key: string, wanted: WantedObjects, matching: MatchResults): number | null {
+  const sites = deviceSites(key, wanted, matching);
+  const [only = null, other] = new Set(sites);
+  return other === undefined && (sites.length > 1 || nodesOf(key, wanted).length === 1) ? only : null;
+}
+
+function deviceSites(key: string, wanted: WantedObjects, matching: MatchResults): number[] {
+  return nodesOf(key, wanted)
+    .flatMap((node) => matching.objectOf(node.key) ?? [])
+    .map((device) => Number(fieldOf(device, 'site')));
+}
+
+function nodesOf(key: string, wanted: WantedObjects): WantedObject[] {
+  return wanted.ofKind('device').filter(({ parent }) => parent === key);
+}
+
+function wantedSite(key: string, wanted: WantedObjects): Ref | null {
+  const site = wanted.get(key)?.fields.scope_id?.value;
+  return isRef(site) ? site : null;
+}
+
+function hasConfiguredSite(key: string, wanted: WantedObjects): boolean {
+  return wanted.get(wantedSite(key, wanted)?.ref ?? '')?.isExpected === true;
 }

@@ -1,8 +1,10 @@
+import { DeletionPreviews } from './deletionPreview.ts';
 import { addressRecordsByMachine, removalOf } from './insideLeftovers.ts';
 import type { Matching } from './matching.ts';
 import type { Change, GoneGuest, NetBoxPlan } from './plan.ts';
 import { fieldOf, type PresentObjects, tagsOf, textOf } from './present.ts';
 import { goneSlug, goneTag, goneTagFields } from './sharedObjects.ts';
+import type { Remark } from './wanted.ts';
 
 const goneStatus = 'decommissioning';
 
@@ -16,9 +18,11 @@ export const goneReason = 'is gone from Proxmox';
 export function goneGuests(present: PresentObjects, matching: Matching): GoneGuest[] {
   const goneId = present.all('tag').find((tag) => textOf(tag, 'slug') === goneSlug)?.id;
   const addressRecords = addressRecordsByMachine(present);
+  const previews = new DeletionPreviews(present, matching);
   return present.all('vm').flatMap((vm): GoneGuest[] => {
-    const guest = matching.goneGuest(vm);
-    if (guest === null) return [];
+    const gone = matching.subjects.gone(vm);
+    const guest = { cluster: gone?.cluster ?? '', vmid: Number(gone?.name) };
+    if (gone === null || !Number.isInteger(guest.vmid)) return [];
     const status = String(fieldOf(vm, 'status'));
     const tags = tagsOf(vm);
     const isMarked = status === goneStatus && goneId !== undefined && tags.includes(goneId);
@@ -26,7 +30,37 @@ export function goneGuests(present: PresentObjects, matching: Matching): GoneGue
     const obstacles = (addressRecords.get(vm.id) ?? []).map((record) =>
       removalOf(record, owner, 'its guest is gone from Proxmox'),
     );
-    return [{ id: vm.id, ...guest, label: textOf(vm, 'name'), status, tags, isMarked, obstacles }];
+    const label = textOf(vm, 'name');
+    const { isReplaced } = gone;
+    return [
+      {
+        id: vm.id,
+        ...guest,
+        label,
+        status,
+        tags,
+        isMarked,
+        obstacles,
+        isReplaced,
+        deletion: previews.of(vm),
+      },
+    ];
+  });
+}
+
+/** Names the devices of nodes that have left their cluster. The hardware may still exist, so no sweep touches them. */
+export function goneNodes(present: PresentObjects, matching: Matching): Remark[] {
+  return present.all('device').flatMap((device): Remark[] => {
+    const gone = matching.subjects.gone(device);
+    if (gone === null || fieldOf(device, 'cluster') === null) return [];
+    const why = gone.isReplaced ? `was replaced by another device for the node ${gone.name}` : goneReason;
+    return [
+      {
+        cluster: gone.cluster,
+        label: textOf(device, 'name'),
+        text: `${why}. Delete device ${device.id} in NetBox or remove it from the cluster`,
+      },
+    ];
   });
 }
 
@@ -35,6 +69,8 @@ export function goneGuests(present: PresentObjects, matching: Matching): GoneGue
  * changes stand in place of those of the plan that the guests are from.
  */
 export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: NetBoxPlan): NetBoxPlan {
+  const due = gone.filter(({ isMarked }) => deletes && isMarked);
+  const deleted = due.filter(({ deletion }) => deletion.refusal === null);
   const changes = gone.flatMap((guest): Change[] => {
     const common = {
       kind: 'vm',
@@ -45,7 +81,14 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
       label: guest.label,
       reason: goneReason,
     } as const;
-    if (guest.isMarked) return deletes ? [{ ...common, action: 'remove', fields: [] }] : [];
+    if (guest.isMarked) {
+      if (!deleted.includes(guest)) return [];
+      const unassignments = guest.deletion.keeps.map((address) => unassignment(address, common));
+      return [
+        ...unassignments,
+        { ...common, action: 'remove', fields: [], requires: unassignments.map(({ key }) => key) },
+      ];
+    }
     const tags = [...guest.tags, { ref: goneTag }];
     return [
       {
@@ -76,7 +119,36 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
   return {
     ...plan,
     changes: [...(isTagNeeded ? [goneTagChange] : []), ...changes, ...obstacles],
-    releases: [],
+    releases: deleted.flatMap(({ deletion }) => deletion.releases),
+    problems: [
+      ...plan.problems,
+      ...due.flatMap(({ cluster, label, deletion: { refusal } }) =>
+        refusal === null ? [] : [{ cluster, label, text: refusal }],
+      ),
+    ],
+  };
+}
+
+function unassignment(
+  { id, address }: GoneGuest['deletion']['keeps'][number],
+  { cluster, subject, label }: Pick<Change, 'cluster' | 'subject' | 'label'>,
+): Change {
+  return {
+    action: 'update',
+    kind: 'ipAddress',
+    key: `ipAddress#${id}`,
+    id,
+    cluster,
+    subject,
+    label: address,
+    reason: 'has user data, and stays when its VM is deleted',
+    fields: ['assigned_object_type', 'assigned_object_id'].map((field) => ({
+      field,
+      before: label,
+      after: null,
+      afterText: 'nothing',
+      isLate: false,
+    })),
   };
 }
 

@@ -1,6 +1,6 @@
 import { plainText } from '../base/text.ts';
 import type { Guest } from '../contract/model/guest.ts';
-import { addAddress, dnsNameOf } from './addressObjects.ts';
+import { addAddress, configuredVrf, dnsNameOf, hostOf } from './addressObjects.ts';
 import type { ClusterInPlan } from './clusterObjects.ts';
 import { namelessGuest } from './naming.ts';
 import { descriptionWithoutNotes, notesOf } from './notes.ts';
@@ -11,8 +11,9 @@ import type { GuestDisk, GuestNic, GuestParts, Unread } from './source.ts';
 import { addVlan } from './vlanObjects.ts';
 import {
   atFirst,
-  type FieldValue,
   fact,
+  type Identity,
+  owned,
   type Ref,
   unlessKept,
   type WantedField,
@@ -55,13 +56,11 @@ export function addGuest(
     label: name,
     tags: [markTag, ...new Set(proxmoxTags.map((tag) => shared.tag(tag).ref))],
     tagUpkeep: overwrite.vm_tags ? 'always' : 'once',
-    memory: {
-      id,
-      name: givenName ?? '',
-      ...(role === null ? {} : { role }),
-      tags: [...proxmoxTags].sort(),
-      ...(read !== null && notesOf(read.notes).rest !== null ? { comments: true } : {}),
-    },
+    memory: { id, name: givenName ?? '' },
+    identity:
+      read === null
+        ? null
+        : { ...identityOf(read.nics), uuid: read.uuid ?? null, isContainer: kind === 'lxc' },
     customFields: { [vmidField]: guest.vmid },
     whole: read === null ? [] : read.disks === null ? ['vmInterface'] : ['vmInterface', 'disk'],
     fields: {
@@ -77,9 +76,16 @@ export function addGuest(
         ? {}
         : { platform: unlessKept(overwrite.vm_platform, shared.platform(platform)) }),
       ...(read === null ? {} : factsOfParts(guest, read, overwrite.vm_description)),
-      ...(read === null ? {} : addParts({ guest, name, key, place, parts: read }, objects, shared, settings)),
+      ...(read === null ? {} : addParts({ guest, name, key, place, parts: read }, objects, settings)),
     },
   });
+}
+
+function identityOf(nics: readonly GuestNic[]): Identity {
+  return {
+    macs: nics.flatMap(({ mac }) => mac ?? []),
+    hosts: nics.flatMap(({ addresses }) => addresses ?? []).map(hostOf),
+  };
 }
 
 /**
@@ -94,10 +100,9 @@ function typeAndRole(
   { overwrite, hasVmTypes }: NetBoxSettings,
 ): Record<string, WantedField> {
   if (!hasVmTypes) return { role: unlessKept(overwrite.vm_role, role ?? shared.guestRole(kind)) };
-  const upkeep = overwrite.vm_role ? 'ifOurRole' : 'once';
   return {
     virtual_machine_type: unlessKept(overwrite.vm_type, shared.vmType(kind)),
-    ...(role === null ? {} : { role: { value: role, upkeep, isFact: false } }),
+    ...(role === null ? {} : { role: overwrite.vm_role ? owned(role) : atFirst(role) }),
   };
 }
 
@@ -120,7 +125,7 @@ function factsOfParts(guest: Guest, parts: GuestParts, overwrites: boolean): Rec
   return {
     start_on_boot: fact(parts.startsOnBoot ? 'on' : 'off'),
     description: unlessKept(overwrites, title === '' ? descriptionWithoutNotes(guest.node) : title),
-    comments: rest === null ? { value: '', upkeep: 'ifOurs', isFact: true } : unlessKept(overwrites, rest),
+    comments: overwrites || rest === null ? owned(rest ?? '') : atFirst(rest),
   };
 }
 
@@ -136,9 +141,9 @@ interface GuestWithParts {
 function addParts(
   whole: GuestWithParts,
   objects: WantedObjects,
-  shared: SharedObjects,
-  { overwrite }: NetBoxSettings,
+  settings: NetBoxSettings,
 ): Record<string, WantedField> {
+  const { overwrite } = settings;
   const { guest, name, key, parts } = whole;
   const common = { cluster: guest.cluster, parent: key, tags: [markTag] };
   if (parts.disks === null)
@@ -153,7 +158,7 @@ function addParts(
         virtual_machine: fact({ ref: key }),
         name: atFirst(disk.key),
         size: fact(megabytes(disk.sizeBytes)),
-        description: unlessKept(true, descriptionOf(disk)),
+        description: owned(descriptionOf(disk)),
       },
     });
   const hostName = parts.hostName === null ? null : dnsNameOf(parts.hostName);
@@ -164,26 +169,27 @@ function addParts(
       `its host name "${plainText(parts.hostName, 80)}" cannot be a DNS name`,
     );
   const addresses = parts.nics.flatMap((nic) => {
-    const owner = addNic(nic, whole, objects, shared, overwrite.vm_interface_tags);
-    return (nic.addresses ?? []).map((address) =>
-      addAddress(objects, {
-        address,
-        owner,
-        ownerType: 'virtualization.vminterface',
-        cluster: guest.cluster,
-        label: `${address} on ${name}`,
-        dnsName: hostName,
-        overwrite,
-      }),
-    );
+    const owner = addNic(nic, whole, objects, overwrite.vm_interface_tags);
+    return (nic.addresses ?? [])
+      .filter((address) => !objects.isExcluded(address))
+      .map((address) =>
+        addAddress(objects, {
+          address,
+          owner,
+          ownerType: 'virtualization.vminterface',
+          cluster: guest.cluster,
+          label: `${address} on ${name}`,
+          dnsName: hostName,
+          overwrite,
+          vrfName: configuredVrf(settings, guest.cluster, nic.vlan),
+        }),
+      );
   });
-  const primary = (isV6: boolean): FieldValue =>
-    addresses.find((address) => address.isV6 === isV6)?.ref ?? null;
-  return Object.fromEntries(
-    [['primary_ip4', primary(false)] as const, ['primary_ip6', primary(true)] as const].flatMap(
-      ([field, value]) => (value === null ? [] : [[field, whereEmpty(value)]]),
-    ),
-  );
+  const primary = (field: string, isV6: boolean): Record<string, WantedField> => {
+    const [first, ...fallbacks] = addresses.filter((address) => address.isV6 === isV6).map(({ ref }) => ref);
+    return first === undefined ? {} : { [field]: { ...whereEmpty(first), fallbacks } };
+  };
+  return { ...primary('primary_ip4', false), ...primary('primary_ip6', true) };
 }
 
 function descriptionOf({ storage, format }: GuestDisk): string {
@@ -198,7 +204,6 @@ function addNic(
   nic: GuestNic,
   { guest, name, key, place }: GuestWithParts,
   objects: WantedObjects,
-  shared: SharedObjects,
   overwritesTags: boolean,
 ): Ref {
   const id = `${guest.cluster}/${guest.vmid}/${nic.name}`;
@@ -226,15 +231,14 @@ function addNic(
     cluster: guest.cluster,
     parent: key,
     label: `${name} ${nic.name}`,
-    // A guest that reports none now may do so later.
-    whole: (nic.addresses ?? []).length > 0 ? ['ipAddress'] : [],
+    identity: identityOf([nic]),
     tags: [markTag],
     tagUpkeep: overwritesTags ? 'always' : 'once',
     fields: {
       virtual_machine: fact({ ref: key }),
       name: atFirst(nic.name.slice(0, 64)),
       enabled: fact(nic.enabled),
-      ...addVlan(nic.vlan, place, objects, shared),
+      ...addVlan(nic.vlan, place, objects),
       ...(mac === null ? {} : { primary_mac_address: fact(mac) }),
     },
   });

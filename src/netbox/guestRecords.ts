@@ -98,7 +98,9 @@ export class GuestRecords {
         },
       });
       // Only the addresses of cards are in NetBox.
-      for (const host of card === null ? [] : addresses.map(hostOf)) {
+      for (const host of card === null
+        ? []
+        : addresses.map(hostOf).filter((one) => !this.#objects.isExcluded(one))) {
         const address = { ref: `ipAddress:${host}@${card?.ref}` };
         this.#add('guestAddress', `${name}/${host}`, {
           parent: address.ref,

@@ -1,4 +1,5 @@
 import { haveSameGuests } from '../contract/model/clusterMarks.ts';
+import { MultiMap } from './multiMap.ts';
 import {
   fieldOf,
   isMarked,
@@ -12,22 +13,30 @@ import { vmidField } from './sharedObjects.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /** Kinds of which it is noted which object of Proxmox each is. */
-export type NotedKind = 'cluster' | 'device' | 'vm';
+export const notedKinds = ['cluster', 'device', 'vm'] as const;
+export type NotedKind = (typeof notedKinds)[number];
+
+/** Ends the ID in the note of an object whose place in Proxmox now belongs to another object: `lab/110 (replaced)`. */
+export const replacedSuffix = ' (replaced)';
+
+export function isReplaced(object: PresentObject): boolean {
+  return memoryOf(object)?.id.endsWith(replacedSuffix) === true;
+}
 
 /** What an object is called within its cluster in Proxmox: the name of a node, the VMID of a guest. Of a cluster its key. */
 export function ownName(id: string): string {
-  return id.slice(id.lastIndexOf('/') + 1);
+  return id.slice(id.lastIndexOf('/') + 1).replace(replacedSuffix, '');
 }
 
 /** Which objects of NetBox are which of Proxmox, by what was written down there: by us, by another backend of the plugin, by people. */
 export class Identities {
   readonly #present: PresentObjects;
   readonly #wanted: WantedObjects;
-  readonly #noted = new Map<string, PresentObject>();
+  readonly #noted = new MultiMap<string, PresentObject>();
   /** Names within the cluster, by kind and number. */
   readonly #names = new Map<string, string>();
   /** Devices and machines by kind, number of their cluster in NetBox, and name within it. */
-  readonly #members = new Map<string, PresentObject>();
+  readonly #members = new MultiMap<string, PresentObject>();
 
   constructor(wanted: WantedObjects, present: PresentObjects) {
     this.#present = present;
@@ -36,11 +45,10 @@ export class Identities {
       ...namesIn('deviceState', 'device', 'proxmox_node_name', present),
       ...namesIn('vmState', 'virtual_machine', 'proxmox_vm_id', present),
     ]);
-    for (const kind of ['cluster', 'device', 'vm'] as const)
+    for (const kind of notedKinds)
       for (const object of present.all(kind)) {
         const id = memoryOf(object)?.id;
-        // A copy that somebody made of an object in NetBox may carry the note as well: the older one is it.
-        if (id !== undefined && !this.#noted.has(`${kind}:${id}`)) this.#noted.set(`${kind}:${id}`, object);
+        if (id !== undefined) this.#noted.add(`${kind}:${id}`, object);
         const name =
           id === undefined
             ? (others.get(`${kind}:${object.id}`) ?? (isMarked(object) ? vmidOn(object) : undefined))
@@ -48,17 +56,17 @@ export class Identities {
         if (name === undefined) continue;
         this.#names.set(`${kind}:${object.id}`, name);
         const place = `${kind}:${String(fieldOf(object, 'cluster'))}/${name}`;
-        if (!this.#members.has(place)) this.#members.set(place, object);
+        if (!isReplaced(object)) this.#members.add(place, object);
       }
   }
 
-  /** The object that we noted to be the wanted one of this key. */
-  noted(key: string): PresentObject | undefined {
+  /** The objects whose note names the wanted object of this key, oldest first. */
+  noted(key: string): readonly PresentObject[] {
     return this.#noted.get(key);
   }
 
-  /** The device or machine of that name in a cluster of NetBox, whoever noted it and whatever the cluster was called there. */
-  member(kind: NotedKind, clusterId: number, name: string): PresentObject | undefined {
+  /** The devices or machines of that name in a cluster of NetBox, whoever noted it and whatever the cluster was called there. */
+  members(kind: NotedKind, clusterId: number, name: string): readonly PresentObject[] {
     return this.#members.get(`${kind}:${clusterId}/${name}`);
   }
 

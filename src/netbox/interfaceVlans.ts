@@ -1,6 +1,8 @@
+import { ownsField, recordedOwnership } from './ownership.ts';
+import type { Ownership } from './ownershipRecord.ts';
 import { fieldOf, isRecord, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
-import { vlanField } from './sharedObjects.ts';
-import { fact, isRef, type Ref, type WantedObject, type WantedObjects, whereEmpty } from './wanted.ts';
+import type { SubjectMatching } from './subjectMatching.ts';
+import { fact, isRef, owned, type Ref, type WantedObject, type WantedObjects, whereEmpty } from './wanted.ts';
 
 /** Kinds of interfaces, with the field that names their owner and the kind of that. */
 const interfaceKinds = [
@@ -24,13 +26,22 @@ export function vidOf(card: PresentObject | null): unknown {
 }
 
 /** Numbers of the VLANs that are to be looked for: none as long as every interface is in one of the wanted number. */
-export function vidsToLookFor(wanted: WantedObjects, present: PresentObjects): number[] {
+export function vidsToLookFor(
+  wanted: WantedObjects,
+  present: PresentObjects,
+  subjects: SubjectMatching,
+): number[] {
   const vids = new Set(wanted.ofKind('vlan').map(({ fields }) => Number(fields.vid?.value)));
   const isDue = interfaceKinds.some(([kind, field, ownerKind]) => {
     const standing = new Set(
       present.all(kind).map((card) => {
         const owner = present.get(ownerKind, Number(fieldOf(card, field)));
-        return `${kind}:${owner === undefined ? '' : memoryOf(owner)?.id}/${textOf(card, 'name')} ${vidOf(card)}`;
+        const id = owner === undefined ? '' : memoryOf(owner)?.id;
+        const match = subjects.of(`${ownerKind}:${id}`);
+        const name = recordedOwnership(card)?.part ?? textOf(card, 'name');
+        return match.state === 'found' && match.object === owner
+          ? `${kind}:${id}/${name} ${vidOf(card)}`
+          : '';
       }),
     );
     return wanted.ofKind(kind).some((card) => {
@@ -41,18 +52,9 @@ export function vidsToLookFor(wanted: WantedObjects, present: PresentObjects): n
   return isDue ? [...vids] : [];
 }
 
-/**
- * An interface in its VLAN, whose number is noted on it. A mode that people chose stays: NetBox drops tagged VLANs with it.
- *
- * @param vlan `null` where it has one of that number already, whichever people chose
- */
-export function inVlan(card: WantedObject, vid: number, vlan: Ref | null): WantedObject {
-  const { fields } = withoutVlan(card);
-  return {
-    ...card,
-    fields: vlan === null ? fields : { ...fields, mode: whereEmpty('access'), untagged_vlan: fact(vlan) },
-    customFields: { [vlanField]: vid },
-  };
+/** An interface in a VLAN. A mode that a user chose stays, because NetBox drops tagged VLANs with it. */
+export function inVlan(card: WantedObject, vlan: Ref): WantedObject {
+  return { ...card, fields: { ...card.fields, mode: whereEmpty('access'), untagged_vlan: fact(vlan) } };
 }
 
 /** An interface whose VLAN is left as it is. */
@@ -62,17 +64,7 @@ export function withoutVlan(card: WantedObject): WantedObject {
 }
 
 /** An interface that has no tag in Proxmox. It leaves a VLAN that it had from there, and stays in one that people put it in. */
-export function untagged(card: WantedObject, found: PresentObject | null): WantedObject {
-  const noted = isRecord(found?.row.custom_fields) ? found.row.custom_fields[vlanField] : null;
-  if (found === null || noted == null) return card;
-  const isOurs = noted === vidOf(found);
-  return {
-    ...card,
-    fields: {
-      ...card.fields,
-      ...(isOurs && fieldOf(found, 'mode') === 'access' ? { mode: fact(null) } : {}),
-      ...(isOurs ? { untagged_vlan: fact(null) } : {}),
-    },
-    customFields: { [vlanField]: null },
-  };
+export function untagged(card: WantedObject, found: PresentObject, ownership: Ownership): WantedObject {
+  if (!ownsField(ownership, found, 'untagged_vlan')) return card;
+  return { ...card, fields: { ...card.fields, mode: owned(null), untagged_vlan: owned(null) } };
 }

@@ -8,6 +8,8 @@ export interface KindFacts {
   readonly reads: readonly string[];
   /** Fields without which NetBox does not take a new one. */
   readonly needs?: readonly string[];
+  /** True for a kind that is only consulted, so that a token may lack the permission to view it. */
+  readonly isOptional?: boolean;
   /** Of a record of the plugin: the fields that say which one it is. */
   readonly by?: readonly string[];
 }
@@ -27,11 +29,15 @@ export const guestTraits: readonly string[] = [
  * NetBox's REST API.
  */
 export const kindFacts = {
-  tag: { path: '/extras/tags/', noun: 'tag', reads: ['name', 'slug', 'color'] },
+  tag: {
+    path: '/extras/tags/',
+    noun: 'tag',
+    reads: ['name', 'slug', 'color', 'description', 'object_types'],
+  },
   customField: {
     path: '/extras/custom-fields/',
     noun: 'custom field',
-    reads: ['name', 'type', 'object_types'],
+    reads: ['name', 'type', 'object_types', 'default'],
   },
   manufacturer: { path: '/dcim/manufacturers/', noun: 'manufacturer', reads: ['name', 'slug'] },
   deviceType: {
@@ -70,6 +76,7 @@ export const kindFacts = {
       'device_type',
       'role',
       'site',
+      'tenant',
       'cluster',
       'status',
       'primary_ip4',
@@ -92,7 +99,7 @@ export const kindFacts = {
   deviceInterface: {
     path: '/dcim/interfaces/',
     noun: 'interface',
-    reads: ['device', 'name', 'type', 'enabled', 'mode', 'untagged_vlan', 'tags', 'custom_fields'],
+    reads: ['device', 'name', 'type', 'enabled', 'mode', 'untagged_vlan', 'vrf', 'tags', 'custom_fields'],
   },
   vm: {
     path: '/virtualization/virtual-machines/',
@@ -100,8 +107,10 @@ export const kindFacts = {
     reads: [
       'name',
       'status',
+      'site',
       'cluster',
       'device',
+      'tenant',
       'virtual_machine_type',
       'role',
       'platform',
@@ -130,6 +139,13 @@ export const kindFacts = {
       'count_ipaddresses',
       'mode',
       'untagged_vlan',
+      'tagged_vlans',
+      'vrf',
+      'mtu',
+      'parent',
+      'bridge',
+      'description',
+      'owner',
       'tags',
       'custom_fields',
     ],
@@ -137,12 +153,20 @@ export const kindFacts = {
   macAddress: {
     path: '/dcim/mac-addresses/',
     noun: 'MAC address',
-    reads: ['mac_address', 'assigned_object_type', 'assigned_object_id'],
+    reads: ['mac_address', 'assigned_object_type', 'assigned_object_id', 'assigned_object'],
   },
   disk: {
     path: '/virtualization/virtual-disks/',
     noun: 'disk',
-    reads: ['virtual_machine', 'name', 'size', 'description', 'tags'],
+    reads: ['virtual_machine', 'name', 'size', 'description', 'owner', 'tags', 'custom_fields'],
+  },
+  vrf: { path: '/ipam/vrfs/', noun: 'VRF', reads: ['name', 'rd'], isOptional: true },
+  prefix: { path: '/ipam/prefixes/', noun: 'prefix', reads: ['prefix', 'vrf', 'status'], isOptional: true },
+  ipRange: {
+    path: '/ipam/ip-ranges/',
+    noun: 'IP range',
+    reads: ['start_address', 'end_address', 'vrf', 'mark_populated'],
+    isOptional: true,
   },
   ipAddress: {
     path: '/ipam/ip-addresses/',
@@ -159,6 +183,7 @@ export const kindFacts = {
       'comments',
       'role',
       'tenant',
+      'owner',
       'nat_inside',
       'nat_outside',
       'tags',
@@ -303,6 +328,21 @@ function record(
 }
 
 export type NetBoxKind = keyof typeof kindFacts;
+
+/** NetBox's names of the object types that carry an ownership record. */
+export const objectTypes = {
+  cluster: 'virtualization.cluster',
+  device: 'dcim.device',
+  vm: 'virtualization.virtualmachine',
+  vmInterface: 'virtualization.vminterface',
+  deviceInterface: 'dcim.interface',
+  disk: 'virtualization.virtualdisk',
+  ipAddress: 'ipam.ipaddress',
+} as const satisfies Partial<Record<NetBoxKind, string>>;
+
+export function hasOwnershipRecord(kind: NetBoxKind): kind is keyof typeof objectTypes {
+  return kind in objectTypes;
+}
 
 /** All kinds, parents first. */
 export const netBoxKinds = Object.keys(kindFacts) as NetBoxKind[];

@@ -1,80 +1,142 @@
-import type { NetBoxKind } from './kinds.ts';
-import type { Matching } from './matching.ts';
+import type { MatchResults } from './matchResults.ts';
+import { MultiMap } from './multiMap.ts';
 import type { Change } from './plan.ts';
-import { fieldOf, isMarked, type PresentObject, type PresentObjects, tagsOf, textOf } from './present.ts';
-import type { WantedObject, WantedObjects } from './wanted.ts';
+import { fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import type { Remark, WantedObject, WantedObjects } from './wanted.ts';
 
 /** Parts that can be left over, children first, and what names their owner. */
 const parts = {
   ipAddress: { owner: 'assigned_object_id', reason: 'the guest no longer reports it' },
   disk: { owner: 'virtual_machine', reason: 'is no longer in the configuration of the guest' },
   vmInterface: { owner: 'virtual_machine', reason: 'is no longer in the configuration of the guest' },
-} as const satisfies Partial<Record<NetBoxKind, { readonly owner: string; readonly reason: string }>>;
+} as const;
+type PartKind = keyof typeof parts;
 
-/**
- * Parts of guests that we made and that Proxmox has no more. Only where the whole of what there should be is known, and
- * nothing that people added would go with them.
- */
-export function findLeftovers(wanted: WantedObjects, present: PresentObjects, matching: Matching): Change[] {
-  const removals: Change[] = [];
-  for (const kind of ['ipAddress', 'disk', 'vmInterface'] as const) {
-    const { owner: ownerField, reason } = parts[kind];
-    for (const object of present.all(kind)) {
-      if (!isMarked(object) || matching.keyOf(kind, object.id) !== null) continue;
-      const owner = ownerOf(kind, Number(fieldOf(object, ownerField)), object, wanted, matching);
-      if (owner === null || !owner.whole.includes(kind)) continue;
-      if (isPeoplesToo(kind, object, present)) continue;
-      const name = kind === 'ipAddress' ? textOf(object, 'address') : textOf(object, 'name');
-      removals.push({
-        action: 'remove',
-        kind,
-        key: `${kind}#${object.id}`,
-        id: object.id,
-        cluster: owner.cluster,
-        subject: wanted.subjectOf(owner.key),
-        label: kind === 'ipAddress' ? `${name} on ${owner.label}` : `${owner.label} ${name}`,
-        reason,
-        fields: [],
-      });
-    }
-  }
-  return removals;
+export interface Leftovers {
+  readonly removals: readonly Change[];
+  /** About parts that stay although Proxmox does not have them. */
+  readonly remarks: readonly Remark[];
 }
 
-function ownerOf(
-  kind: keyof typeof parts,
-  id: number,
-  object: PresentObject,
+/** Finds parts of guests that Proxmox no longer has. Only parts that the sync created, and that hold no user data, are removed. */
+export function findLeftovers(
   wanted: WantedObjects,
-  matching: Matching,
-): WantedObject | null {
-  if (kind === 'ipAddress' && fieldOf(object, 'assigned_object_type') !== 'virtualization.vminterface')
-    return null;
-  const key = matching.keyOf(kind === 'ipAddress' ? 'vmInterface' : 'vm', id);
-  return key === null ? null : (wanted.get(key) ?? null);
+  present: PresentObjects,
+  matching: MatchResults,
+): Leftovers {
+  const removals: Change[] = [];
+  const remarks: Remark[] = [];
+  const addresses = addressesByInterface(present);
+  for (const kind of ['ipAddress', 'disk', 'vmInterface'] as const)
+    for (const object of present.all(kind)) {
+      const owner = matching.isClaimed(object) ? undefined : ownerOf(kind, object, wanted, matching);
+      if (owner === undefined || !isKnownCompletely(kind, object, owner, wanted)) continue;
+      const name = textOf(object, kind === 'ipAddress' ? 'address' : 'name');
+      const label = kind === 'ipAddress' ? `${name} on ${owner.label}` : `${owner.label} ${name}`;
+      const { cluster } = owner;
+      if (matching.ownership(object).origin !== 'created') {
+        if (kind === 'disk')
+          remarks.push({
+            cluster,
+            label,
+            text: "is a disk that Proxmox does not have; NetBox counts it in the VM's disk size",
+          });
+        continue;
+      }
+      const userData = [
+        ...matching.userData(object),
+        ...(kind === 'vmInterface' ? attachedData(object, addresses.get(object.id), present, matching) : []),
+      ];
+      if (userData.length > 0)
+        remarks.push({
+          cluster,
+          label,
+          text: `is no longer in Proxmox and stays because it has user data (${userData.join(', ')})`,
+        });
+      else
+        removals.push({
+          action: 'remove',
+          kind,
+          key: `${kind}#${object.id}`,
+          id: object.id,
+          cluster,
+          subject: wanted.subjectOf(owner.key),
+          label,
+          reason: [parts[kind].reason, ...cascadeOf(object, addresses.get(object.id), matching)].join('; '),
+          fields: [],
+        });
+    }
+  return { removals, remarks };
 }
 
-/** Whether people wrote something on the object, or put something of theirs on it. */
-function isPeoplesToo(kind: keyof typeof parts, object: PresentObject, present: PresentObjects): boolean {
-  if (tagsOf(object).length > 1) return true;
-  if (kind === 'disk') return false;
-  if (kind === 'ipAddress')
-    return (
-      ['description', 'comments'].some((field) => textOf(object, field) !== '') ||
-      ['role', 'tenant', 'vrf', 'nat_inside', 'nat_outside'].some((field) =>
-        [fieldOf(object, field)].flat().some((value) => value !== null && value !== ''),
-      )
-    );
-  // NetBox deletes the addresses of an interface with it.
-  const ours = present
-    .all('ipAddress')
-    .filter(
+/** The addresses of VM interfaces, by the ID of the interface. */
+export function addressesByInterface(present: PresentObjects): MultiMap<unknown, PresentObject> {
+  const addresses = new MultiMap<unknown, PresentObject>();
+  for (const address of present.all('ipAddress'))
+    if (fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface')
+      addresses.add(fieldOf(address, 'assigned_object_id'), address);
+  return addresses;
+}
+
+/** Whether an interface has addresses that were not read, which deleting it would delete unseen. */
+export function hasUnreadAddresses(card: PresentObject, read: readonly PresentObject[]): boolean {
+  const count = fieldOf(card, 'count_ipaddresses');
+  return typeof count !== 'number' || count > read.length;
+}
+
+function ownerOf(kind: PartKind, object: PresentObject, wanted: WantedObjects, matching: MatchResults) {
+  if (kind === 'ipAddress' && fieldOf(object, 'assigned_object_type') !== 'virtualization.vminterface')
+    return undefined;
+  const id = Number(fieldOf(object, parts[kind].owner));
+  return wanted.get(matching.keyOf(kind === 'ipAddress' ? 'vmInterface' : 'vm', id) ?? '');
+}
+
+/** A guest that reports no address of a family may be waiting for DHCP or a router advertisement, which counts as no answer. */
+function isKnownCompletely(
+  kind: PartKind,
+  object: PresentObject,
+  owner: WantedObject,
+  wanted: WantedObjects,
+): boolean {
+  if (kind !== 'ipAddress') return owner.whole.includes(kind);
+  const address = textOf(object, 'address');
+  const isV6 = address.includes(':');
+  return (
+    !wanted.isExcluded(address) && owner.identity?.hosts.some((host) => host.includes(':') === isV6) === true
+  );
+}
+
+/** User data that NetBox would delete or unlink together with an interface. */
+function attachedData(
+  card: PresentObject,
+  addresses: readonly PresentObject[],
+  present: PresentObjects,
+  matching: MatchResults,
+): string[] {
+  const hasUserAddress =
+    hasUnreadAddresses(card, addresses) ||
+    addresses.some(
       (address) =>
-        fieldOf(address, 'assigned_object_type') === 'virtualization.vminterface' &&
-        fieldOf(address, 'assigned_object_id') === object.id &&
-        isMarked(address) &&
-        !isPeoplesToo('ipAddress', address, present),
+        matching.keyOf('ipAddress', address.id) === null &&
+        (matching.ownership(address).origin !== 'created' || matching.userData(address).length > 0),
     );
-  const count = fieldOf(object, 'count_ipaddresses');
-  return typeof count !== 'number' || count > ours.length;
+  const isNamed = present
+    .all('vmInterface')
+    .some((other) => fieldOf(other, 'parent') === card.id || fieldOf(other, 'bridge') === card.id);
+  return [...(hasUserAddress ? ['IP addresses'] : []), ...(isNamed ? ['child interfaces'] : [])];
+}
+
+function cascadeOf(
+  object: PresentObject,
+  addresses: readonly PresentObject[],
+  matching: MatchResults,
+): string[] {
+  if (object.kind !== 'vmInterface') return [];
+  const names = [
+    ...macsOf(object),
+    ...addresses
+      .filter(({ id }) => matching.keyOf('ipAddress', id) === null)
+      .map((address) => textOf(address, 'address')),
+  ];
+  return names.length === 0 ? [] : [`NetBox also deletes ${names.join(', ')}`];
 }

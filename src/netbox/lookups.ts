@@ -1,9 +1,10 @@
 import { hostOf } from './addressObjects.ts';
-import { linkedId, type NotedKind, ownName } from './identities.ts';
+import { isSameName } from './hostNames.ts';
+import { linkedId, type NotedKind } from './identities.ts';
 import { type NetBoxKind, pluginKinds } from './kinds.ts';
-import { isSameName } from './matching.ts';
 import { isListNeeded } from './nestedObjects.ts';
-import { fieldOf, isMarked, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { assigneeOf, fieldOf, memoryOf, type PresentObjects, textOf } from './present.ts';
+import type { SubjectMatching } from './subjectMatching.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /** Numbers of the clusters in NetBox that may be ours: noted so, linked by the plugin, or of the same name. */
@@ -32,23 +33,48 @@ export function linkedIds(
   );
 }
 
-/** Numbers of the objects that may be wanted ones: noted so, or without a note and of the same name. */
-export function wantedIds(kind: NotedKind, wanted: WantedObjects, present: PresentObjects): number[] {
-  return present
-    .all(kind)
-    .filter(areOurs(kind, wanted, present))
-    .map(({ id }) => id);
+/** IDs of the objects that are matched with wanted ones, or asked about. */
+export function matchedIds(kind: NotedKind, wanted: WantedObjects, subjects: SubjectMatching): number[] {
+  return wanted.ofKind(kind).flatMap(({ key }) => {
+    const match = subjects.of(key);
+    return 'object' in match ? [match.object.id] : [];
+  });
 }
 
-/**
- * Names of wanted devices or virtual machines that were not found so far by what we noted on them. People may have entered
- * such an object somewhere else.
- */
-export function namesToLookFor(kind: NotedKind, wanted: WantedObjects, present: PresentObjects): string[] {
-  return [...new Set(unnoted(kind, wanted, present).map(({ label }) => label))];
+/** Wanted objects that no object read so far is noted to be. Users may have entered them anywhere, under any name. */
+export function unidentified(
+  kind: NotedKind,
+  wanted: WantedObjects,
+  subjects: SubjectMatching,
+): WantedObject[] {
+  return wanted.ofKind(kind).filter(({ key }) => {
+    const match = subjects.of(key);
+    return match.state !== 'found' || match.answered !== undefined || memoryOf(match.object) === null;
+  });
 }
 
-function unnoted(kind: NotedKind, wanted: WantedObjects, present: PresentObjects): WantedObject[] {
+/** IDs of unread devices or VMs that addresses and interfaces point to as a wanted one. */
+export function hintedIds(
+  kind: 'device' | 'vm',
+  wanted: WantedObjects,
+  present: PresentObjects,
+  subjects: SubjectMatching,
+): number[] {
+  const owners = unidentified(kind, wanted, subjects).flatMap((object) => [
+    ...subjects.hintedOwners(object),
+    ...subjects.evidence.ownersOf(object.identity?.hosts ?? []),
+  ]);
+  return [
+    ...new Set(
+      owners
+        .filter((owner) => owner.kind === kind && present.get(kind, owner.id) === undefined)
+        .map(({ id }) => id),
+    ),
+  ];
+}
+
+/** Wanted objects that no note in NetBox names. */
+export function unnoted(kind: NotedKind, wanted: WantedObjects, present: PresentObjects): WantedObject[] {
   const noted = new Set(present.all(kind).map((object) => memoryOf(object)?.id));
   return wanted.ofKind(kind).filter(({ memory }) => !noted.has(memory?.id));
 }
@@ -57,19 +83,37 @@ function unnoted(kind: NotedKind, wanted: WantedObjects, present: PresentObjects
  * Whether manufacturers, sites, platforms and types of clusters matter: they are named by what is made, and by what is there only
  * when somebody asked for that.
  */
-export function namesNewThings(wanted: WantedObjects, present: PresentObjects): boolean {
+export function namesNewThings(
+  wanted: WantedObjects,
+  present: PresentObjects,
+  subjects: SubjectMatching,
+): boolean {
   return (
-    (['cluster', 'device', 'vm'] as const).some((kind) => namesToLookFor(kind, wanted, present).length > 0) ||
+    (['cluster', 'device', 'vm'] as const).some((kind) => unidentified(kind, wanted, subjects).length > 0) ||
     isListNeeded('deviceType', wanted, present) ||
     wanted.ofKind('vm').some(({ fields }) => fields.platform?.upkeep === 'always')
   );
 }
 
-/** Addresses that are wanted and were not among what was read so far. */
-export function addressesToLookFor(wanted: WantedObjects, present: PresentObjects): string[] {
-  const known = new Set(present.all('ipAddress').map((object) => hostOf(textOf(object, 'address'))));
-  const hosts = wanted.ofKind('ipAddress').map((object) => hostOf(String(object.fields.address?.value)));
-  return [...new Set(hosts)].filter((host) => !known.has(host));
+/** Wanted addresses that were not found on their device or VM so far. */
+export function addressesToLookFor(
+  wanted: WantedObjects,
+  present: PresentObjects,
+  subjects: SubjectMatching,
+): WantedObject[] {
+  const placed = new Set(
+    present.all('ipAddress').map((address) => {
+      const owner = assigneeOf(address);
+      return `${hostOf(textOf(address, 'address'))} ${owner?.kind} ${owner?.id}`;
+    }),
+  );
+  return wanted.ofKind('ipAddress').filter(({ key, fields }) => {
+    const match = subjects.of(wanted.subjectOf(key));
+    return (
+      !('object' in match) ||
+      !placed.has(`${hostOf(String(fields.address?.value))} ${match.object.kind} ${match.object.id}`)
+    );
+  });
 }
 
 /** Records of the plugin that are a part of an object of NetBox, by the kind of that. The others belong to a Proxmox endpoint. */
@@ -92,7 +136,7 @@ const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
 /** Kinds of the plugin's records that were not asked for so far, and of which there may be any: none is without its owner. */
 export function recordsToLookFor(wanted: WantedObjects, present: PresentObjects): NetBoxKind[] {
   if (wanted.ofKind('pluginCluster').length === 0) return [];
-  const hasClusters = clusterIds(wanted, present).length > 0;
+  const hasClusters = clusterIds(wanted, present).length > 0 || present.wasAsked('vmInterface');
   const mayBeThere = (owner: NotedKind | undefined): boolean =>
     owner === undefined || hasClusters || (owner !== 'cluster' && present.all(owner).length > 0);
   // The longest list of all, and of no use to a token that sees no backups in Proxmox.
@@ -114,7 +158,7 @@ const counts = {
 /** Numbers of the objects of which fewer parts were read than NetBox counts: some do not carry our tag. */
 export function ownersOfUnreadParts(
   kind: keyof typeof counts,
-  wanted: WantedObjects,
+  owners: Readonly<Record<'device' | 'vm', readonly number[]>>,
   present: PresentObjects,
 ): number[] {
   const { ownerKind, count, owner } = counts[kind];
@@ -123,29 +167,7 @@ export function ownersOfUnreadParts(
     const id = fieldOf(part, owner);
     read.set(id, (read.get(id) ?? 0) + 1);
   }
-  const isWanted = areOurs(ownerKind, wanted, present);
-  return present
-    .all(ownerKind)
-    .filter((object) => isWanted(object) && Number(fieldOf(object, count)) > (read.get(object.id) ?? 0))
-    .map(({ id }) => id);
-}
-
-/**
- * Tells objects of NetBox that may be wanted ones: noted so, for whatever name of their cluster, or without a note made by a sync,
- * linked by the plugin, or of the same name.
- */
-function areOurs(
-  kind: NotedKind,
-  wanted: WantedObjects,
-  present: PresentObjects,
-): (object: PresentObject) => boolean {
-  const objects = wanted.ofKind(kind);
-  const names = new Set(objects.map(({ label }) => label.toLowerCase()));
-  const noted = new Set(objects.map(({ memory }) => ownName(memory?.id ?? '')));
-  const linked = new Set(kind === 'vm' ? [] : linkedIds(kind, wanted, present));
-  return (object) => {
-    const memory = memoryOf(object);
-    if (memory !== null) return noted.has(ownName(memory.id));
-    return isMarked(object) || linked.has(object.id) || names.has(textOf(object, 'name').toLowerCase());
-  };
+  return owners[ownerKind].filter(
+    (id) => Number(present.get(ownerKind, id)?.row[count]) > (read.get(id) ?? 0),
+  );
 }

@@ -1,3 +1,4 @@
+import { isSameName } from './hostNames.ts';
 import type { Matching } from './matching.ts';
 import { fieldOf, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import { isRef, type WantedObject } from './wanted.ts';
@@ -47,7 +48,8 @@ export class Naming {
       const whole = numbered(wanted.label, 1, limit);
       const isNumbered = standing.toLowerCase() !== whole.toLowerCase();
       const isFree = isNumbered && !this.#namesBeside(wanted, present).has(whole.toLowerCase());
-      if (!isMadeFrom(standing, last, limit) || (isCalledTheSame && !isFree))
+      const isRespelled = standing !== last && isSameName(standing, last);
+      if (isRespelled || !isMadeFrom(standing, last, limit) || (isCalledTheSame && !isFree))
         return { name: standing, why: null };
     }
     return this.#freeName(wanted, wanted.label, present);

@@ -29,6 +29,10 @@ export interface Change {
   readonly label: string;
   readonly reason: string;
   readonly fields: readonly FieldChange[];
+  /** Set when NetBox may rightly refuse the change: the remark to report instead of a failure. */
+  readonly ifRefused?: string;
+  /** Keys of changes without which a removal would lose data. */
+  readonly requires?: readonly string[];
 }
 
 /** An object that seems to be one of Proxmox, and that we have not noted to be it. */
@@ -42,6 +46,10 @@ export interface AdoptionQuestion {
   readonly origin: string;
   /** How many objects wait for the answer beside this one. */
   readonly waiting: number;
+  /** Key of a question that has to be answered first. */
+  readonly after: string | null;
+  /** What adopting would write. */
+  readonly changes: readonly Change[];
 }
 
 /** A virtual machine of ours whose guest is not in Proxmox any more. */
@@ -58,6 +66,20 @@ export interface GoneGuest {
   readonly isMarked: boolean;
   /** Removals of the plugin's records that would keep NetBox from deleting it. */
   readonly obstacles: readonly Change[];
+  /** True when its VMID now belongs to another guest. */
+  readonly isReplaced: boolean;
+  readonly deletion: DeletionPreview;
+}
+
+/** What deleting a VM from NetBox does. */
+export interface DeletionPreview {
+  /** Everything that NetBox deletes along with it. */
+  readonly deletes: readonly string[];
+  /** Addresses with user data, which are unassigned first and stay. */
+  readonly keeps: readonly { readonly id: number; readonly address: string }[];
+  readonly releases: readonly Release[];
+  /** Why it cannot be deleted safely; `null` when it can. */
+  readonly refusal: string | null;
 }
 
 /** An address that moves to another owner, which NetBox only lets go once it is nobody's primary one. */

@@ -12,7 +12,13 @@ export interface PresentObject {
 /** What was read of NetBox, by kind and number. */
 export class PresentObjects {
   readonly #kinds = new Map<NetBoxKind, Map<number, PresentObject>>();
+  readonly #sorted = new Map<NetBoxKind, readonly PresentObject[]>();
   readonly #asked = new Set<NetBoxKind>();
+  /** Objects that were requested by ID, by kind and ID. */
+  readonly #requested = new Set<string>();
+  readonly #dependents = new Map<string, string[]>();
+  /** Nouns of the dependent objects that NetBox did not list. */
+  readonly unreadDependents = new Set<string>();
   /** Kinds that could not be read, and why. Nothing is written of them: it might be there. */
   readonly unread = new Map<NetBoxKind, string>();
 
@@ -30,6 +36,7 @@ export class PresentObjects {
   #take(kind: NetBoxKind, rows: readonly unknown[], replaces: boolean): void {
     const objects = this.#kinds.get(kind) ?? new Map<number, PresentObject>();
     this.#kinds.set(kind, objects);
+    this.#sorted.delete(kind);
     for (const row of rows)
       if (isRecord(row) && typeof row.id === 'number' && (replaces || !objects.has(row.id)))
         objects.set(row.id, { kind, id: row.id, row });
@@ -46,7 +53,29 @@ export class PresentObjects {
 
   /** By number, so that the same objects give the same plan whatever order they were read in. */
   all(kind: NetBoxKind): readonly PresentObject[] {
-    return [...(this.#kinds.get(kind)?.values() ?? [])].sort((a, b) => a.id - b.id);
+    const objects =
+      this.#sorted.get(kind) ?? [...(this.#kinds.get(kind)?.values() ?? [])].sort((a, b) => a.id - b.id);
+    this.#sorted.set(kind, objects);
+    return objects;
+  }
+
+  /** Records that objects were requested by ID. */
+  noteRequested(kind: NetBoxKind, ids: readonly number[]): void {
+    for (const id of ids) this.#requested.add(`${kind}:${id}`);
+  }
+
+  /** Whether NetBox did not return an object that was requested by ID. */
+  isHidden(kind: NetBoxKind, id: number): boolean {
+    return this.#requested.has(`${kind}:${id}`) && this.get(kind, id) === undefined;
+  }
+
+  /** Records an object of an unsynced kind, such as a service, that NetBox deletes together with its owner. */
+  addDependent(kind: NetBoxKind, id: number, label: string): void {
+    this.#dependents.set(`${kind}:${id}`, [...(this.#dependents.get(`${kind}:${id}`) ?? []), label]);
+  }
+
+  dependentsOf({ kind, id }: PresentObject): readonly string[] {
+    return [...(this.#dependents.get(`${kind}:${id}`) ?? [])].sort();
   }
 }
 
@@ -58,7 +87,8 @@ export function fieldOf({ row }: PresentObject, name: string): unknown {
   return written(row[name]);
 }
 
-function written(value: unknown): unknown {
+/** A value of a row in the form in which it is written. */
+export function written(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(written);
   if (!isRecord(value)) return value ?? null;
   if ('value' in value) return value.value;
@@ -82,21 +112,43 @@ export function isMarked({ row }: PresentObject): boolean {
 }
 
 /** What we noted on the object, see {@link Memory}; `null` on objects that are not ours, or whose note is unreadable. */
-export function memoryOf({ row }: PresentObject): Memory | null {
-  const memory = isRecord(row.custom_fields) ? row.custom_fields[memoryField] : null;
+export function memoryOf(object: PresentObject): Memory | null {
+  const memory = customValuesOf(object)[memoryField];
   if (!isRecord(memory) || typeof memory.id !== 'string' || typeof memory.name !== 'string') return null;
   return {
     id: memory.id,
     name: memory.name,
     ...(typeof memory.label === 'string' ? { label: memory.label } : {}),
-    ...(typeof memory.role === 'number' ? { role: memory.role } : {}),
-    ...(Array.isArray(memory.tags)
-      ? { tags: memory.tags.filter((tag): tag is string => typeof tag === 'string') }
-      : {}),
     ...(isRecord(memory.colors) ? { colors: textsOf(memory.colors) } : {}),
-    ...(memory.comments === true ? { comments: true } : {}),
     ...(memory.adopted === true ? { adopted: true } : {}),
   };
+}
+
+export function customValuesOf({ row }: PresentObject): Readonly<Record<string, unknown>> {
+  return isRecord(row.custom_fields) ? row.custom_fields : {};
+}
+
+/** The device or VM that a part belongs to. */
+export interface Assignee {
+  readonly kind: 'device' | 'vm';
+  readonly id: number;
+  readonly name: string;
+}
+
+/** The owner of a disk, an interface, or a MAC or IP address; `null` when it has none, or one of another kind. */
+export function assigneeOf({ row }: PresentObject): Assignee | null {
+  const part = isRecord(row.assigned_object) ? row.assigned_object : row;
+  const kind = isRecord(part.virtual_machine) ? 'vm' : 'device';
+  const owner = kind === 'vm' ? part.virtual_machine : part.device;
+  return isRecord(owner) && typeof owner.id === 'number'
+    ? { kind, id: owner.id, name: String(owner.name ?? '') }
+    : null;
+}
+
+/** MAC addresses of an interface. */
+export function macsOf({ row }: PresentObject): string[] {
+  const addresses = Array.isArray(row.mac_addresses) ? row.mac_addresses : [];
+  return addresses.filter(isRecord).map(({ mac_address }) => String(mac_address));
 }
 
 function textsOf(record: Readonly<Record<string, unknown>>): Record<string, string> {

@@ -1,55 +1,42 @@
-import { inChosenSite } from './clusterSite.ts';
-import { goneGuests } from './gone.ts';
+import { withAdoptionPreview } from './adoptionPreview.ts';
+import { placed } from './clusterSite.ts';
+import { goneGuests, goneNodes } from './gone.ts';
 import { findInsideLeftovers } from './insideLeftovers.ts';
 import { inVlan, untagged, vidOf, wantedVlan, withoutVlan } from './interfaceVlans.ts';
-import { kindFacts, netBoxKinds, rankOf } from './kinds.ts';
+import { type KindFacts, kindFacts, netBoxKinds } from './kinds.ts';
 import { findLeftovers } from './leftovers.ts';
-import { type Adopts, type Match, Matching } from './matching.ts';
-import { findReleases, movesAway } from './movedAddresses.ts';
+import { isWritable, type Match, type MatchOptions } from './match.ts';
+import { Matching } from './matching.ts';
+import { findReleases } from './movedAddresses.ts';
 import { Naming } from './naming.ts';
-import type { AdoptionQuestion, Change, FieldChange, NetBoxPlan, WrittenValue } from './plan.ts';
-import {
-  fieldOf,
-  isRecord,
-  memoryOf,
-  type PresentObject,
-  type PresentObjects,
-  tagsOf,
-  textOf,
-} from './present.ts';
+import { ObjectDiff } from './objectDiff.ts';
+import { ownsField } from './ownership.ts';
+import type { AdoptionQuestion, Change, FieldChange, NetBoxPlan } from './plan.ts';
+import { fieldOf, memoryOf, type PresentObject, type PresentObjects } from './present.ts';
 import { matchRenumbered } from './renumbering.ts';
+import { duplicateProblems, retirements } from './replacedObjects.ts';
 import { keepNeeded } from './selection.ts';
-import { goneTag, memoryField, tagKey } from './sharedObjects.ts';
 import { findStaleRecords } from './staleRecords.ts';
 import { withFollowedColor, withNotedColors } from './tagColors.ts';
-import { valueText } from './valueText.ts';
 import { VlanMatching } from './vlanMatching.ts';
-import {
-  isRef,
-  type Memory,
-  type Ref,
-  type Remark,
-  type WantedField,
-  type WantedObject,
-  type WantedObjects,
-} from './wanted.ts';
+import { isRef, type Remark, type WantedObject, type WantedObjects } from './wanted.ts';
 
-export interface ReconcileOptions {
-  readonly adopts: Adopts;
-  /** Keys of the clusters whose guests are all known. */
-  readonly readClusters: ReadonlySet<string>;
-}
-
-/** Compares what is wanted with what NetBox has. */
-export function reconcile(
-  wanted: WantedObjects,
-  present: PresentObjects,
-  options: ReconcileOptions,
-): NetBoxPlan {
-  return new Reconciler(wanted, present, options).plan();
+/** Compares what is wanted with what NetBox has. Each question comes with the changes that adopting would cause. */
+export function reconcile(wanted: WantedObjects, present: PresentObjects, options: MatchOptions): NetBoxPlan {
+  const plan = new Reconciler(wanted, present, options).plan();
+  if (plan.questions.length === 0) return plan;
+  const adopting = new Reconciler(wanted, present, {
+    ...options,
+    adopts: (key, isAsked) => isAsked || options.adopts(key, false),
+  });
+  const { changes } = adopting.plan();
+  const unanswered = adopting.answered.filter(({ key }) => !options.adopts(key, true));
+  return withAdoptionPreview(plan, unanswered, changes, wanted);
 }
 
 class Reconciler {
+  /** The questions that the options answer. */
+  readonly answered: AdoptionQuestion[] = [];
   readonly #wanted: WantedObjects;
   readonly #present: PresentObjects;
   readonly #matching: Matching;
@@ -59,24 +46,23 @@ class Reconciler {
   readonly #questions = new Map<string, AdoptionQuestion>();
   readonly #problems: Remark[];
   readonly #remarks: Remark[];
-  /** Numbers of the addresses that this plan removes. */
-  #leaving: ReadonlySet<unknown> = new Set();
   #unchanged = 0;
 
-  constructor(wanted: WantedObjects, present: PresentObjects, { adopts, readClusters }: ReconcileOptions) {
+  constructor(wanted: WantedObjects, present: PresentObjects, options: MatchOptions) {
     this.#wanted = wanted;
     this.#present = present;
-    this.#matching = new Matching(wanted, present, adopts, readClusters);
+    this.#matching = new Matching(wanted, present, options);
     this.#naming = new Naming(present, this.#matching);
     this.#vlans = new VlanMatching(wanted, present, this.#matching);
     this.#remarks = [...wanted.remarks];
     this.#problems = [...wanted.problems];
     for (const [kind, why] of present.unread)
-      this.#problems.push({
-        cluster: null,
-        label: `every ${kindFacts[kind].noun}`,
-        text: `is left out: ${why}`,
-      });
+      if ((kindFacts[kind] as KindFacts).isOptional !== true)
+        this.#problems.push({
+          cluster: null,
+          label: `every ${kindFacts[kind].noun}`,
+          text: `is left out: ${why}`,
+        });
   }
 
   plan(): NetBoxPlan {
@@ -87,9 +73,9 @@ class Reconciler {
         this.#matching.find(object, kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
       if (kind === 'ipAddress') matchRenumbered(this.#wanted, this.#present, this.#matching);
     }
-    const leftovers = findLeftovers(this.#wanted, this.#present, this.#matching);
-    this.#leaving = new Set(leftovers.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
-    for (const object of ranked) this.#compare(object);
+    const { removals: leftovers, remarks } = findLeftovers(this.#wanted, this.#present, this.#matching);
+    const diff = new ObjectDiff(this.#wanted, this.#present, this.#matching, leftovers);
+    for (const object of ranked) this.#compare(object, diff);
     // Shared objects are made only when something that is written names them.
     const changes = keepNeeded(
       this.#changes,
@@ -98,6 +84,7 @@ class Reconciler {
     return {
       changes: [
         ...changes,
+        ...retirements(this.#present, this.#matching),
         ...findStaleRecords(this.#wanted, this.#present, this.#matching),
         ...findInsideLeftovers(this.#wanted, this.#present, this.#matching, [...changes, ...leftovers]),
         ...leftovers,
@@ -105,8 +92,8 @@ class Reconciler {
       releases: findReleases(this.#wanted, this.#present, this.#matching, changes),
       questions: [...this.#questions.values()],
       gone: goneGuests(this.#present, this.#matching),
-      problems: this.#problems,
-      remarks: this.#remarks,
+      problems: [...this.#problems, ...duplicateProblems(this.#matching)],
+      remarks: [...this.#remarks, ...diff.remarks, ...remarks, ...goneNodes(this.#present, this.#matching)],
       ids: new Map(
         ranked.flatMap(({ key }): [string, number][] => {
           const id = this.#matching.idOf(key);
@@ -117,47 +104,43 @@ class Reconciler {
     };
   }
 
-  #compare(wanted: WantedObject): void {
+  #compare(wanted: WantedObject, diff: ObjectDiff): void {
     const match = this.#matching.of(wanted.key);
     // Why a VLAN cannot be named is said of the interfaces that lack it.
     if (wanted.kind === 'vlan' && match.state !== 'missing') return;
-    const isWritten = match.state === 'found' || match.state === 'missing';
-    const object = isWritten ? this.#placed(wanted, match.state === 'found' ? match.object : null) : wanted;
-    if (match.state === 'found') this.#update(object, match);
-    else if (match.state === 'missing') this.#create(object);
-    else if (match.state === 'blocked') this.#noteProblem(object, match.why);
-    else if (match.state === 'held') this.#noteHeld(object);
-    else
-      this.#questions.set(object.key, {
-        kind: object.kind,
-        key: object.key,
-        id: match.object.id,
-        cluster: object.cluster,
-        label: object.label,
-        origin: originOf(match.object),
-        waiting: 0,
-      });
+    if (match.state === 'found') this.#update(this.#resolved(wanted, match.object), match, diff);
+    else if (match.state === 'missing') this.#create(this.#resolved(wanted, null), match.ifRefused, diff);
+    else if (match.state === 'blocked') this.#noteProblem(wanted, match.why);
+    else if (match.state === 'skipped')
+      this.#remarks.push({ cluster: wanted.cluster, label: wanted.label, text: match.why });
+    else if (match.state === 'held') this.#noteHeld(wanted);
+    else this.#questions.set(wanted.key, toQuestion(wanted, match.object, match.why));
   }
 
-  /** The object with the site, VLAN or colour that people chose, as far as they did. */
-  #placed(wanted: WantedObject, present: PresentObject | null): WantedObject {
+  /** The object with the values that depend on NetBox's contents: name, site, tenant, VLAN, VRF and color. */
+  #resolved(wanted: WantedObject, present: PresentObject | null): WantedObject {
     switch (wanted.kind) {
       case 'tag':
         return withFollowedColor(wanted, present, this.#wanted, this.#matching);
       case 'cluster':
-        return inChosenSite(
-          withNotedColors(wanted, present, this.#wanted),
-          present,
-          this.#wanted,
-          this.#matching,
-        );
       case 'device':
-        return inChosenSite(wanted, present, this.#wanted, this.#matching);
+      case 'vm': {
+        const noted = wanted.kind === 'cluster' ? withNotedColors(wanted, present, this.#wanted) : wanted;
+        const object = placed(noted, present, this.#wanted, this.#matching);
+        const { name, why } = this.#naming.nameFor({ ...object, kind: wanted.kind }, present);
+        if (why !== null) this.#remarks.push({ cluster: object.cluster, label: object.label, text: why });
+        const field = object.fields.name;
+        return field === undefined
+          ? object
+          : { ...object, fields: { ...object.fields, name: { ...field, value: name } } };
+      }
       case 'vlan':
         return this.#vlans.inItsSite(wanted);
       case 'deviceInterface':
       case 'vmInterface':
         return this.#withVlan(wanted, present);
+      case 'ipAddress':
+        return this.#matching.addresses.resolved(wanted, present);
       default:
         return wanted;
     }
@@ -165,12 +148,24 @@ class Reconciler {
 
   #withVlan(card: WantedObject, present: PresentObject | null): WantedObject {
     const vlan = wantedVlan(card, this.#wanted);
-    if (vlan === null) return untagged(card, present);
-    if (vidOf(present) === vlan.vid) return inVlan(card, vlan.vid, null);
-    if (this.#canBeNamed(vlan.ref)) return inVlan(card, vlan.vid, this.#vlans.named(vlan.ref));
+    if (vlan === null)
+      return present === null ? card : untagged(card, present, this.#matching.ownership(present));
+    if (vidOf(present) === vlan.vid && !this.#leavesVlanBehind(card, present)) return withoutVlan(card);
     const match = this.#matching.of(vlan.ref.ref);
+    if (isWritable(match)) return inVlan(card, this.#vlans.named(vlan.ref));
     if (match.state === 'blocked') this.#noteProblem(card, match.why);
     return withoutVlan(card);
+  }
+
+  /** Whether a guest moves to another cluster with a VLAN that the sync chose for the former one. */
+  #leavesVlanBehind(card: WantedObject, present: PresentObject | null): boolean {
+    const owner = this.#matching.objectOf(card.parent);
+    return (
+      present !== null &&
+      owner !== null &&
+      fieldOf(owner, 'cluster') !== this.#matching.idOf(`cluster:${card.cluster}`) &&
+      ownsField(this.#matching.ownership(present), present, 'untagged_vlan')
+    );
   }
 
   /** Counts a held object with the question that it waits for, if it does. */
@@ -185,211 +180,59 @@ class Reconciler {
     this.#problems.push({ cluster: object.cluster, label: object.label, text: why });
   }
 
-  #create(object: WantedObject): void {
-    const lacking = (kindFacts[object.kind] as { needs?: readonly string[] }).needs?.find((field) => {
+  #create(object: WantedObject, ifRefused: string | undefined, diff: ObjectDiff): void {
+    const lacking = (kindFacts[object.kind] as KindFacts).needs?.find((field) => {
       const value = object.fields[field]?.value;
-      return isRef(value) && !this.#canBeNamed(value);
+      return isRef(value) && !isWritable(this.#matching.of(value.ref));
     });
-    if (lacking !== undefined) {
-      this.#noteProblem(object, `cannot be made: its ${lacking} is not there`);
-      return;
-    }
-    const fields = Object.entries(this.#named(object, null)).flatMap(([field, { value }]): FieldChange[] =>
-      isRef(value) && !this.#canBeNamed(value) ? [] : [this.#fieldChange(object, field, undefined, value)],
-    );
-    const tags = object.tags.map((ref) => ({ ref }));
-    if (tags.length > 0) fields.push(this.#fieldChange(object, 'tags', undefined, tags));
-    const customFields = this.#customFieldsOf(object, null, false);
-    if (Object.keys(customFields).length > 0)
-      fields.push(this.#fieldChange(object, 'custom_fields', undefined, customFields));
-    this.#changes.push({
-      action: 'create',
-      kind: object.kind,
-      key: object.key,
-      id: null,
-      cluster: object.cluster,
-      subject: this.#wanted.subjectOf(object.key),
-      label: object.label,
-      reason: 'is not in NetBox',
-      fields,
-    });
+    if (lacking !== undefined) this.#noteProblem(object, `cannot be made: its ${lacking} is not there`);
+    else if (ifRefused === undefined)
+      this.#changes.push(this.#change(object, null, 'is not in NetBox', diff.created(object)));
+    else
+      this.#changes.push({
+        ...this.#change(
+          object,
+          null,
+          'is elsewhere in NetBox, and is added only if NetBox allows duplicates',
+          diff.created(object),
+        ),
+        ifRefused,
+      });
   }
 
-  #update(object: WantedObject, match: Extract<Match, { state: 'found' }>): void {
-    const present = match.object;
-    const memory = memoryOf(present);
-    const isPeoples = match.isAdopted || memory?.adopted === true;
-    const fields = Object.entries(this.#named(object, present)).flatMap(([field, wanted]): FieldChange[] =>
-      this.#isDue(object.key, wanted, fieldOf(present, field), isPeoples, memory)
-        ? [this.#fieldChange(object, field, fieldOf(present, field), wanted.value)]
-        : [],
-    );
-    fields.push(
-      // A part that people entered stays theirs: what carries our tag may be removed.
-      ...(isPeoples && object.memory === null ? [] : this.#tagChange(object, present, memory)),
-      ...this.#customFieldChange(object, present, isPeoples),
-    );
-    if (fields.length === 0) {
-      this.#unchanged += 1;
-      return;
-    }
-    this.#changes.push({
-      action: 'update',
-      kind: object.kind,
-      key: object.key,
-      id: present.id,
-      cluster: object.cluster,
-      subject: this.#wanted.subjectOf(object.key),
-      label: object.label,
-      reason: reasonOf(object, memory, match.isAdopted),
-      fields,
-    });
+  #update(object: WantedObject, match: Extract<Match, { state: 'found' }>, diff: ObjectDiff): void {
+    if (match.answered !== undefined) this.answered.push(toQuestion(object, match.object, match.answered));
+    const fields = diff.updated(object, match.object, match.isAdopted);
+    if (fields.length === 0) this.#unchanged += 1;
+    else
+      this.#changes.push(
+        this.#change(object, match.object.id, reasonOf(object, match.object, match.isAdopted), fields),
+      );
   }
 
-  /** The wanted fields with the name that the object gets in NetBox. */
-  #named(object: WantedObject, present: PresentObject | null): Readonly<Record<string, WantedField>> {
-    const { kind } = object;
-    if ((kind !== 'cluster' && kind !== 'device' && kind !== 'vm') || object.fields.name === undefined)
-      return object.fields;
-    const { name, why } = this.#naming.nameFor({ ...object, kind }, present);
-    if (why !== null) this.#remarks.push({ cluster: object.cluster, label: object.label, text: why });
-    return { ...object.fields, name: { ...object.fields.name, value: name } };
-  }
-
-  #isDue(
-    key: string,
-    { value, upkeep, isFact, blank = null }: WantedField,
-    before: unknown,
-    isPeoples: boolean,
-    memory: Memory | null,
-  ): boolean {
-    if (upkeep === 'once' || (isPeoples && !isFact)) return false;
-    if (upkeep === 'ifOurs' && memory?.comments !== true) return false;
-    if (upkeep === 'ifOurRole' && before !== (memory?.role ?? null)) return false;
-    const isAddress = isRef(value) && this.#wanted.get(value.ref)?.kind === 'ipAddress';
-    if (upkeep === 'ifEmpty' && before !== blank && !(isAddress && this.#loses(key, Number(before))))
-      return false;
-    if (isRef(value)) {
-      const id = this.#matching.idOf(value.ref);
-      return this.#canBeNamed(value) && (id === null || id !== before);
-    }
-    return !isSame(value, before);
-  }
-
-  /** Whether this plan takes an address from the device or machine of this key. */
-  #loses(key: string, addressId: number): boolean {
-    return this.#leaving.has(addressId) || movesAway(addressId, key, this.#wanted, this.#matching);
-  }
-
-  /** Whether an object is there, or made by this plan. */
-  #canBeNamed({ ref }: Ref): boolean {
-    const { state } = this.#matching.of(ref);
-    return state === 'found' || state === 'missing';
-  }
-
-  /** @param before `undefined` for an object that is made */
-  #fieldChange(object: WantedObject, field: string, before: unknown, after: WrittenValue): FieldChange {
-    const target = isRef(after) ? this.#wanted.get(after.ref) : undefined;
-    return {
-      field,
-      before: before === undefined ? null : valueText(before, field, this.#present),
-      after,
-      afterText: valueText(after, field, this.#present),
-      isLate: target !== undefined && rankOf(target.kind) > rankOf(object.kind),
-    };
-  }
-
-  /** Ours are added, those that Proxmox had at the last time and has no more are taken off, and all others stay. */
-  #tagChange(object: WantedObject, present: PresentObject, memory: Memory | null): FieldChange[] {
-    if (object.tagUpkeep !== 'always' || object.tags.length === 0) return [];
-    const before = tagsOf(present);
-    const dropped = new Set([goneTag, ...(memory?.tags ?? []).map(tagKey)]);
-    for (const key of object.tags) dropped.delete(key);
-    const kept = before.filter((id) => !dropped.has(this.#tagKeyOf(id)));
-    const added = object.tags.filter((key) => {
-      const id = this.#matching.idOf(key);
-      return id === null || !before.includes(id);
-    });
-    if (added.length === 0 && kept.length === before.length) return [];
-    return [this.#fieldChange(object, 'tags', before, [...kept, ...added.map((ref) => ({ ref }))])];
-  }
-
-  #customFieldChange(object: WantedObject, present: PresentObject, isPeoples: boolean): FieldChange[] {
-    const before = isRecord(present.row.custom_fields) ? present.row.custom_fields : {};
-    const after = Object.entries(this.#customFieldsOf(object, memoryOf(present), isPeoples)).filter(
-      ([name, value]) => !isSame(value, before[name] ?? null),
-    );
-    if (after.length === 0) return [];
-    const shown = Object.fromEntries(after.map(([name]) => [name, before[name] ?? null]));
-    return [this.#fieldChange(object, 'custom_fields', shown, Object.fromEntries(after))];
-  }
-
-  /** Without those that NetBox does not take there. */
-  #customFieldsOf(...of: Parameters<typeof customFieldsOf>): Readonly<Record<string, unknown>> {
-    return Object.fromEntries(
-      Object.entries(customFieldsOf(...of)).filter(
-        ([name]) => this.#matching.of(`customField:${name}`).state !== 'blocked',
-      ),
-    );
-  }
-
-  #tagKeyOf(id: number): string {
-    const tag = this.#present.get('tag', id);
-    return this.#matching.keyOf('tag', id) ?? `tag:${tag === undefined ? id : textOf(tag, 'slug')}`;
+  #change(
+    { kind, key, cluster, label }: WantedObject,
+    id: number | null,
+    reason: string,
+    fields: readonly FieldChange[],
+  ): Change {
+    const action = id === null ? 'create' : 'update';
+    return { action, kind, key, id, cluster, subject: this.#wanted.subjectOf(key), label, reason, fields };
   }
 }
 
-/** Who a question is about. What people entered has no note; else another configuration calls its cluster otherwise. */
-function originOf(object: PresentObject): string {
-  const memory = memoryOf(object);
-  return memory === null ? 'entered by hand' : `kept for a cluster that is called "${memory.id}" elsewhere`;
+function toQuestion(
+  { kind, key, cluster, label }: WantedObject,
+  { id }: PresentObject,
+  origin: string,
+): AdoptionQuestion {
+  return { kind, key, id, cluster, label, origin, waiting: 0, after: null, changes: [] };
 }
 
-function reasonOf(object: WantedObject, memory: Memory | null, isAdopted: boolean): string {
+function reasonOf({ memory }: WantedObject, present: PresentObject, isAdopted: boolean): string {
   if (isAdopted) return 'was entered by hand, and is adopted';
-  return object.memory !== null && memory === null ? 'is recognised by its name' : 'differs';
-}
-
-/** Custom fields as they are to be, with what must not be forgotten of the last time. */
-function customFieldsOf(
-  { memory, customFields, whole, fields }: WantedObject,
-  last: Memory | null,
-  isPeoples: boolean,
-): Readonly<Record<string, unknown>> {
-  if (memory === null) return customFields;
-  const name = memory.name === '' ? (last?.name ?? '') : memory.name;
-  // What was not read says nothing of the notes.
-  const comments = last?.comments === true && whole.length === 0 ? { comments: true } : {};
-  const { role: wantedRole, ...rest } = memory;
-  const role = last !== null && fields.role?.upkeep === 'once' ? last.role : (wantedRole ?? last?.role);
-  const label = memory.label ?? last?.label;
-  return {
-    ...customFields,
-    [memoryField]: {
-      ...rest,
-      name,
-      ...(label === undefined ? {} : { label }),
-      ...(role === undefined ? {} : { role }),
-      ...comments,
-      ...(isPeoples ? { adopted: true } : {}),
-    },
-  };
-}
-
-/** Equal as JSON, whatever the order of keys and the zone of times: NetBox has its own of both. */
-function isSame(a: unknown, b: unknown): boolean {
-  if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((value, index) => isSame(value, b[index]));
-  if (isTime(a) && isTime(b)) return Date.parse(a) === Date.parse(b);
-  if (!isRecord(a) || !isRecord(b)) return a === b;
-  const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => isSame(a[key], b[key]));
-}
-
-function isTime(value: unknown): value is string {
-  return (
-    typeof value === 'string' &&
-    /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/.test(value) &&
-    !Number.isNaN(Date.parse(value))
-  );
+  const noted = memoryOf(present);
+  if (memory === null) return 'differs';
+  if (noted === null) return 'is recognised by its name';
+  return noted.id === memory.id ? 'differs' : `was ${noted.id} before`;
 }

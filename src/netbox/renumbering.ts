@@ -1,8 +1,10 @@
 import { hostOf } from './addressObjects.ts';
 import { findLeftovers } from './leftovers.ts';
+import { isCertainlyNew } from './match.ts';
 import type { Matching } from './matching.ts';
 import type { FieldChange } from './plan.ts';
-import { fieldOf, isRecord, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { fieldOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { vrfOf } from './vrfChoice.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /**
@@ -14,12 +16,10 @@ import type { WantedObject, WantedObjects } from './wanted.ts';
 export function matchRenumbered(wanted: WantedObjects, present: PresentObjects, matching: Matching): void {
   const fresh = wanted
     .ofKind('ipAddress')
-    .filter(
-      ({ key, parent }) => matching.of(key).state === 'missing' && matching.idOf(parent ?? '') !== null,
-    );
+    .filter(({ key, parent }) => isCertainlyNew(matching.of(key)) && matching.idOf(parent ?? '') !== null);
   if (fresh.length === 0) return;
   const leaving = new Map<unknown, PresentObject[]>();
-  for (const { kind, id } of findLeftovers(wanted, present, matching)) {
+  for (const { kind, id } of findLeftovers(wanted, present, matching).removals) {
     const address = kind === 'ipAddress' && id !== null ? present.get(kind, id) : undefined;
     if (address === undefined) continue;
     const card = matching.keyOf('vmInterface', Number(fieldOf(address, 'assigned_object_id')));
@@ -28,7 +28,12 @@ export function matchRenumbered(wanted: WantedObjects, present: PresentObjects, 
   for (const address of fresh) {
     const former = leaving
       .get(address.parent)
-      ?.find((object) => matching.keyOf('ipAddress', object.id) === null && canBecome(object, address));
+      ?.find(
+        (object) =>
+          matching.keyOf('ipAddress', object.id) === null &&
+          vrfOf(object) === matching.addresses.vrfOf(address.key) &&
+          canBecome(object, address),
+      );
     if (former !== undefined) matching.take(address.key, former);
   }
 }
@@ -40,12 +45,10 @@ export function isRenumbering({ field, before, afterText }: FieldChange): boolea
 
 /** Of the same family, and with nothing on it that a new address would not have. */
 function canBecome(former: PresentObject, { fields }: WantedObject): boolean {
-  const { custom_fields: custom } = former.row;
   return (
     textOf(former, 'address').includes(':') === String(fields.address?.value).includes(':') &&
     ['status', 'dns_name'].every(
       (name) => fields[name]?.upkeep === 'always' || textOf(former, name) === (fields[name]?.value ?? ''),
-    ) &&
-    Object.values(isRecord(custom) ? custom : {}).every((value) => value === null)
+    )
   );
 }

@@ -8,7 +8,12 @@ import { isRef } from './wanted.ts';
  * cannot do without.
  */
 export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): NetBoxPlan {
-  const kept = keepNeeded(plan.changes, ({ subject }) => subject !== null && subjects.has(subject));
+  // A question about an address names the address, whose guest is then written.
+  const selected = new Set([
+    ...subjects,
+    ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),
+  ]);
+  const kept = keepNeeded(plan.changes, ({ subject }) => subject !== null && selected.has(subject));
   const addresses = new Set(kept.filter(({ kind }) => kind === 'ipAddress').map(({ id }) => id));
   const releases = plan.releases.filter(({ addressId }) => addresses.has(addressId));
   return { ...plan, changes: kept, releases };

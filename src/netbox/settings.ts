@@ -1,4 +1,4 @@
-import type { OverwriteFlags } from '../contract/netboxConfig.ts';
+import type { NetBoxConfig, OverwriteFlags } from '../contract/netboxConfig.ts';
 
 /** What people let the plugin write of a cluster. */
 export interface PluginChoices {
@@ -30,7 +30,10 @@ export interface PluginEndpoint {
 }
 
 /** What the wanted objects depend on beside the fleet. */
-export interface NetBoxSettings {
+export interface NetBoxSettings
+  extends Partial<Pick<NetBoxConfig, 'vrfs' | 'excludePrefixes' | 'includeTemplates'>> {
+  /** ID of the configured tenant by the key of its cluster; a text says why it is unknown. */
+  readonly tenants?: ReadonlyMap<string, number | string>;
   readonly overwrite: OverwriteFlags;
   /** Slug of the site by the key of its cluster; clusters that are missing get that of their endpoint, else one of their own. */
   readonly sites: ReadonlyMap<string, string>;

@@ -1,5 +1,6 @@
+import { objectTypes } from './kinds.ts';
 import { slugOf } from './slug.ts';
-import { atFirst, type Ref, type WantedObjects, whereEmpty } from './wanted.ts';
+import { atFirst, type Ref, type WantedObjects } from './wanted.ts';
 
 /** Carried by everything that we make, which is how it is found again. */
 export const markTag = 'tag:proxbox';
@@ -30,12 +31,17 @@ export const goneTagFields = {
 /** Custom field in which an object remembers where it comes from, see `Memory`. */
 export const memoryField = 'proxbox';
 export const vmidField = 'proxmox_vm_id';
-/** Custom field in which an interface remembers its tag in Proxmox, so that a VLAN that people chose is told from ours. */
-export const vlanField = 'proxbox_vlan';
-export const customFieldNames = [memoryField, vmidField, vlanField] as const;
+/** Custom field that records what the sync owns of an object, see `Ownership`. */
+export const ownershipField = 'proxbox_owned';
+/** Custom field in which release 0.2.0 recorded the VLAN that it set. It is only read. */
+export const legacyVlanField = 'proxbox_vlan';
+export const customFieldNames: readonly string[] = [memoryField, vmidField, ownershipField, legacyVlanField];
+
+/** Description of the tags that the sync creates, which distinguishes them from users' tags. */
+export const tagDescription = 'Tag of guests in Proxmox';
 
 /** The grey of a tag for which nobody chose a colour. */
-const noColor = '9e9e9e';
+export const noColor = '9e9e9e';
 
 /** Key of the tag that stands for one of Proxmox. Tags that differ in signs only are one in NetBox. */
 export function tagKey(name: string): string {
@@ -96,17 +102,11 @@ export class SharedObjects {
       ui_editable: atFirst('no'),
       filter_logic: atFirst('exact'),
     });
-  }
-
-  /** See {@link vlanField}; a fleet without VLANs needs none. */
-  vlanField(): void {
-    this.#customField(vlanField, {
-      label: atFirst('VLAN tag in Proxmox'),
-      type: atFirst('integer'),
-      object_types: atFirst(['virtualization.vminterface', 'dcim.interface']),
-      description: atFirst(
-        'The tag that this interface had in Proxmox when it was last written. Kept by Proxbox.',
-      ),
+    this.#customField(ownershipField, {
+      label: atFirst('Proxbox ownership'),
+      type: atFirst('json'),
+      object_types: atFirst(Object.values(objectTypes)),
+      description: atFirst('The values that Proxbox wrote and may change again. Maintained by Proxbox.'),
       ui_visible: atFirst('hidden'),
       ui_editable: atFirst('hidden'),
       filter_logic: atFirst('disabled'),
@@ -124,7 +124,8 @@ export class SharedObjects {
       fields: {
         name: atFirst(name.slice(0, 100)),
         slug: atFirst(slugOf(name)),
-        ...(color === undefined ? {} : { color: { ...whereEmpty(color), blank: noColor } }),
+        description: atFirst(tagDescription),
+        ...(color === undefined ? {} : { color: atFirst(color) }),
       },
     });
   }

@@ -51,6 +51,8 @@ export interface CloudInit {
 export interface GuestParts {
   /** As configured. Lists of Proxmox know a name some seconds later. `null`: the configuration gives none. */
   readonly name: string | null;
+  /** SMBIOS UUID of a VM, in lower case. */
+  readonly uuid?: string | null;
   /** `null` when a disk of the configuration could not be understood: the others are not the whole then. */
   readonly disks: readonly GuestDisk[] | null;
   readonly nics: readonly GuestNic[];

@@ -1,6 +1,6 @@
 import type { Matching } from './matching.ts';
 import { memoryOf, type PresentObject, textOf } from './present.ts';
-import { tagKey } from './sharedObjects.ts';
+import { noColor, tagDescription, tagKey } from './sharedObjects.ts';
 import { fact, type WantedObject, type WantedObjects } from './wanted.ts';
 
 /*
@@ -18,11 +18,15 @@ export function withFollowedColor(
   const { slug, color } = tag.fields;
   if (present === null || color === undefined) return tag;
   const name = String(slug?.value);
-  const isOurs = wanted.ofKind('cluster').some(({ key, memory }) => {
-    const match = matching.of(key);
-    const last = match.state === 'found' ? memoryOf(match.object)?.colors?.[name] : undefined;
-    return last === textOf(present, 'color') && memory?.colors?.[name] === color.value;
-  });
+  const isUncolored =
+    textOf(present, 'color') === noColor && textOf(present, 'description') === tagDescription;
+  const isOurs =
+    isUncolored ||
+    wanted.ofKind('cluster').some(({ key, memory }) => {
+      const match = matching.of(key);
+      const last = match.state === 'found' ? memoryOf(match.object)?.colors?.[name] : undefined;
+      return last === textOf(present, 'color') && memory?.colors?.[name] === color.value;
+    });
   return isOurs ? { ...tag, fields: { ...tag.fields, color: fact(color.value) } } : tag;
 }
 

@@ -19,6 +19,7 @@ const kindsOfFields: Readonly<Record<string, NetBoxKind>> = {
   vm_interface: 'vmInterface',
   proxbox_bridge: 'deviceInterface',
   proxbox_storage: 'pluginStorage',
+  vrf: 'vrf',
   untagged_vlan: 'vlan',
   primary_ip4: 'ipAddress',
   primary_ip6: 'ipAddress',

@@ -1,5 +1,6 @@
-import { chosenSite } from './clusterSite.ts';
-import type { Match, Matching } from './matching.ts';
+import { clusterSite, memberSite } from './clusterSite.ts';
+import type { Match } from './match.ts';
+import type { Matching } from './matching.ts';
 import { fieldOf, isRecord, type PresentObject, type PresentObjects } from './present.ts';
 import { isRef, type Ref, type WantedObject, type WantedObjects } from './wanted.ts';
 
@@ -74,10 +75,10 @@ export class VlanMatching {
 
   /** A new VLAN in the site that its cluster is in. Of a cluster in no site it is global, as NetBox takes no other for its guests. */
   inItsSite(vlan: WantedObject): WantedObject {
-    const { site, cluster } = this.#placeOf(vlan);
+    const { site } = this.#placeOf(vlan);
     const field = vlan.fields.site;
     if (field === undefined) return vlan;
-    const isInSite = cluster === null || fieldOf(cluster, 'scope_type') === 'dcim.site';
+    const isInSite = clusterSite(vlan.parent ?? '', this.#wanted, this.#matching) !== null;
     const value = isInSite ? (site ?? field.value) : null;
     return { ...vlan, fields: { ...vlan.fields, site: { ...field, value } } };
   }
@@ -85,10 +86,8 @@ export class VlanMatching {
   #placeOf(vlan: WantedObject): Place {
     const match = this.#matching.of(vlan.parent ?? '');
     const cluster = match.state === 'found' ? match.object : null;
-    const chosen = chosenSite(vlan, this.#wanted, this.#matching);
-    const configured = vlan.fields.site?.value;
-    const site =
-      typeof chosen === 'number' ? chosen : isRef(configured) ? this.#matching.idOf(configured.ref) : null;
+    const chosen = memberSite(vlan.parent ?? '', this.#wanted, this.#matching);
+    const site = isRef(chosen) ? this.#matching.idOf(chosen.ref) : chosen;
     const tenant = vlan.fields.tenant?.value ?? (cluster === null ? null : fieldOf(cluster, 'tenant'));
     return { site, cluster, tenant };
   }

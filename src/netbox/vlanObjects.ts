@@ -1,4 +1,4 @@
-import { markTag, type SharedObjects } from './sharedObjects.ts';
+import { markTag } from './sharedObjects.ts';
 import { atFirst, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
 
 /** A cluster, as far as its VLANs depend on it. */
@@ -15,10 +15,8 @@ export function addVlan(
   vid: number | null,
   place: VlanPlace,
   objects: WantedObjects,
-  shared: SharedObjects,
 ): Readonly<Record<string, WantedField>> {
   if (vid === null) return {};
-  shared.vlanField();
   const vlan = objects.add({
     kind: 'vlan',
     key: `vlan:${place.key}/${vid}`,

@@ -1,4 +1,6 @@
+import { contains, type IpNetwork, parseNetwork } from './ipNetworks.ts';
 import type { NetBoxKind } from './kinds.ts';
+import { MultiMap } from './multiMap.ts';
 
 /** Another object of the same plan, by its key. It is written as its number in NetBox. */
 export interface Ref {
@@ -9,11 +11,14 @@ export type Scalar = string | number | boolean | null;
 export type FieldValue = Scalar | Ref | readonly string[];
 
 /**
- * When a field of an object that is there already is brought in line. `once`: only when we make the object. `ifEmpty`: only
- * when nothing stands there. `ifOurs`: only when we wrote it the last time. `ifOurRole`: only while it is the role
- * that we gave it the last time, or none if we gave none.
+ * When a field of an existing object is written; `mayWrite` applies it to the object's ownership.
+ *
+ * - `always`: also over a user's value, where the object or an overwrite flag hands the field over.
+ * - `ifOurs`: while it holds the value that the sync wrote, or was never set.
+ * - `ifEmpty`: while it is empty.
+ * - `once`: only when the object is created.
  */
-export type Upkeep = 'always' | 'once' | 'ifEmpty' | 'ifOurs' | 'ifOurRole';
+export type Upkeep = 'always' | 'once' | 'ifEmpty' | 'ifOurs';
 
 export interface WantedField {
   readonly value: FieldValue;
@@ -22,11 +27,13 @@ export interface WantedField {
   readonly isFact: boolean;
   /** What NetBox puts there when nobody said anything, if not `null`. */
   readonly blank?: Scalar;
+  /** Further objects to name, in order of preference, when the first cannot be written. */
+  readonly fallbacks?: readonly Ref[];
 }
 
 /**
- * What we note on the object itself, in a hidden custom field: which Proxmox object it is, and what was last written where
- * people may have another opinion. It is how an object is found again, whatever it is called by then.
+ * What we note on the object itself, in a hidden custom field: which Proxmox object it is.
+ * It is how an object is found again, whatever it is called by then.
  */
 export interface Memory {
   /** Key of the cluster in the configuration; with a node's name or a VMID behind a slash. */
@@ -35,16 +42,19 @@ export interface Memory {
   readonly name: string;
   /** What the plugin's template made of that name. */
   readonly label?: string;
-  /** Number of the role that the plugin's settings gave it. */
-  readonly role?: number;
-  /** Tags in Proxmox when they were last written. */
-  readonly tags?: readonly string[];
   /** Of a cluster: colours of its tags in Proxmox when they were last compared, by slug. */
   readonly colors?: Readonly<Record<string, string>>;
-  /** True when the comments are ours: the notes did not fit into the description. */
-  readonly comments?: boolean;
   /** True when people had entered the object before. */
   readonly adopted?: boolean;
+}
+
+/** Traits by which a node, guest or interface is recognized under any name. */
+export interface Identity {
+  readonly uuid?: string | null;
+  readonly isContainer?: boolean;
+  readonly macs: readonly string[];
+  /** IP addresses without prefix length. */
+  readonly hosts: readonly string[];
 }
 
 /** An object as it is to be in NetBox. */
@@ -64,6 +74,10 @@ export interface WantedObject {
   readonly tagUpkeep: Upkeep;
   /** Only on clusters, devices and virtual machines. */
   readonly memory: Memory | null;
+  /** `null` where it is unknown. */
+  readonly identity: Identity | null;
+  /** Of an address: the VRF that the configuration names, `null` for the global table. */
+  readonly vrfName?: string | null;
   /** Values of other custom fields. */
   readonly customFields: Readonly<Record<string, Scalar>>;
   /** Kinds of its parts that are wanted completely: others that we made are gone from Proxmox. */
@@ -84,25 +98,41 @@ export interface Remark {
 /** The wanted objects by key, in the order in which they were asked for. */
 export class WantedObjects {
   readonly #objects = new Map<string, WantedObject>();
+  readonly #keysByKind = new MultiMap<NetBoxKind, string>();
   readonly remarks: Remark[] = [];
   /** What cannot be compared, so that nobody may call it as it should be. */
   readonly problems: Remark[] = [];
+  /** Keys of guests that exist in Proxmox and that the configuration leaves out. */
+  readonly excluded = new Set<string>();
+  readonly #excludedNetworks: readonly (IpNetwork | null)[];
+
+  constructor(excludePrefixes: readonly string[] = []) {
+    this.#excludedNetworks = excludePrefixes.map(parseNetwork);
+  }
+
+  /** Whether the configuration leaves out an address. */
+  isExcluded(address: string): boolean {
+    return this.#excludedNetworks.some((network) => contains(network, parseNetwork(address)));
+  }
 
   /** Adds an object unless one of that key is there; returns the reference to it. */
   add(object: Pick<WantedObject, 'kind' | 'key' | 'label' | 'fields'> & Partial<WantedObject>): Ref {
-    if (!this.#objects.has(object.key))
+    if (!this.#objects.has(object.key)) {
+      this.#keysByKind.add(object.kind, object.key);
       this.#objects.set(object.key, {
         cluster: null,
         parent: null,
         tags: [],
         tagUpkeep: 'always',
         memory: null,
+        identity: null,
         customFields: {},
         whole: [],
         isSupport: false,
         isExpected: false,
         ...object,
       });
+    }
     return { ref: object.key };
   }
 
@@ -119,7 +149,7 @@ export class WantedObjects {
   }
 
   ofKind(kind: NetBoxKind): readonly WantedObject[] {
-    return this.all().filter((object) => object.kind === kind);
+    return this.#keysByKind.get(kind).flatMap((key) => this.#objects.get(key) ?? []);
   }
 
   /** Key of the cluster, node or guest that an object is a part of, or is itself. */
@@ -155,6 +185,11 @@ export function atFirst(value: FieldValue): WantedField {
 /** Kept up to date unless people switched that off, or entered the object themselves. */
 export function unlessKept(overwrites: boolean, value: FieldValue): WantedField {
   return { value, upkeep: overwrites ? 'always' : 'once', isFact: false };
+}
+
+/** Follows Proxmox until a user changes it. Not set on objects that users entered. */
+export function owned(value: FieldValue): WantedField {
+  return { value, upkeep: 'ifOurs', isFact: false };
 }
 
 /** Set where nothing stands. */

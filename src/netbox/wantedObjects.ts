@@ -9,13 +9,18 @@ import { WantedObjects } from './wanted.ts';
 
 /** What NetBox is to hold of these clusters. Clusters that were not read now are left out, whatever was known before. */
 export function wantedObjects(source: FleetSource, general: NetBoxSettings): WantedObjects {
-  const objects = new WantedObjects();
+  const objects = new WantedObjects(general.excludePrefixes);
   const shared = new SharedObjects(
     objects,
     source.records.clusters.flatMap(({ key }) => [...(source.tagColors.get(key) ?? [])]),
   );
   for (const cluster of source.records.clusters) {
     if (whyNotRead(cluster) !== null) continue;
+    const tenant = general.tenants?.get(cluster.key);
+    if (typeof tenant === 'string') {
+      objects.problem(cluster.key, cluster.name, `is left out: ${tenant}`);
+      continue;
+    }
     const chosen = general.endpoints?.get(cluster.key)?.choices?.overwrite;
     const settings = { ...general, overwrite: { ...general.overwrite, ...chosen } };
     const place = addCluster(cluster, source, objects, shared, settings);
@@ -41,6 +46,10 @@ export function wantedObjects(source: FleetSource, general: NetBoxSettings): Wan
       );
     records?.addCluster(source);
     for (const guest of guests) {
+      if (guest.template && settings.includeTemplates === false) {
+        objects.excluded.add(`vm:${guest.cluster}/${guest.vmid}`);
+        continue;
+      }
       const parts = source.guests.get(guest.id);
       const vm = addGuest(guest, parts, place, objects, shared, settings);
       if (vm !== null) records?.addGuest(guest, vm, parts === undefined || 'unread' in parts ? null : parts);

@@ -9,6 +9,8 @@ import { pveNumber, pveText } from './values.ts';
 export interface ConfiguredParts {
   /** Name of the machine, host name of the container. */
   readonly name: string | null;
+  /** SMBIOS UUID of a VM, in lower case. It survives migration and restore; a clone gets a new one. */
+  readonly uuid: string | null;
   /** `null` when the size of one cannot be read: the others are not the whole then. */
   readonly disks:
     | readonly {
@@ -78,6 +80,10 @@ export function configuredParts(kind: 'qemu' | 'lxc', config: unknown): Configur
     disks: disks.every(hasSize) ? disks : null,
     nics,
     name: values.get(kind === 'lxc' ? 'hostname' : 'name') ?? null,
+    uuid:
+      parsePropertyString(values.get('smbios1') ?? '')
+        .pairs.get('uuid')
+        ?.toLowerCase() ?? null,
     hostName: kind === 'lxc' ? (values.get('hostname') ?? null) : null,
     osType: values.get('ostype') ?? null,
     startsOnBoot: values.get('onboot') === '1',

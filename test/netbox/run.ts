@@ -9,9 +9,15 @@ import { realNetBox } from '../support/netbox/netboxUnderTest.ts';
  * of its own.
  */
 
-const files = ['update', 'identities', 'pluginRecords', 'pluginDefaults', 'guestRecords', 'vlans'].map(
-  (name) => `test/unit/aggregator/netbox/${name}.test.ts`,
-);
+const files = [
+  'update',
+  'identities',
+  'pluginRecords',
+  'pluginDefaults',
+  'guestRecords',
+  'vlans',
+  'ownership',
+].map((name) => `test/unit/aggregator/netbox/${name}.test.ts`);
 
 async function main(): Promise<number | null> {
   const say = (text: string): void => void process.stdout.write(`  ${text} …\n`);

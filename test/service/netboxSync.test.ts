@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
-import type { SyncArguments } from '../../src/aggregator/netbox/syncArguments.ts';
+import { readSyncArguments, type SyncArguments, SyncUsageError } from '../../src/aggregator/netbox/syncArguments.ts';
 import { exitCodes, SyncFailure } from '../../src/aggregator/netbox/syncCommand.ts';
 import { takeUpdateLock } from '../../src/aggregator/netbox/updateLock.ts';
 import { systemClock } from '../../src/base/clock.ts';
@@ -81,11 +81,11 @@ describe('the command sync', () => {
     const report = JSON.parse(first.stdout) as NetBoxReport;
     assert.deepEqual(report.failed, []);
     assert.equal(report.requests.writes, writes());
-    assert.ok(report.requests.reads + report.requests.writes <= 60);
+    assert.ok(report.requests.reads + report.requests.writes <= 65);
 
     const again = JSON.parse((await sync('--json')).stdout) as NetBoxReport;
     assert.deepEqual([again.changes, again.requests.writes], [[], 0]);
-    assert.ok(again.requests.reads <= 25);
+    assert.ok(again.requests.reads <= 30);
   });
 
   it('marks guests that are gone only after they were shown, and deletes what was marked', async () => {
@@ -157,6 +157,7 @@ describe('the command sync', () => {
   it('says what is wrong with its arguments, and which server does not answer', async () => {
     assert.equal((await sync('--cluster', 'nowhere')).code, 2);
     assert.equal((await sync('--dry-run', '--sweep', 'x')).code, 2);
+    assert.throws(() => readSyncArguments(['--config', config, '--adopt', 'lab/101=web']), SyncUsageError);
     const elsewhere = join(folder, 'elsewhere.json');
     const own = { url: 'http://127.0.0.1:1', token: 'x' };
     writeFileSync(elsewhere, JSON.stringify(configFor(simulator.clusters, { netbox: own })));
@@ -167,7 +168,7 @@ describe('the command sync', () => {
 });
 
 describe('the command sync, for the whole demo and a NetBox with its plugin', () => {
-  it('needs at most 60 requests, and 25 that only read when nothing has changed', async () => {
+  it('needs at most 65 requests, and 30 that only read when nothing has changed', async () => {
     const simulator = await startSimulator({ calm: true });
     const netbox = await startStandIn({ hasPlugin: true });
     try {
@@ -183,9 +184,9 @@ describe('the command sync, for the whole demo and a NetBox with its plugin', ()
       assert.partialDeepStrictEqual((await netbox.all('/plugins/proxbox/guest-vm-interface-addresses/'))[0], {
         guest_interface: { name: 'ens18' },
       });
-      assert.ok(first.requests.reads + first.requests.writes <= 60, JSON.stringify(first.requests));
+      assert.ok(first.requests.reads + first.requests.writes <= 65, JSON.stringify(first.requests));
       const { requests } = await update();
-      assert.ok(requests.reads <= 25 && requests.writes === 0, JSON.stringify(requests));
+      assert.ok(requests.reads <= 30 && requests.writes === 0, JSON.stringify(requests));
     } finally {
       await netbox.stop();
       await simulator.close();

@@ -1,6 +1,6 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import type { Adopts } from '../../netbox/matching.ts';
+import type { Adopts } from '../../netbox/match.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { reconcile } from '../../netbox/reconcile.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
@@ -14,10 +14,12 @@ import {
   knowsGuests,
   lookUpOthers,
   readClusters,
+  readDoomed,
   readFilters,
   readGuests,
   readMembers,
 } from './readNetBox.ts';
+import { readTenants } from './readTenants.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { settled } from './settled.ts';
 import { recordsOf, subjectOfGuest } from './subjects.ts';
@@ -46,7 +48,8 @@ export interface FleetAccess {
 
 export interface ComparisonOptions {
   readonly client: NetBoxClient;
-  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsPluginChoices'>;
+  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsPluginChoices'> &
+    Partial<Pick<ResolvedNetBox, 'tenants' | 'vrfs' | 'mappings' | 'excludePrefixes' | 'includeTemplates'>>;
   /** Asked once NetBox turned out to be one that can be kept. */
   readonly fleet: FleetAccess;
   /**
@@ -56,6 +59,8 @@ export interface ComparisonOptions {
    */
   readonly changed: ReadonlySet<string> | null;
   readonly adopts: Adopts;
+  /** Whether the deletion of every gone VM is previewed completely, not only that of marked ones. */
+  readonly previewsAllGone?: boolean;
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
@@ -86,9 +91,10 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   const release = await readRelease(client);
   // Both sides take their time, and neither needs the other for the most of it.
-  const [all, registered] = await settled([
+  const [all, registered, tenants] = await settled([
     fleet.refresh(),
     readPluginEndpoints(client, present, config.readsPluginChoices === true),
+    readTenants(client, config.tenants ?? {}),
     readFilters(client, present, changed !== null),
   ]);
   const only = knowsGuests(present) ? changed : null;
@@ -97,9 +103,20 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   const settings = {
     overwrite: config.overwrite,
     sites: new Map(Object.entries(config.sites)),
+    tenants,
+    vrfs: config.vrfs ?? {},
+    excludePrefixes: config.excludePrefixes ?? [],
+    includeTemplates: config.includeTemplates ?? true,
     hasVmTypes: release.hasVmTypes,
     endpoints: registered === null ? null : await endpointsOfClusters(client, registered, all, present),
     withRecords: changed === null,
+  };
+  const isCompared = (cluster: (typeof clusters)[number]): boolean =>
+    isWhole(cluster) && typeof tenants.get(cluster.key) !== 'string';
+  const matchOptions = {
+    adopts: options.adopts,
+    mappings: new Map(Object.entries(config.mappings ?? {})),
+    readClusters: new Set(only === null ? clusters.filter(isCompared).map(({ key }) => key) : []),
   };
   const none = { guests: new Map(), nodes: new Map(), extras: new Map(), tagColors: new Map() };
   const readingParts = fleet
@@ -113,16 +130,21 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     only === null
       ? readMembers(client, wantedObjects({ records, ...none }, settings), present)
       : readingParts.then((objects) =>
-          readGuests(client, objects, present, (settings.endpoints?.size ?? 0) > 0),
+          readGuests(client, objects, present, (settings.endpoints?.size ?? 0) > 0, matchOptions),
         ),
   ]);
-  await lookUpOthers(client, wanted, present);
+  await lookUpOthers(client, wanted, present, matchOptions);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
     const why = whyNotRead(cluster);
     return why === null ? [] : [{ cluster: cluster.key, why }];
   });
-  const wholeClusters = new Set(only === null ? clusters.filter(isWhole).map(({ key }) => key) : []);
-  const plan = reconcile(wanted, present, { adopts: options.adopts, readClusters: wholeClusters });
+  const draft = reconcile(wanted, present, matchOptions);
+  const deletable = draft.gone
+    .filter(({ isMarked }) => isMarked || options.previewsAllGone === true)
+    .map(({ id }) => id);
+  const plan = (await readDoomed(client, present, draft, deletable))
+    ? reconcile(wanted, present, matchOptions)
+    : draft;
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {
     plan: withoutSwitchedOff(plan, (key) => settings.endpoints?.get(key)?.choices?.off ?? [], templates),

@@ -15,15 +15,21 @@ export async function confirmGone(
   for (const guest of gone) {
     const cluster = clusters.find(({ key }) => key === guest.cluster);
     if (cluster === undefined) continue;
-    const isGone = await isNumberFree(cluster, guest.vmid).catch(() => false);
+    const isGone = guest.isReplaced || (await isNumberFree(cluster, guest.vmid).catch(() => false));
     if (isGone) confirmed.push(guest);
   }
   return confirmed;
 }
 
-/** Names exactly these guests in the state in which they were shown; `null` when there is none. */
+/** Names exactly these guests in the state in which they were shown, with all that deleting them would delete; `null` when there is none. */
 export function sweepCodeOf(gone: readonly GoneGuest[]): string | null {
   if (gone.length === 0) return null;
-  const shown = gone.map(({ id, cluster, vmid, isMarked }) => [id, cluster, vmid, isMarked]);
+  const shown = gone.map(({ id, cluster, vmid, isMarked, deletion }) => [
+    id,
+    cluster,
+    vmid,
+    isMarked,
+    ...(isMarked ? [deletion.deletes, deletion.keeps] : []),
+  ]);
   return createHash('sha256').update(JSON.stringify(shown)).digest('hex').slice(0, 8);
 }

@@ -7,6 +7,7 @@ import { sweepPlan } from '../../netbox/gone.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { selectChanges } from '../../netbox/selection.ts';
 import type { ClusterPaths } from '../facts/clusterPaths.ts';
+import { parseAdoptions } from './adoptions.ts';
 import {
   type ComparisonOptions,
   compareWithNetBox,
@@ -14,7 +15,6 @@ import {
   type SyncProgress,
 } from './compareWithNetBox.ts';
 import { confirmGone, sweepCodeOf } from './goneGuests.ts';
-import { nameOfKey } from './nameOfKey.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { toReport } from './report.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
@@ -25,7 +25,7 @@ import { writePlan } from './writePlan.ts';
 export interface RunRequest {
   /** Nothing is written. */
   readonly isDryRun: boolean;
-  /** Names (`prod/105`) of objects that people entered and that are the same; `all` for every one. */
+  /** Names (`prod/105`) of objects that people entered and that are the same; see {@link parseAdoptions}. */
   readonly adopt: readonly string[];
   /** Keys of the clusters, nodes and guests (`vm:prod/105`) that are written; `null` for all. */
   readonly subjects: readonly string[] | null;
@@ -66,14 +66,16 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
   const { client, fleet, request, clock, onProgress } = options;
   const startedMs = clock.monotonicMs();
   const { branch = null } = options.config;
+  const { adopts, mappings } = parseAdoptions(request.adopt);
   const comparison = await explained(client, '', async () => {
     if (branch !== null) await useBranch(client, branch, { isDryRun: request.isDryRun, clock });
     return compareWithNetBox({
       client,
-      config: options.config,
+      config: { ...options.config, mappings: { ...options.config.mappings, ...mappings } },
       fleet,
       changed: request.changed === undefined ? null : new Set(request.changed),
-      adopts: (key) => request.adopt.includes('all') || request.adopt.includes(nameOfKey(key)),
+      adopts,
+      previewsAllGone: request.isDryRun,
       onProgress,
     });
   });

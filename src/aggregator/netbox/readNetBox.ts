@@ -1,23 +1,38 @@
+import { hostOf } from '../../netbox/addressObjects.ts';
+import { shortName } from '../../netbox/hostNames.ts';
+import { type NotedKind, notedKinds } from '../../netbox/identities.ts';
 import { vidsToLookFor } from '../../netbox/interfaceVlans.ts';
 import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
+import { addressesByInterface } from '../../netbox/leftovers.ts';
+import { namesOf } from '../../netbox/likelyMatches.ts';
 import {
   addressesToLookFor,
   clusterIds,
+  hintedIds,
   linkedIds,
+  matchedIds,
   namesNewThings,
-  namesToLookFor,
   ownersOfUnreadParts,
   recordsToLookFor,
-  wantedIds,
+  unidentified,
+  unnoted,
 } from '../../netbox/lookups.ts';
+import { type MatchOptions, newObject } from '../../netbox/match.ts';
 import { isListNeeded, takeNestedObjects } from '../../netbox/nestedObjects.ts';
+import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { fieldOf, type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
-import { customFieldNames, markSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
+import { isRenumbering } from '../../netbox/renumbering.ts';
+import { markSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
+import { SubjectMatching } from '../../netbox/subjectMatching.ts';
 import type { WantedObject, WantedObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
+import { readDependents } from './readDependents.ts';
 
 type Filter = readonly (readonly [string, string | number])[];
+
+/** For more new addresses than this, all prefixes are read instead of those of each address. */
+const maxSingleLookups = 4;
 
 /** Reads lists of NetBox into what is known of it. */
 class Reading {
@@ -49,6 +64,40 @@ class Reading {
     await Promise.all(queryChunks(filter, values).map((chunk) => this.all(kind, chunk)));
   }
 
+  /** Objects by ID, unless they were read already. */
+  async byId(kind: NetBoxKind, ids: readonly number[]): Promise<void> {
+    const unread = ids.filter((id) => this.#present.get(kind, id) === undefined);
+    await this.any(kind, 'id', unread);
+    this.#present.noteRequested(kind, unread);
+  }
+
+  /** Disks and interfaces of these owners that the lists by tag and cluster did not contain. */
+  async parts(owners: Parameters<typeof ownersOfUnreadParts>[1]): Promise<void> {
+    await Promise.all(
+      (['disk', 'vmInterface', 'deviceInterface'] as const).map((kind) =>
+        this.any(
+          kind,
+          kind === 'deviceInterface' ? 'device_id' : 'virtual_machine_id',
+          ownersOfUnreadParts(kind, owners, this.#present),
+        ),
+      ),
+    );
+  }
+
+  /** What decides the VRF of addresses that are not in place yet, and whether NetBox accepts them. */
+  async ipam(wanted: WantedObjects, hosts: readonly string[]): Promise<void> {
+    const isVrfConfigured = wanted.ofKind('ipAddress').some(({ vrfName }) => vrfName != null);
+    await Promise.all([
+      hosts.length > 0 || isVrfConfigured ? this.all('vrf') : null,
+      hosts.length > 0 ? this.all('ipRange', [['mark_populated', 'true']]) : null,
+    ]);
+    if (hosts.length === 0 || (this.#present.all('vrf').length === 0 && !this.#present.unread.has('vrf')))
+      return;
+    // The filter takes one address.
+    if (hosts.length > maxSingleLookups) await this.all('prefix');
+    else await Promise.all(hosts.map((host) => this.all('prefix', [['contains', host]])));
+  }
+
   /** Records of the plugin that may be there, by what is known so far. */
   async records(wanted: WantedObjects): Promise<void> {
     await Promise.all(
@@ -59,9 +108,9 @@ class Reading {
   }
 
   /** VLANs that an interface is to be put in, and what tells where those are that have a group and no site. */
-  async vlans(wanted: WantedObjects): Promise<void> {
+  async vlans(wanted: WantedObjects, subjects: SubjectMatching): Promise<void> {
     const present = this.#present;
-    await this.any('vlan', 'vid', vidsToLookFor(wanted, present));
+    await this.any('vlan', 'vid', vidsToLookFor(wanted, present, subjects));
     const groups = present
       .all('vlan')
       .flatMap((vlan) => (fieldOf(vlan, 'site') === null ? [fieldOf(vlan, 'group')] : []))
@@ -120,7 +169,7 @@ export async function readFilters(
   const read = new Reading(client, present);
   await Promise.all([
     isMarkKnown(present) ? null : read.all('tag'),
-    read.any('customField', 'name', forSingleGuests ? customFieldNames : []),
+    forSingleGuests ? read.all('customField') : null,
   ]);
 }
 
@@ -141,7 +190,7 @@ export async function readMembers(
 ): Promise<void> {
   const read = new Reading(client, present);
   // The plugin may have linked a cluster of any name.
-  if (wanted.ofKind('pluginCluster').length > 0 && namesToLookFor('cluster', wanted, present).length > 0)
+  if (wanted.ofKind('pluginCluster').length > 0 && unnoted('cluster', wanted, present).length > 0)
     await readRecords(client, present, 'pluginCluster');
   const clusters = clusterIds(wanted, present);
   const marked = isMarkKnown(present) ? [markSlug] : [];
@@ -174,9 +223,12 @@ export async function readGuests(
   wanted: WantedObjects,
   present: PresentObjects,
   hasRecords: boolean,
+  options: MatchOptions,
 ): Promise<void> {
   const read = new Reading(client, present);
-  const clusters = wantedIds('cluster', wanted, present);
+  const matched = (kind: NotedKind): number[] =>
+    matchedIds(kind, wanted, tentative(wanted, present, options));
+  const clusters = matched('cluster');
   const guests = wanted.ofKind('vm');
   const vmids = guests.map(({ customFields }) => Number(customFields[vmidField]));
   await Promise.all([
@@ -184,15 +236,20 @@ export async function readGuests(
     read.any('vm', `cf_${vmidField}`, vmids),
     read.any('vm', 'name__isw', [...new Set(guests.map(({ label }) => label.slice(0, 50)))]),
   ]);
-  if (namesToLookFor('vm', wanted, present).length > 0) await read.any('vm', 'cluster_id', clusters);
-  const machines = wantedIds('vm', wanted, present);
+  if (unnoted('vm', wanted, present).length > 0) await read.any('vm', 'cluster_id', clusters);
+  const machines = matched('vm');
   await Promise.all([
     read.any('vmInterface', 'virtual_machine_id', machines),
     read.any('ipAddress', 'virtual_machine_id', machines),
     read.any('disk', 'virtual_machine_id', machines),
     read.any('guestAddress', 'virtual_machine', hasRecords ? machines : []),
-    read.any('deviceInterface', 'device_id', wantedIds('device', wanted, present)),
+    read.any('deviceInterface', 'device_id', matched('device')),
   ]);
+}
+
+/** The matches by what was read so far, with every question answered, so that a preview of adopting can be complete. */
+function tentative(wanted: WantedObjects, present: PresentObjects, options: MatchOptions): SubjectMatching {
+  return new SubjectMatching(wanted, present, { ...options, adopts: () => true });
 }
 
 /** Reads what else a wanted object may be, or may name: what people entered somewhere else, and what new objects need. */
@@ -200,28 +257,47 @@ export async function lookUpOthers(
   client: NetBoxClient,
   wanted: WantedObjects,
   present: PresentObjects,
+  options: MatchOptions,
 ): Promise<void> {
   const read = new Reading(client, present);
+  const knownClusters = clusterIds(wanted, present);
   takeNestedObjects(present);
+  let subjects = tentative(wanted, present, options);
+  const unknown = (kind: NotedKind): WantedObject[] => unidentified(kind, wanted, subjects);
+  const hasUnknown = notedKinds.some((kind) => unknown(kind).length > 0);
+  const hosts = addressesToLookFor(wanted, present, subjects).map(({ fields }) =>
+    hostOf(String(fields.address?.value)),
+  );
+  const nodeHosts = unknown('device').flatMap(({ identity }) => identity?.hosts ?? []);
   await Promise.all([
-    ...(['tag', 'role', 'vmType'] as const)
+    ...(['tag', 'role', 'vmType', 'customField'] as const)
       .filter((kind) => isListNeeded(kind, wanted, present))
       .map((kind) => read.all(kind)),
-    read.any('customField', 'name', isListNeeded('customField', wanted, present) ? customFieldNames : []),
     read.any(
       'deviceType',
       'slug',
       isListNeeded('deviceType', wanted, present) ? slugsOf('deviceType', wanted) : [],
     ),
-    read.any('device', 'name__ie', namesToLookFor('device', wanted, present)),
-    read.any(
-      'device',
-      'id',
-      linkedIds('device', wanted, present).filter((id) => present.get('device', id) === undefined),
-    ),
-    read.any('vm', 'name__ie', namesToLookFor('vm', wanted, present)),
-    read.any('ipAddress', 'address', addressesToLookFor(wanted, present)),
-    ...(namesNewThings(wanted, present)
+    ...(['device', 'vm'] as const).flatMap((kind) => {
+      const targets = unknown(kind).flatMap(({ memory }) => options.mappings.get(memory?.id ?? '') ?? []);
+      const names = [
+        ...unknown(kind).flatMap(namesOf),
+        ...targets.filter((target) => typeof target === 'string' && target !== newObject),
+      ];
+      return [
+        read.any(kind, 'name__isw', [...new Set(names.map((name) => shortName(String(name)).slice(0, 64)))]),
+        read.byId(kind, [
+          ...(kind === 'device' ? linkedIds(kind, wanted, present) : []),
+          ...targets.filter((target) => typeof target === 'number'),
+        ]),
+      ];
+    }),
+    read.any('macAddress', 'mac_address', [
+      ...new Set(unknown('vm').flatMap(({ identity }) => identity?.macs ?? [])),
+    ]),
+    read.any('ipAddress', 'address', [...new Set([...hosts, ...nodeHosts])]),
+    read.ipam(wanted, [...new Set(hosts)]),
+    ...(namesNewThings(wanted, present, subjects)
       ? [
           read.any('manufacturer', 'slug', slugsOf('manufacturer', wanted)),
           read.all('site'),
@@ -230,14 +306,60 @@ export async function lookUpOthers(
         ]
       : []),
   ]);
+  if (hasUnknown) {
+    subjects = tentative(wanted, present, options);
+    await Promise.all(
+      (['device', 'vm'] as const).map((kind) => read.byId(kind, hintedIds(kind, wanted, present, subjects))),
+    );
+    subjects = tentative(wanted, present, options);
+    const clusters = matchedIds('cluster', wanted, subjects).filter((id) => !knownClusters.includes(id));
+    await Promise.all(
+      (['vmInterface', 'vm', 'device'] as const).map((kind) => read.any(kind, 'cluster_id', clusters)),
+    );
+    if (clusters.length > 0) subjects = tentative(wanted, present, options);
+  }
   await Promise.all([
     read.records(wanted),
-    read.any('disk', 'virtual_machine_id', ownersOfUnreadParts('disk', wanted, present)),
-    read.any('vmInterface', 'virtual_machine_id', ownersOfUnreadParts('vmInterface', wanted, present)),
-    read.any('deviceInterface', 'device_id', ownersOfUnreadParts('deviceInterface', wanted, present)),
+    read.parts({ vm: matchedIds('vm', wanted, subjects), device: matchedIds('device', wanted, subjects) }),
   ]);
   takeNestedObjects(present);
-  await read.vlans(wanted);
+  await read.vlans(wanted, subjects);
+}
+
+/**
+ * Reads everything that NetBox would delete along with the objects that a plan removes or renumbers, and with these VMs.
+ *
+ * @returns whether anything was read, so that the plan has to be made again
+ */
+export async function readDoomed(
+  client: NetBoxClient,
+  present: PresentObjects,
+  plan: NetBoxPlan,
+  vms: readonly number[],
+): Promise<boolean> {
+  const read = new Reading(client, present);
+  await Promise.all([read.parts({ vm: vms, device: [] }), read.any('ipAddress', 'virtual_machine_id', vms)]);
+  const changes = [...plan.changes, ...plan.questions.flatMap((question) => question.changes)];
+  const leaving = (kind: NetBoxKind): number[] =>
+    changes
+      .filter(
+        (change) => change.kind === kind && (change.action === 'remove' || change.fields.some(isRenumbering)),
+      )
+      .flatMap(({ id }) => id ?? []);
+  const cards = [
+    ...leaving('vmInterface'),
+    ...present
+      .all('vmInterface')
+      .filter((card) => vms.includes(Number(fieldOf(card, 'virtual_machine'))))
+      .map(({ id }) => id),
+  ];
+  const byCard = addressesByInterface(present);
+  const addresses = [
+    ...leaving('ipAddress'),
+    ...cards.flatMap((card) => byCard.get(card)).map(({ id }) => id),
+  ];
+  await readDependents(client, present, { vm: vms, vmInterface: cards, ipAddress: addresses });
+  return vms.length + cards.length + addresses.length > 0;
 }
 
 function slugsOf(kind: NetBoxKind, wanted: WantedObjects): string[] {

@@ -8,7 +8,8 @@ export function refusalText(status: number, body: unknown): string {
 }
 
 function reasons(value: unknown, field: string): string[] {
-  if (typeof value === 'string') return value.trim() === '' ? [] : [`${field}${value.trim()}`];
+  if (typeof value === 'string')
+    return value.trim() === '' ? [] : [`${field}${value.trim().replace(/\s+/g, ' ')}`];
   if (Array.isArray(value)) return value.flatMap((entry) => reasons(entry, field));
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([name, entry]) => {

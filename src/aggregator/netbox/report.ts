@@ -2,7 +2,7 @@ import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts'
 import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
 import type { Change } from '../../netbox/plan.ts';
 import { isRecord } from '../../netbox/present.ts';
-import { memoryField, vlanField } from '../../netbox/sharedObjects.ts';
+import { memoryField, ownershipField } from '../../netbox/sharedObjects.ts';
 import type { Comparison } from './compareWithNetBox.ts';
 import { sweepCodeOf } from './goneGuests.ts';
 import { nameOfKey } from './nameOfKey.ts';
@@ -35,7 +35,7 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
         why,
       })),
     ],
-    questions: plan.questions.map(({ kind, key, label, id, origin, waiting }) => ({
+    questions: plan.questions.map(({ kind, key, label, id, origin, waiting, after, changes }) => ({
       name: nameOfKey(key),
       subject: key,
       object: label,
@@ -43,8 +43,10 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
       url: pageOf(url, kind, id),
       origin,
       waiting,
+      after: after === null ? null : nameOfKey(after),
+      changes: changes.map((change) => toChange(change, url)),
     })),
-    gone: plan.gone.map(({ id, cluster, vmid, label, status, isMarked }) => ({
+    gone: plan.gone.map(({ id, cluster, vmid, label, status, isMarked, deletion }) => ({
       netboxId: id,
       url: pageOf(url, 'vm', id),
       cluster,
@@ -52,10 +54,16 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
       object: label,
       status,
       isMarked,
+      ...(isMarked || outcome === null
+        ? { deletes: [...deletion.deletes], keeps: deletion.keeps.map(({ address }) => address) }
+        : {}),
     })),
     sweepCode: sweepCodeOf(plan.gone),
     unreadClusters: [...unread],
-    remarks: plan.remarks.map(({ label, text }) => `${label} ${text}`),
+    remarks: [
+      ...plan.remarks.map(({ label, text }) => `${label} ${text}`),
+      ...(outcome?.declined ?? []).map(({ label, ifRefused }) => `${label} ${ifRefused}`),
+    ],
   };
 }
 
@@ -81,16 +89,16 @@ function toChange(change: Change, url: string): NetBoxChange {
 }
 
 function noteOf({ kind }: Change): string {
-  return kind === 'vmInterface' || kind === 'deviceInterface'
-    ? 'which VLAN tag it has in Proxmox'
-    : 'which Proxmox object it is';
+  return kind === 'cluster' || kind === 'device' || kind === 'vm'
+    ? 'which Proxmox object it is'
+    : 'what the sync maintains of it';
 }
 
 /** Values of custom fields for people; what we note for ourselves says nothing to them. */
 function withoutMemory(values: unknown): string {
   return Object.entries(isRecord(values) ? values : {})
-    .filter(([name]) => name !== memoryField && name !== vlanField)
-    .map(([name, value]) => `${name} ${String(value)}`)
+    .filter(([name]) => name !== memoryField && name !== ownershipField)
+    .map(([name, value]) => `${name} ${value === null ? 'nothing' : String(value)}`)
     .join(', ');
 }
 

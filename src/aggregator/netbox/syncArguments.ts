@@ -3,14 +3,15 @@ import { parseArgs } from 'node:util';
 /** What is wrong with the arguments of `sync`, for the person who typed them. */
 export class SyncUsageError extends Error {}
 
-export const syncUsage = `Usage: aggregator sync --config FILE [--dry-run] [--cluster NAME]… [--adopt NAME|all]…
-                       [--sweep CODE [--delete]] [--branch NAME] [--wait] [--timeout SECONDS] [--json]
+export const syncUsage = `Usage: proxbox-aggregator sync --config FILE [--dry-run] [--cluster NAME]… [--adopt NAME|all]…
+                               [--sweep CODE [--delete]] [--branch NAME] [--wait] [--timeout SECONDS] [--json]
 
 Compares Proxmox with the NetBox of the configuration and writes the difference there.
 
   --dry-run          shows the difference; writes nothing
   --cluster NAME     only this cluster; may be given several times
-  --adopt NAME       an object that people entered in NetBox is this guest, node or cluster (all: each that is asked about)
+  --adopt NAME       an object that people entered in NetBox is this guest, node, cluster or address (all: each that is asked
+                     about). NAME=ID names the object in NetBox; NAME=new says that it is none of them
   --sweep CODE       marks the guests that are gone from Proxmox as decommissioning: exactly those that the dry run with this
                      code has shown
   --delete           with --sweep: deletes those that were marked before
@@ -52,6 +53,8 @@ export function readSyncArguments(args: readonly string[]): SyncArguments | null
     throw new SyncUsageError('--sweep writes, and --dry-run does not');
   if (values.delete === true && values.sweep === undefined)
     throw new SyncUsageError('--delete goes with --sweep CODE; the code is shown by --dry-run');
+  if (values.adopt?.some((value) => value.includes('=') && !/^.+=(?:\d{1,15}|new)$/.test(value)))
+    throw new SyncUsageError('--adopt: expected NAME, NAME=ID with the ID of the object in NetBox, NAME=new or all');
   const timeoutS = /^\d{1,6}$/.test(values.timeout ?? '3600') ? Number(values.timeout ?? 3600) : 0;
   if (timeoutS < 1) throw new SyncUsageError('--timeout: a number of seconds from 1 to 999999');
   return {

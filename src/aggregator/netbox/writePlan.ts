@@ -4,9 +4,8 @@ import type { Change, FieldChange, NetBoxPlan, WrittenValue } from '../../netbox
 import { isRecord } from '../../netbox/present.ts';
 import { memoryField } from '../../netbox/sharedObjects.ts';
 import { isRef } from '../../netbox/wanted.ts';
-import { type Body, type ListFailure, ListWriter } from './listWriter.ts';
+import { type ListFailure, ListWriter } from './listWriter.ts';
 import type { NetBoxClient } from './netboxClient.ts';
-import { RequiredDefaults } from './requiredDefaults.ts';
 import { settled } from './settled.ts';
 import { inWritingOrder, isWrittenAlone } from './writingOrder.ts';
 
@@ -25,6 +24,8 @@ export interface FailedChange extends ListFailure {
 export interface WriteOutcome {
   readonly written: readonly Change[];
   readonly failed: readonly FailedChange[];
+  /** Changes that NetBox rightly refused, see {@link Change.ifRefused}. */
+  readonly declined?: readonly Change[];
   /** Numbers in NetBox by key, those of what was made included. */
   readonly ids: ReadonlyMap<string, number>;
 }
@@ -50,17 +51,16 @@ export async function writePlan(
 class PlanWriter {
   readonly #plan: NetBoxPlan;
   readonly #lists: ListWriter;
-  readonly #defaults: RequiredDefaults;
   readonly #options: WriteOptions;
   readonly #ids: Map<string, number>;
   readonly #failed = new Map<Change, ListFailure>();
   readonly #done = new Set<Change>();
+  readonly #declined = new Set<Change>();
 
   constructor(plan: NetBoxPlan, client: NetBoxClient, options: WriteOptions) {
     this.#plan = plan;
     this.#options = options;
     this.#lists = new ListWriter(client, options.clock);
-    this.#defaults = new RequiredDefaults(client);
     this.#ids = new Map(plan.ids);
   }
 
@@ -97,6 +97,7 @@ class PlanWriter {
         const failure = this.#failed.get(change);
         return failure === undefined ? [] : [{ change, ...failure }];
       }),
+      declined: [...this.#declined],
       ids: this.#ids,
     };
   }
@@ -113,37 +114,29 @@ class PlanWriter {
     const { kind } = first.change;
     const bodies = sendable.map(({ body }) => body);
     const outcome = isCreation
-      ? await this.#create(kind, bodies)
+      ? await this.#lists.send('POST', kindFacts[kind].path, bodies, isWrittenAlone(kind))
       : await this.#lists.send('PATCH', kindFacts[kind].path, bodies, !isLate && isWrittenAlone(kind));
     for (const [index, { part }] of sendable.entries()) {
       const answer = outcome[index];
       if (typeof answer === 'number') {
         this.#ids.set(part.change.key, answer);
         this.#done.add(part.change);
-      } else this.#note(part.change, answer, isLate ? 'was written, but not whole: ' : '');
+      } else if (part.change.ifRefused !== undefined && answer?.why.startsWith('address: ') === true)
+        this.#declined.add(part.change);
+      else this.#note(part.change, answer, isLate ? 'was written, but not whole: ' : '');
     }
   }
 
-  /** What NetBox refuses is sent once more where it may have missed a custom field that has a default. */
-  async #create(kind: NetBoxKind, bodies: readonly Body[]): Promise<(number | ListFailure)[]> {
-    const send = (list: readonly Body[]) =>
-      this.#lists.send('POST', kindFacts[kind].path, list, isWrittenAlone(kind));
-    const outcome = await send(bodies);
-    const refused = bodies.flatMap((body, index) =>
-      typeof outcome[index] !== 'number' && isRecord(body.custom_fields)
-        ? { body, index, values: body.custom_fields }
-        : [],
-    );
-    const defaults = refused.length === 0 ? {} : await this.#defaults.of(kind);
-    if (Object.keys(defaults).length === 0) return outcome;
-    const again = await send(
-      refused.map(({ body, values }) => ({ ...body, custom_fields: { ...defaults, ...values } })),
-    );
-    const answers = new Map(refused.map(({ index }, place) => [index, again[place]]));
-    return outcome.map((answer, index) => answers.get(index) ?? answer);
-  }
-
-  async #remove(changes: readonly Change[]): Promise<void> {
+  async #remove(removals: readonly Change[]): Promise<void> {
+    const done = new Set([...this.#done].map(({ key }) => key));
+    const changes = removals.filter((change) => {
+      const isSafe = (change.requires ?? []).every((key) => done.has(key));
+      if (!isSafe)
+        this.#failed.set(change, {
+          why: 'was not removed, because NetBox would also delete an address that is to stay',
+        });
+      return isSafe;
+    });
     const [first] = changes;
     if (first === undefined) return;
     const outcome = await this.#lists.send(
@@ -194,14 +187,15 @@ class PlanWriter {
       }
       const id = this.#ids.get(after.ref);
       if (id !== undefined) body[field] = id;
-      else if (isCreation && needed.has(field)) {
+      else if ([...this.#declined].some(({ key }) => key === after.ref) && needed.has(field)) return null;
+      else if (needed.has(field) && (isCreation || field === 'assigned_object_id')) {
         this.#failed.set(change, {
           why: `is left out, because its ${field.replace(/_id$/, '').replaceAll('_', ' ')} was not written`,
         });
         return null;
       }
     }
-    return this.#body(body);
+    return Object.keys(body).some((name) => name !== 'id') ? this.#body(body) : null;
   }
 
   /** Without custom fields that could not be made; `null` without the one by which the object is found again. */

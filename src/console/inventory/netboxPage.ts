@@ -13,6 +13,7 @@ import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from '
 import type { NetBoxDesk } from './netboxDesk.ts';
 import { hostOf, netboxStatus } from './netboxRows.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
+import { adoptionText, deletionText } from './previewText.ts';
 import { subjectLabel } from './subjectLabel.ts';
 
 /** Most rows of one cluster; an update of all writes the others as well. */
@@ -153,12 +154,13 @@ class NetBoxPage extends BasePage implements ConsolePage {
             kind: 'list',
             caption: `Objects in NetBox that may be those of ${name}`,
             columns: [{ title: 'In NetBox already' }, { title: 'Question' }, { title: '' }],
-            rows: questions.map(({ object, name: key, subject, url, origin, waiting }) => {
+            rows: questions.map((question) => {
+              const { object, name: key, subject, url, origin, waiting } = question;
               const label = plainText(object, 80);
               return {
                 cells: [
                   label,
-                  `Is it ${plainText(key, 80)}? It is ${plainText(origin, 120)}. Nothing is written of it until you say so${waiting === 0 ? '' : `; ${plural(waiting, 'part')} wait for that`}.`,
+                  `Is it ${plainText(key, 80)}? It is ${plainText(origin, 300)}. Nothing is written of it until you say so${waiting === 0 ? '' : `; ${plural(waiting, 'part')} wait for that`}. ${adoptionText(question)}`.trim(),
                   spaced([...netboxLink(url, label), input('It Is the Same…', label, 'adopt', subject)]),
                 ],
               };
@@ -170,11 +172,11 @@ class NetBoxPage extends BasePage implements ConsolePage {
             kind: 'list',
             caption: `Guests that are gone from ${name}`,
             columns: [{ title: 'Gone from Proxmox' }, { title: 'In NetBox' }, { title: '' }],
-            rows: gone.map(({ vmid, object, status, isMarked, url }) => ({
+            rows: gone.map((guest) => ({
               cells: [
-                `${vmid} ${plainText(object, 80)}`,
-                isMarked ? 'marked as gone' : plainText(status, 40),
-                netboxLink(url, plainText(object, 80)),
+                `${guest.vmid} ${plainText(guest.object, 80)}`,
+                guest.isMarked ? `Marked as gone. ${deletionText(guest)}` : plainText(guest.status, 40),
+                netboxLink(guest.url, plainText(guest.object, 80)),
               ],
             })),
           },

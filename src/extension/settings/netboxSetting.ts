@@ -20,6 +20,11 @@ const netboxSettingSchema = z.strictObject({
   useHttps: z.boolean().default(true),
   ...tlsChoices,
   sites: kept.sites,
+  tenants: kept.tenants,
+  vrfs: kept.vrfs,
+  mappings: kept.mappings,
+  excludePrefixes: kept.excludePrefixes,
+  includeTemplates: kept.includeTemplates,
   overwrite: kept.overwrite,
   branch: kept.branch,
   everyMinutes: kept.everyMinutes,
@@ -41,10 +46,17 @@ export function parseNetBoxSetting(value: unknown): NetBoxSetting | null | { rea
 
 /** What an embedded aggregator over these clusters is configured with for the setting. */
 export function toNetBoxInput(setting: NetBoxSetting, token: string, clusters: readonly string[]) {
-  const { host, port, path, useHttps, verifySsl, sites, ...rest } = setting;
+  const { host, port, path, useHttps, verifySsl, sites, tenants, vrfs, mappings, ...rest } = setting;
+  const ofClusters = <T>(entries: Readonly<Record<string, T>>): Record<string, T> =>
+    Object.fromEntries(
+      Object.entries(entries).filter(([name]) => clusters.includes(name.split('/', 1)[0] ?? '')),
+    );
   return {
     ...rest,
-    sites: Object.fromEntries(Object.entries(sites).filter(([cluster]) => clusters.includes(cluster))),
+    sites: ofClusters(sites),
+    tenants: ofClusters(tenants),
+    vrfs: ofClusters(vrfs),
+    mappings: ofClusters(mappings),
     url: `${connectionUrl({ host, port, useHttps })}${path.replace(/\/$/, '')}`,
     token,
     verifyTls: verifySsl,

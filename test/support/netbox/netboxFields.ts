@@ -28,6 +28,7 @@ const json: FieldFacts = { type: 'json' };
 const tags: FieldFacts = { type: 'tags' };
 const described = { description: text(200), tags, custom_fields: json };
 const tenant = relation('/tenancy/tenants/');
+const vrf = relation('/ipam/vrfs/');
 const inVlan = { mode: choice('access', 'tagged', 'tagged-all'), untagged_vlan: relation('/ipam/vlans/') };
 const named = { name: text(100, true), slug: text(100, true), ...described };
 
@@ -49,6 +50,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     slug: text(100, true),
     color: text(6),
     description: text(200),
+    object_types: { type: 'list' },
   },
   '/extras/custom-fields/': {
     name: text(50, true),
@@ -112,6 +114,20 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     status: choice('active', 'reserved', 'deprecated'),
     ...described,
   },
+  '/ipam/vrfs/': { name: text(100, true), rd: text(21), enforce_unique: flag, ...described },
+  '/ipam/prefixes/': {
+    prefix: text(undefined, true),
+    vrf,
+    status: choice('container', 'active', 'reserved', 'deprecated'),
+    ...described,
+  },
+  '/ipam/ip-ranges/': {
+    start_address: text(undefined, true),
+    end_address: text(undefined, true),
+    vrf,
+    mark_populated: flag,
+    ...described,
+  },
   '/dcim/interfaces/': {
     device: relation('/dcim/devices/', true),
     name: text(64, true),
@@ -144,6 +160,8 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     name: text(64, true),
     enabled: flag,
     ...inVlan,
+    vrf,
+    mtu: number,
     primary_mac_address: relation('/dcim/mac-addresses/'),
     ...described,
   },
@@ -165,12 +183,36 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     assigned_object_type: text(),
     assigned_object_id: number,
     dns_name: text(255),
+    vrf,
+    tenant,
+    role: choice('loopback', 'secondary', 'anycast', 'vip', 'vrrp', 'hsrp', 'glbp', 'carp'),
     nat_inside: relation('/ipam/ip-addresses/'),
     comments: text(),
     ...described,
   },
+  '/ipam/services/': {
+    parent_object_type: text(undefined, true),
+    parent_object_id: { ...number, isRequired: true },
+    name: text(100, true),
+    protocol: choice('tcp', 'udp'),
+    ports: { type: 'list' },
+  },
+  '/extras/journal-entries/': {
+    assigned_object_type: text(undefined, true),
+    assigned_object_id: { ...number, isRequired: true },
+    comments: text(undefined, true),
+  },
   ...pluginFields(),
 };
+
+/** Routes that exist in NetBox and are always empty in the stand-in. */
+export const emptyRoutes: readonly string[] = [
+  '/tenancy/contact-assignments/',
+  '/extras/image-attachments/',
+  '/ipam/fhrp-group-assignments/',
+  '/vpn/tunnel-terminations/',
+  '/vpn/l2vpn-terminations/',
+];
 
 /** Records of the plugin netbox-proxbox, which a plain NetBox has not. */
 function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {

@@ -5,8 +5,9 @@ import { systemClock } from '../../../src/base/clock.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { ClusterNode } from '../../../src/contract/model/node.ts';
-import type { OverwriteFlags } from '../../../src/contract/netboxConfig.ts';
+import type { NetBoxConfig, OverwriteFlags } from '../../../src/contract/netboxConfig.ts';
 import { netboxConfigSchema } from '../../../src/contract/netboxConfig.ts';
+import { sweepPlan } from '../../../src/netbox/gone.ts';
 import type { NetBoxPlan } from '../../../src/netbox/plan.ts';
 import type { FleetSource, GuestParts } from '../../../src/netbox/source.ts';
 import { buildCluster, buildGuest, buildNode, type ClusterOverrides } from '../fleetBuilders.ts';
@@ -89,6 +90,14 @@ export interface UpdateOptions {
   readonly adopt?: readonly string[];
   readonly overwrite?: Partial<OverwriteFlags>;
   readonly sites?: Readonly<Record<string, string>>;
+  /** Further keys of the configuration. */
+  readonly config?: Partial<
+    Pick<NetBoxConfig, 'tenants' | 'vrfs' | 'mappings' | 'excludePrefixes' | 'includeTemplates'>
+  >;
+  /** Answers for single guests, as `--adopt NAME=ID` gives them. */
+  readonly answers?: NetBoxConfig['mappings'];
+  /** Sweeps the guests that are gone in place of writing the difference. */
+  readonly sweep?: 'mark' | 'delete';
   readonly isDryRun?: boolean;
   /** Keys of the guests that have changed, where that is known. */
   readonly changed?: readonly string[];
@@ -108,27 +117,39 @@ export async function update(
 ): Promise<Update> {
   const { url, token } = netbox;
   const config = {
-    ...netboxConfigSchema.parse({ url, token, overwrite: options.overwrite, sites: options.sites }),
+    ...netboxConfigSchema.parse({
+      url,
+      token,
+      overwrite: options.overwrite,
+      sites: options.sites,
+      ...options.config,
+    }),
     token,
   };
-  const client = openNetBox(config, () => new Uint8Array());
+  const client = netbox.openClient?.(config) ?? openNetBox(config, () => new Uint8Array());
   try {
     const { plan } = await compareWithNetBox({
       client,
-      config,
+      config: { ...config, mappings: { ...config.mappings, ...options.answers } },
+      previewsAllGone: options.isDryRun === true,
       fleet: { refresh: async () => source.records, readParts: async (records) => ({ ...source, records }) },
       changed: options.changed === undefined ? null : new Set(options.changed),
-      adopts: (key) => options.adopt?.includes(key) === true,
+      adopts: (key, isAsked) =>
+        options.adopt?.some((one) => one === key || (isAsked && one === 'all')) === true,
       onProgress: () => undefined,
     });
     const outcome =
       options.isDryRun === true
         ? null
-        : await writePlan(plan, client, {
-            clock: systemClock,
-            message: 'a test',
-            onWritten: () => undefined,
-          });
+        : await writePlan(
+            options.sweep === undefined ? plan : sweepPlan(plan.gone, options.sweep === 'delete', plan),
+            client,
+            {
+              clock: systemClock,
+              message: 'a test',
+              onWritten: () => undefined,
+            },
+          );
     return { plan, outcome, sent: { ...client.sent } };
   } finally {
     client.dispose();

@@ -15,6 +15,8 @@ export class Refusal extends Error {
 /** What rules may look at. */
 export interface TableView {
   readonly release: string;
+  /** NetBox's setting `ENFORCE_GLOBAL_UNIQUE`. */
+  readonly enforcesGlobalUnique: boolean;
   all(path: string): Row[];
   get(path: string, id: unknown): Row | undefined;
 }

@@ -26,7 +26,7 @@ export function checkRules(path: string, row: Row, before: Row | null, tables: T
       return (
         machineRules(row, tables) ??
         primaryRules(row, before, 'virtualization.vminterface', 'virtual_machine', tables) ??
-        (isTwice('name', 'cluster')
+        (isTwice('name', 'cluster', 'tenant')
           ? all('Virtual machine name must be unique per cluster and tenant.')
           : null)
       );
@@ -48,6 +48,8 @@ export function checkRules(path: string, row: Row, before: Row | null, tables: T
     case '/ipam/ip-addresses/':
       return addressRules(row, before, others, tables);
     case '/ipam/vlans/':
+    case '/ipam/vrfs/':
+    case '/ipam/services/':
     case '/dcim/mac-addresses/':
       return null;
     case '/extras/custom-fields/':
@@ -85,7 +87,10 @@ function deviceRules(row: Row, tables: TableView): Row | null {
 function machineRules(row: Row, tables: TableView): Row | null {
   const cluster = tables.get('/virtualization/clusters/', row.cluster);
   const device = tables.get('/dcim/devices/', row.device);
-  if (cluster !== undefined) row.site = cluster.scope_id;
+  const sites = [cluster?.scope_id, device?.site].filter((site) => site != null);
+  if (row.site !== null && sites.some((site) => site !== row.site))
+    return { site: ['The selected cluster or device is not assigned to this site.'] };
+  row.site ??= sites[0] ?? null;
   if (device !== undefined && device.cluster !== row.cluster)
     return {
       device: [`The selected device (${device.name}) is not assigned to this cluster (${cluster?.name}).`],
@@ -145,8 +150,13 @@ function primaryRules(
 
 function addressRules(row: Row, before: Row | null, others: readonly Row[], tables: TableView): Row | null {
   const host = (address: unknown): string => String(address).split('/')[0] ?? '';
-  const twin = others.find((other) => host(other.address) === host(row.address));
-  if (twin !== undefined) return { address: [`Duplicate IP address found in global table: ${twin.address}`] };
+  const twin = others.find((other) => host(other.address) === host(row.address) && other.vrf === row.vrf);
+  const isUnique =
+    row.vrf === null
+      ? tables.enforcesGlobalUnique
+      : tables.get('/ipam/vrfs/', row.vrf)?.enforce_unique !== false;
+  if (twin !== undefined && isUnique)
+    return { address: [`Duplicate IP address found in global table: ${twin.address}`] };
   if (!/^(?:[\w-]+(?:\.[\w-]+)*)?$/.test(String(row.dns_name)))
     return {
       dns_name: [

@@ -1,6 +1,13 @@
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { type FieldFacts, netboxFields, pluginPath, settingsPath, usualSettings } from './netboxFields.ts';
+import {
+  emptyRoutes,
+  type FieldFacts,
+  netboxFields,
+  pluginPath,
+  settingsPath,
+  usualSettings,
+} from './netboxFields.ts';
 import { Refusal, type Row } from './netboxRow.ts';
 import { NetBoxTables } from './netboxTables.ts';
 
@@ -112,7 +119,8 @@ function asSent({ status, body }: Answer, headers: Record<string, string>) {
   return { status, body: body === null ? '' : JSON.stringify(body), headers };
 }
 
-function answerTo(
+/** The stand-in's answer to an authorized request. */
+export function answerTo(
   request: LoggedRequest,
   query: URLSearchParams,
   tables: NetBoxTables,
@@ -127,6 +135,7 @@ function answerTo(
     return { status: 200, body: { 'netbox-version': `${release}.3`, plugins } };
   }
   if (request.path === '/core/jobs/') return { status: 200, body: page(tables.jobs, query, {}) };
+  if (emptyRoutes.includes(request.path)) return { status: 200, body: page([], query, {}) };
   if (hasBranches && request.path === branchPath) return branches(request, tables);
   const fields = netboxFields[request.path];
   const isMissing =
@@ -227,6 +236,7 @@ function passes(
   if (name.endsWith('_id') && name.slice(0, -3) in fields)
     return values.includes(text(row[name.slice(0, -3)]));
   if (name === 'start_time') return values.map(Date.parse).includes(Date.parse(String(row.start_time)));
-  if (['name', 'slug', 'upid', 'vid'].includes(name)) return values.includes(String(row[name]));
+  if (['name', 'slug', 'upid', 'vid', 'mac_address'].includes(name))
+    return values.includes(String(row[name]));
   return true;
 }

@@ -12,6 +12,7 @@ const objectTypes: Readonly<Record<string, string>> = {
   '/virtualization/virtual-disks/': 'virtualization.virtualdisk',
   '/dcim/devices/': 'dcim.device',
   '/dcim/interfaces/': 'dcim.interface',
+  '/ipam/ip-addresses/': 'ipam.ipaddress',
 };
 
 /** The objects of a NetBox, as they are written: relations and tags as numbers. */
@@ -23,6 +24,9 @@ export class NetBoxTables implements TableView {
   readonly branches: Row[] = [];
   /** Background jobs, as NetBox lists them. */
   readonly jobs: Row[] = [];
+  enforcesGlobalUnique = true;
+  /** Plays the constraint of a permission: lists contain only the rows that pass. */
+  isVisible: (path: string, row: Row) => boolean = () => true;
   #lastId = 0;
 
   constructor(release: string) {
@@ -45,7 +49,9 @@ export class NetBoxTables implements TableView {
 
   /** As a list answers them. */
   list(path: string): Row[] {
-    return this.all(path).map((row) => this.#shown(path, row));
+    return this.all(path)
+      .filter((row) => this.isVisible(path, row))
+      .map((row) => this.#shown(path, row));
   }
 
   create(path: string, bodies: readonly Row[], hasDefaults = true): Row[] {
@@ -104,7 +110,12 @@ export class NetBoxTables implements TableView {
   }
 
   remove(path: string, bodies: readonly Row[]): void {
-    const before = structuredClone(this.rows);
+    const before = new Map(
+      [...this.rows].map(([route, table]) => [
+        route,
+        new Map([...table].map(([id, row]) => [id, { ...row }])),
+      ]),
+    );
     try {
       for (const { id } of bodies) this.#removeOne(path, Number(id));
     } catch (error) {
@@ -120,7 +131,10 @@ export class NetBoxTables implements TableView {
     for (const [otherPath, fields] of Object.entries(netboxFields))
       for (const row of this.all(otherPath)) {
         const isAssigned =
-          type !== undefined && row.assigned_object_type === type && row.assigned_object_id === id;
+          type !== undefined &&
+          ['assigned_object', 'parent_object'].some(
+            (name) => row[`${name}_type`] === type && row[`${name}_id`] === id,
+          );
         const names = Object.entries(fields).filter(([name, { to }]) => to === path && row[name] === id);
         if (names.some(([, { protects }]) => protects === true))
           throw new Refusal(409, { detail: 'Unable to delete object. 1 dependent objects were found' });
@@ -196,12 +210,19 @@ export class NetBoxTables implements TableView {
           ? null
           : [`Related object not found using the provided numeric ID: ${value}`];
       case 'tags':
+        if (Array.isArray(value) && value.some((id) => this.#isRestricted(id, path)))
+          return ['A tag cannot be assigned to this type of object.'];
         return Array.isArray(value) && value.every((id) => this.get('/extras/tags/', id) !== undefined)
           ? null
           : [`Related object not found using the provided numeric ID: ${String(value)}`];
       default:
         return null;
     }
+  }
+
+  #isRestricted(tag: unknown, path: string): boolean {
+    const types = this.get('/extras/tags/', tag)?.object_types;
+    return Array.isArray(types) && types.length > 0 && !types.includes(objectTypes[path]);
   }
 
   #defaultsOf(path: string): Row {
@@ -280,7 +301,10 @@ export class NetBoxTables implements TableView {
           ),
         };
       case '/ipam/ip-addresses/':
-        return { assigned_object: this.#assignee(row), vrf: null, role: null, tenant: null };
+      case '/dcim/mac-addresses/':
+        return { assigned_object: this.#assignee(row) };
+      case '/ipam/services/':
+        return { display: row.name };
       default:
         return {};
     }
@@ -292,6 +316,13 @@ export class NetBoxTables implements TableView {
 
   #assignee(row: Row): Row | null {
     if (row.assigned_object_id == null) return null;
+    if (row.assigned_object_type === 'dcim.interface') {
+      const device = this.get(
+        '/dcim/devices/',
+        this.get('/dcim/interfaces/', row.assigned_object_id)?.device,
+      );
+      return { id: row.assigned_object_id, device: { id: device?.id, name: device?.name } };
+    }
     const card = this.get('/virtualization/interfaces/', row.assigned_object_id);
     const owner = this.get('/virtualization/virtual-machines/', card?.virtual_machine);
     return {

@@ -1,3 +1,5 @@
+import type { NetBoxClient } from '../../../src/aggregator/netbox/netboxClient.ts';
+import type { ResolvedNetBox } from '../../../src/aggregator/netbox/resolveNetBox.ts';
 import { netboxFields, pluginPath, settingsPath, usualSettings } from './netboxFields.ts';
 import { resetNetBox } from './netboxReset.ts';
 import type { Row } from './netboxRow.ts';
@@ -9,6 +11,8 @@ export interface NetBoxUnderTest {
   readonly token: string;
   /** `null` for a real one. */
   readonly standIn: NetBoxStandIn | null;
+  /** Replaces the HTTP client. */
+  readonly openClient?: (config: ResolvedNetBox) => NetBoxClient;
   /** Makes an object; returns its number. */
   put(path: string, fields: Row): Promise<number>;
   change(path: string, id: number, fields: Row): Promise<void>;
@@ -63,6 +67,25 @@ export function placesWithPlugin(): Place[] {
   return [['a stand-in for NetBox 4.7', () => startStandIn({ hasPlugin: true })], ...realPlace()];
 }
 
+/** Defines a suite for the stand-in of the newest release, and for the real NetBox where there is one. Each test gets an empty one. */
+export function describeOnNetBox(
+  title: string,
+  define: (use: () => NetBoxUnderTest, isReal: boolean) => void,
+): void {
+  for (const [place, start] of [...places().slice(0, 1), ...realPlace()])
+    describe(`${title} in ${place}`, function () {
+      const isReal = place.includes('real');
+      this.timeout(isReal ? 300_000 : 30_000);
+      let netbox: NetBoxUnderTest;
+      beforeEach(async () => {
+        netbox = await start();
+        if (isReal) await netbox.empty();
+      });
+      afterEach(() => netbox.stop());
+      define(() => netbox, isReal);
+    });
+}
+
 function realPlace(): Place[] {
   const real = realNetBox();
   return real === null ? [] : [['a real NetBox', async () => useRealNetBox(real)]];
@@ -79,11 +102,14 @@ function accessTo({ url, token }: { readonly url: string; readonly token: string
     if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text.slice(0, 500)}`);
     return text === '' ? null : JSON.parse(text);
   };
+  return { url, token, ...accessThrough(call) };
+}
+
+/** What tests do in NetBox, through a function that sends one request. */
+export function accessThrough(call: (method: string, path: string, body?: unknown) => Promise<unknown>) {
   const all = async (path: string): Promise<Row[]> =>
     ((await call('GET', `${path}?limit=1000&ordering=id`)) as { results: Row[] }).results;
   return {
-    url,
-    token,
     all,
     put: async (path: string, fields: Row) => Number(((await call('POST', path, [fields])) as Row[])[0]?.id),
     change: async (path: string, id: number, fields: Row) => {

@@ -4,6 +4,7 @@ import { intentSentence } from '../../../console/intent/intentErrors.ts';
 import { driftByCluster } from '../../../console/inventory/clusterDrift.ts';
 import type { NetBoxPicture } from '../../../console/inventory/netboxDesk.ts';
 import { hostOf } from '../../../console/inventory/netboxRows.ts';
+import { adoptionText, deletionText } from '../../../console/inventory/previewText.ts';
 import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { askModal, withNotice } from '../../messages.ts';
@@ -59,9 +60,14 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
   const chosen = await chooseDifference(views, argument, all);
   if (chosen === undefined) return;
   const { picture, difference, subjects } = chosen;
-  const questions = difference.questions.filter(
+  const selected = difference.questions.filter(
     ({ subject }) => subjects.length === 0 || subjects.includes(subject),
   );
+  // An object can only be adopted together with the ones that it depends on.
+  const needed = new Set<string | null | undefined>(selected.map(({ name }) => name));
+  for (const name of needed)
+    needed.add(difference.questions.find((question) => question.name === name)?.after);
+  const questions = difference.questions.filter(({ name }) => needed.has(name));
   const [first, ...others] = questions;
   if (first === undefined) throw new OperatorError(`${hostOf(picture)}: nothing is asked about.`);
   const same = others.length === 0 ? 'It Is the Same' : 'They Are the Same';
@@ -72,12 +78,12 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
     [
       listed(
         questions.map(
-          ({ object, name, origin }) =>
-            `${plainText(object, 80)} (${plainText(name, 80)}), ${plainText(origin, 120)}`,
+          (question) =>
+            `${plainText(question.object, 80)} (${plainText(question.name, 80)}), ${plainText(question.origin, 200)}. ${plainText(adoptionText(question), 600)}`,
         ),
       ),
       '',
-      'From now on they would be kept up to date here; what people wrote about them stays.',
+      'Their descriptions, comments, disks, interfaces and addresses stay as entered. The NetBox page lists every change.',
     ].join('\n'),
     same,
   );
@@ -111,12 +117,13 @@ export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promis
     [
       listed(
         meant.map(
-          ({ vmid, object, cluster }) => `${vmid} ${plainText(object, 80)} (${plainText(cluster, 60)})`,
+          (guest) =>
+            `${guest.vmid} ${plainText(guest.object, 80)} (${plainText(guest.cluster, 60)})${deletes ? `. ${deletionText(guest)}` : ''}`,
         ),
       ),
       '',
       deletes
-        ? 'Interfaces, disks and addresses go with them.'
+        ? 'This cannot be undone. The NetBox page lists everything that is deleted.'
         : 'Their guests are gone from Proxmox. Once marked, they can be deleted.',
     ].join('\n'),
     button,

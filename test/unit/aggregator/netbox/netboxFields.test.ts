@@ -24,7 +24,7 @@ describe('what the stand-in knows of NetBox', () => {
   it('covers every kind that is kept', () => {
     assert.deepEqual(
       Object.keys(netboxFields)
-        .filter((path) => !/\/(endpoints|tenants|regions|settings)\//.test(path))
+        .filter((path) => !/\/(endpoints|tenants|regions|settings|services|journal-entries)\//.test(path))
         .sort(),
       Object.values(kindFacts)
         .map(({ path }) => path)

@@ -120,10 +120,11 @@ describe('a NetBox that does not do as asked', function () {
     );
     const { outcome } = await update(netbox, fleetOf({ guests }));
     assert.deepEqual(
-      outcome?.failed.slice(0, 3).map(({ change, why }) => `${change.label}: ${why}`),
+      outcome?.failed.slice(0, 4).map(({ change, why }) => `${change.label}: ${why}`),
       [
         'proxbox: You do not have permission to perform this action.',
         'proxmox_vm_id: You do not have permission to perform this action.',
+        'proxbox_owned: You do not have permission to perform this action.',
         'prod: is left out, because the custom field proxbox could not be made',
       ],
     );

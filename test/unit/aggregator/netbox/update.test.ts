@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { WriteOutcome } from '../../../../src/aggregator/netbox/writePlan.ts';
+import { nicWith, putDevice } from '../../../support/netbox/existingData.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { type NetBoxUnderTest, places } from '../../../support/netbox/netboxUnderTest.ts';
 
@@ -117,7 +118,7 @@ for (const [place, start] of places())
       assert.deepEqual(slugsOf(shop), ['billing', 'proxbox']);
     });
 
-    it('colours tags as Proxmox does, unless they have a colour in NetBox', async () => {
+    it('colours tags as Proxmox does, unless a user created them', async () => {
       await netbox.put('/extras/tags/', { name: 'db', slug: 'db', color: '00ff00' });
       await netbox.put('/extras/tags/', { name: 'old', slug: 'old' });
       const colors = new Map(['db', 'old', 'Web'].map((tag) => [tag, '1e88e5']));
@@ -132,7 +133,7 @@ for (const [place, start] of places())
             .filter(({ slug }) => !String(slug).includes('discovered'))
             .map(({ slug, color }) => [slug, color]),
         ),
-        { db: '00ff00', old: '1e88e5', web: '1e88e5', plain: '9e9e9e', proxbox: 'ff5722' },
+        { db: '00ff00', old: '9e9e9e', web: '1e88e5', plain: '9e9e9e', proxbox: 'ff5722' },
       );
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
@@ -241,7 +242,7 @@ for (const [place, start] of places())
       );
       assert.deepEqual(
         (await netbox.all(disks)).map(({ name, size }) => [name, size]),
-        [['Disk 1', 32_768]],
+        [['Disk 1', 20_000]],
       );
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
@@ -280,30 +281,6 @@ for (const [place, start] of places())
       const mended = await update(netbox, fleetOf({ guests: { 101: {}, 102: {}, 103: {} } }));
       assert.deepEqual(refusalsOf(mended.outcome), []);
       assert.equal((await netbox.all(vms)).length, 3);
-    });
-
-    it('leaves an address alone that NetBox has on something else, and takes one that is on nothing', async () => {
-      await netbox.put(addresses, {
-        address: '10.1.0.102/16',
-        status: 'reserved',
-        description: 'for the web server',
-      });
-      const fleet = fleetOf({
-        guests: {
-          101: {},
-          102: { parts: { nics: partsOf(101).nics.map((nic) => ({ ...nic, mac: 'BC:24:11:00:00:66' })) } },
-        },
-      });
-      const { plan, outcome } = await update(netbox, fleet);
-      assert.deepEqual(refusalsOf(outcome), []);
-      assert.deepEqual(
-        plan.problems.map(({ label, text }) => `${label}: ${text}`),
-        ['10.1.0.102/16 on guest-102: NetBox takes an address only once, and has it on guest-101 net0'],
-      );
-      const taken = (await netbox.all(addresses)).filter(({ address }) => address === '10.1.0.102/16');
-      assert.equal(taken.length, 1);
-      assert.equal(taken[0]?.description, 'for the web server');
-      assert.equal(idOf((await netbox.named(vms, 'guest-101')).primary_ip4), taken[0]?.id);
     });
 
     it('makes the new address of a guest its primary one at once', async () => {
@@ -435,29 +412,18 @@ for (const [place, start] of places())
       assert.deepEqual((await netbox.all('/dcim/sites/')).length, 2);
     });
 
-    it('makes a cluster in the site where people entered its nodes', async () => {
+    it('creates a cluster in the site where a user entered its nodes', async () => {
       const berlin = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
-      const manufacturer = await netbox.put('/dcim/manufacturers/', { name: 'Dell', slug: 'dell' });
-      await netbox.put(devices, {
-        name: 'pve2',
-        site: berlin,
-        device_type: await netbox.put('/dcim/device-types/', { model: 'R650', slug: 'r650', manufacturer }),
-        role: await netbox.put('/dcim/device-roles/', { name: 'Server', slug: 'server' }),
-      });
-      const nodes = [{}, { name: 'pve2', ip: '10.0.0.12' }];
+      for (const name of ['pve2', 'pve3']) await putDevice(netbox, name, 'Berlin');
+      const nodes = [{}, { name: 'pve2', ip: '10.0.0.12' }, { name: 'pve3', ip: '10.0.0.13' }];
       const fleet = fleetOf({ nodes, guests: { 101: {}, 102: { node: 'pve2' } } });
-      const first = await update(netbox, fleet);
-      assert.deepEqual(refusalsOf(first.outcome), []);
-      assert.deepEqual(
-        first.plan.questions.map(({ key }) => key),
-        ['device:prod/pve2'],
-      );
-      const adopted = await update(netbox, fleet, { adopt: ['device:prod/pve2'] });
+      const adopted = await update(netbox, fleet, { adopt: ['all'] });
       assert.deepEqual(refusalsOf(adopted.outcome), []);
       assert.deepEqual(
         (await netbox.all(devices)).map(({ name, site }) => [name, idOf(site)]),
         [
           ['pve2', berlin],
+          ['pve3', berlin],
           ['pve1', berlin],
         ],
       );
@@ -557,7 +523,7 @@ for (const [place, start] of places())
       const first = { name: 'web', parts: { hostName: 'web' } };
       await update(netbox, fleetOf({ guests: { 101: first } }));
       const anew = fleetOf({
-        guests: { 102: { name: 'web', parts: { ...first.parts, nics: partsOf(101).nics } } },
+        guests: { 102: { name: 'web', parts: { ...first.parts, nics: nicWith(102, '10.1.0.102/16') } } },
       });
       const { plan, outcome } = await update(netbox, anew);
       assert.deepEqual([plan.problems, refusalsOf(outcome)], [[], []]);

@@ -1,0 +1,20 @@
+import { type Adopts, nameOfKey, newObject } from '../../netbox/match.ts';
+
+/** What the user decided about objects that NetBox already has. */
+export interface Adoptions {
+  readonly adopts: Adopts;
+  readonly mappings: Readonly<Record<string, number | string>>;
+}
+
+/** Reads the values of `--adopt`: `all`, `prod/105`, `prod/105=42` for the NetBox object with that ID, and `prod/105=new`. */
+export function parseAdoptions(values: readonly string[]): Adoptions {
+  const names = new Set(values);
+  const pairs = values.flatMap((value) => {
+    const [, name, target] = /^(.+)=(\d+|new)$/.exec(value) ?? [];
+    return name === undefined ? [] : [[name, target === newObject ? target : Number(target)] as const];
+  });
+  return {
+    adopts: (key, isAsked) => (isAsked && names.has('all')) || names.has(nameOfKey(key)),
+    mappings: Object.fromEntries(pairs),
+  };
+}

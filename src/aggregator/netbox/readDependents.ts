@@ -1,0 +1,92 @@
+import { plainText } from '../../base/text.ts';
+import { objectTypes } from '../../netbox/kinds.ts';
+import { isRecord, type PresentObjects } from '../../netbox/present.ts';
+import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { queryChunks } from './queryChunks.ts';
+
+type OwnerKind = 'vm' | 'vmInterface' | 'ipAddress';
+
+/** IDs of objects that may be deleted, by kind. */
+export type Doomed = Readonly<Record<OwnerKind, readonly number[]>>;
+
+/** Objects that NetBox deletes with their owner. `relation` begins the names of the fields for the owner's type and ID. */
+const dependentKinds: readonly {
+  path: string;
+  noun: string;
+  relation: string;
+  owners: readonly OwnerKind[];
+}[] = [
+  { path: '/ipam/services/', noun: 'service', relation: 'parent_object', owners: ['vm'] },
+  {
+    path: '/extras/journal-entries/',
+    noun: 'journal entry',
+    relation: 'assigned_object',
+    owners: ['vm', 'vmInterface', 'ipAddress'],
+  },
+  {
+    path: '/tenancy/contact-assignments/',
+    noun: 'contact assignment',
+    relation: 'object',
+    owners: ['vm', 'ipAddress'],
+  },
+  { path: '/extras/image-attachments/', noun: 'image', relation: 'object', owners: ['vm'] },
+  {
+    path: '/ipam/fhrp-group-assignments/',
+    noun: 'FHRP group assignment',
+    relation: 'interface',
+    owners: ['vmInterface'],
+  },
+  {
+    path: '/vpn/tunnel-terminations/',
+    noun: 'tunnel termination',
+    relation: 'termination',
+    owners: ['vmInterface'],
+  },
+  {
+    path: '/vpn/l2vpn-terminations/',
+    noun: 'L2VPN termination',
+    relation: 'assigned_object',
+    owners: ['vmInterface'],
+  },
+];
+
+/** Reads the services, journal entries and other objects that deleting these objects would delete too. */
+export async function readDependents(
+  client: NetBoxClient,
+  present: PresentObjects,
+  doomed: Doomed,
+): Promise<void> {
+  await Promise.all(
+    dependentKinds.map(async ({ path, noun, relation, owners }) => {
+      const [type, id] = [`${relation}_type`, `${relation}_id`];
+      const ids = [...new Set(owners.flatMap((kind) => doomed[kind]))];
+      try {
+        const pages = await Promise.all(
+          queryChunks(id, ids).map((chunk) =>
+            client.list(path, [['fields', `id,display,${type},${id}`], ...chunk]),
+          ),
+        );
+        // A row counts by its own fields: NetBox ignores a filter that it does not know, and IDs repeat across types.
+        for (const row of new Map(
+          pages
+            .flat()
+            .filter(isRecord)
+            .map((one) => [one.id, one]),
+        ).values()) {
+          const kind = owners.find(
+            (owner) => objectTypes[owner] === row[type] && doomed[owner].includes(Number(row[id])),
+          );
+          if (kind !== undefined)
+            present.addDependent(
+              kind,
+              Number(row[id]),
+              `${noun} ${plainText(String(row.display ?? row.id), 80)}`,
+            );
+        }
+      } catch (error) {
+        if (!(error instanceof NetBoxRefusal)) throw error;
+        present.unreadDependents.add(noun);
+      }
+    }),
+  );
+}

@@ -1,0 +1,28 @@
+import { isRecord } from '../../netbox/present.ts';
+import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+
+/** Looks up the configured tenants. Returns the ID for each cluster, or a text that says why it is unknown. */
+export async function readTenants(
+  client: NetBoxClient,
+  slugs: Readonly<Record<string, string>>,
+): Promise<Map<string, number | string>> {
+  const filter = [...new Set(Object.values(slugs))].map((slug) => ['slug', slug] as const);
+  if (filter.length === 0) return new Map();
+  const answer = await client
+    .list('/tenancy/tenants/', [['fields', 'id,slug'], ...filter])
+    .catch((error: unknown) => {
+      if (error instanceof NetBoxRefusal) return error;
+      throw error;
+    });
+  return new Map(
+    Object.entries(slugs).map(([cluster, slug]): [string, number | string] => {
+      if (answer instanceof NetBoxRefusal)
+        return [cluster, `NetBox does not list tenants: ${answer.message} Allow the token to view them`];
+      const id = answer.filter(isRecord).find((row) => row.slug === slug)?.id;
+      return [
+        cluster,
+        typeof id === 'number' ? id : `NetBox has no tenant with the slug ${slug}. Correct netbox.tenants`,
+      ];
+    }),
+  );
+}

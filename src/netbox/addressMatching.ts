@@ -1,0 +1,168 @@
+import { hostOf } from './addressObjects.ts';
+import { isBetween, parseNetwork } from './ipNetworks.ts';
+import { found, type Match, missing } from './match.ts';
+import type { MatchResults } from './matchResults.ts';
+import { recordedOwnership } from './ownership.ts';
+import { assigneeOf, fieldOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import { VrfChoice, type VrfId, vrfOf } from './vrfChoice.ts';
+import { owned, type WantedObject, type WantedObjects } from './wanted.ts';
+
+/** Roles of addresses that several hosts use. */
+const sharedRoles: readonly unknown[] = ['anycast', 'vip', 'vrrp', 'hsrp', 'glbp', 'carp'];
+
+/** Matches the addresses that nodes and guests report with NetBox's IPAM. Interfaces must be matched first. */
+export class AddressMatching {
+  readonly #wanted: WantedObjects;
+  readonly #present: PresentObjects;
+  readonly #matching: MatchResults;
+  readonly #vrfs: VrfChoice;
+  /** VRF of each wanted address that is created or moved to a VRF. */
+  readonly #chosen = new Map<string, VrfId>();
+  /** Labels of the interfaces that get an address in this plan, by VRF and host. */
+  readonly #holders = new Map<string, string>();
+
+  constructor(wanted: WantedObjects, present: PresentObjects, matching: MatchResults) {
+    this.#wanted = wanted;
+    this.#present = present;
+    this.#matching = matching;
+    this.#vrfs = new VrfChoice(present);
+  }
+
+  search(address: WantedObject): Match {
+    const host = hostOf(String(address.fields.address?.value));
+    const card = this.#matching.objectOf(address.parent);
+    const existing = this.#matching.subjects.evidence.addresses(host);
+    const inPlace = existing.find(
+      (object) =>
+        card !== null &&
+        fieldOf(object, 'assigned_object_id') === card.id &&
+        fieldOf(object, 'assigned_object_type') === address.fields.assigned_object_type?.value,
+    );
+    if (inPlace !== undefined) return this.#inPlace(address, inPlace, existing);
+    const vrf = this.#vrfs.choose(address, card, existing);
+    if (vrf !== null && typeof vrf === 'object') return vrf;
+    this.#chosen.set(address.key, vrf);
+    const twins = existing.filter((object) => vrfOf(object) === vrf);
+    const holder = this.#holders.get(`${vrf} ${host}`);
+    const match = this.#elsewhere(address, twins, holder) ?? this.#unlisted(address, vrf);
+    if (holder === undefined && match.state !== 'skipped')
+      this.#holders.set(`${vrf} ${host}`, this.#wanted.get(address.parent ?? '')?.label ?? address.label);
+    return match;
+  }
+
+  /** The VRF that an address is to be in; `undefined` when that stays as it is. */
+  vrfOf(key: string): VrfId | undefined {
+    return this.#chosen.get(key);
+  }
+
+  /** The address with its VRF, and without a short host name where NetBox has the fully qualified one. */
+  resolved(address: WantedObject, object: PresentObject | null): WantedObject {
+    const vrf = this.#chosen.get(address.key);
+    const { dns_name: dnsName, ...fields } = address.fields;
+    const isQualified = object !== null && textOf(object, 'dns_name').startsWith(`${dnsName?.value}.`);
+    return {
+      ...address,
+      fields: {
+        ...fields,
+        ...(dnsName === undefined || isQualified ? {} : { dns_name: dnsName }),
+        ...(vrf == null ? {} : { vrf: owned(vrf) }),
+      },
+    };
+  }
+
+  /** An address of the sync in the global table moves to a VRF that was configured later, unless that has it already. */
+  #inPlace(address: WantedObject, object: PresentObject, existing: readonly PresentObject[]): Match {
+    const vrf = vrfOf(object) === null ? this.#vrfs.configured(address) : undefined;
+    if (typeof vrf === 'number' && !existing.some((other) => vrfOf(other) === vrf))
+      this.#chosen.set(address.key, vrf);
+    return this.#matching.linked(address, object);
+  }
+
+  /** For an address that NetBox, or this plan, already has somewhere else in the same VRF; `null` for a new one. */
+  #elsewhere(
+    address: WantedObject,
+    twins: readonly PresentObject[],
+    holder: string | undefined,
+  ): Match | null {
+    const shared = twins.find(
+      (object) =>
+        sharedRoles.includes(fieldOf(object, 'role')) ||
+        fieldOf(object, 'assigned_object_type') === 'ipam.fhrpgroup',
+    );
+    if (shared !== undefined)
+      return { state: 'skipped', why: 'is a shared address in NetBox and stays as it is' };
+    const free = holder === undefined ? twins.find((object) => this.#isFree(object)) : undefined;
+    if (free !== undefined) return this.#take(address, free);
+    const [twin] = twins;
+    if (twin === undefined && holder === undefined) return null;
+    const assignee = twin === undefined ? null : assigneeOf(twin);
+    const why = `is not added: NetBox has it on ${holder ?? assignee?.name ?? 'another object'}`;
+    const card = this.#matching.objectOf(address.parent);
+    const isOnSameOwner =
+      assignee !== null &&
+      this.#matching.keyOf(assignee.kind, assignee.id) === this.#wanted.subjectOf(address.key);
+    const host = hostOf(String(address.fields.address?.value));
+    const wasAttempted = card !== null && recordedOwnership(card)?.attempted?.includes(host) === true;
+    // NetBox's API does not reveal whether it enforces unique addresses, so it is asked once.
+    return isOnSameOwner || (wasAttempted && !this.#matching.options.adopts(address.key, false))
+      ? { state: 'skipped', why }
+      : { state: 'missing', ifRefused: why };
+  }
+
+  /** Whether an address is unassigned, or was assigned by the sync to an interface that no longer has it. */
+  #isFree(object: PresentObject): boolean {
+    const cardId = fieldOf(object, 'assigned_object_id');
+    if (cardId === null) return true;
+    const assignee = assigneeOf(object);
+    if (assignee === null || this.#matching.ownership(object).origin === 'linked') return false;
+    const owner = this.#present.get(assignee.kind, assignee.id);
+    if (owner !== undefined && this.#matching.subjects.gone(owner) !== null) return true;
+    const cardKey = this.#matching.keyOf(
+      assignee.kind === 'vm' ? 'vmInterface' : 'deviceInterface',
+      Number(cardId),
+    );
+    if (cardKey !== null)
+      return !this.#wanted.has(`ipAddress:${hostOf(textOf(object, 'address'))}@${cardKey}`);
+    const ownerKey = this.#matching.keyOf(assignee.kind, assignee.id);
+    return this.#wanted.get(ownerKey ?? '')?.whole.includes('vmInterface') === true;
+  }
+
+  /** Takes a free address if it is the sync's alone, or if its assignment was handed over; otherwise asks. */
+  #take(address: WantedObject, object: PresentObject): Match {
+    const { origin } = this.#matching.ownership(object);
+    const isAssigned = fieldOf(object, 'assigned_object_id') !== null;
+    if (
+      (origin === 'created' && this.#matching.userData(object).length === 0) ||
+      (origin === 'adopted' && isAssigned)
+    )
+      return found(object);
+    const details = [textOf(object, 'status'), textOf(object, 'dns_name'), textOf(object, 'description')];
+    const why = `${origin === 'created' ? 'edited' : 'entered'} by hand as ${textOf(object, 'address')} (${details.filter((text) => text !== '').join(', ')})`;
+    return this.#matching.options.adopts(address.key, true)
+      ? { state: 'found', object, isAdopted: true, answered: why }
+      : { state: 'question', object, why };
+  }
+
+  /** NetBox accepts no single address within a range that is marked as populated, such as a DHCP pool. */
+  #unlisted(address: WantedObject, vrf: VrfId): Match {
+    const host = parseNetwork(String(address.fields.address?.value));
+    const range = this.#present
+      .all('ipRange')
+      .find(
+        (object) =>
+          fieldOf(object, 'mark_populated') === true &&
+          vrfOf(object) === vrf &&
+          isBetween(
+            parseNetwork(textOf(object, 'start_address')),
+            parseNetwork(textOf(object, 'end_address')),
+            host,
+          ),
+      );
+    return range === undefined
+      ? missing
+      : {
+          state: 'skipped',
+          why: `is not added: it is in the IP range that starts at ${textOf(range, 'start_address')}, which is marked as populated`,
+        };
+  }
+}

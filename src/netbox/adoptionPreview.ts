@@ -1,0 +1,56 @@
+import { MultiMap } from './multiMap.ts';
+import type { AdoptionQuestion, Change, NetBoxPlan } from './plan.ts';
+import type { WantedObjects } from './wanted.ts';
+
+/**
+ * Adds to a plan what adopting would do: the questions that follow from the open ones, and the changes that each answer causes.
+ *
+ * @param questions every question that `--adopt all` would answer
+ * @param changes the plan in that case
+ */
+export function withAdoptionPreview(
+  plan: NetBoxPlan,
+  questions: readonly AdoptionQuestion[],
+  changes: readonly Change[],
+  wanted: WantedObjects,
+): NetBoxPlan {
+  const all = new Map([...questions, ...plan.questions].map((question) => [question.key, question]));
+  const open = new Set(plan.questions.map(({ key }) => key));
+  const enclosing = (start: string | null | undefined): string | null => {
+    for (let key = start ?? null; key !== null; key = wanted.get(key)?.parent ?? null)
+      if (all.has(key)) return key;
+    return null;
+  };
+  const planned = new Set(plan.changes.map(signatureOf));
+  const caused = new MultiMap<string | undefined, Change>();
+  const listed = [...all.values()];
+  for (const change of changes.filter((one) => !planned.has(signatureOf(one)))) {
+    // A change can also follow from a question beside it, as a VM's primary address or a new cluster's site does.
+    const cause =
+      enclosing(change.key) ??
+      enclosing(change.subject) ??
+      (
+        listed.find(({ key }) => wanted.subjectOf(key) === change.subject) ??
+        listed.find(({ cluster }) => cluster === change.cluster) ??
+        listed[0]
+      )?.key;
+    caused.add(cause, change);
+  }
+  return {
+    ...plan,
+    questions: listed.map((question) => ({
+      ...question,
+      after: open.has(question.key)
+        ? null
+        : (enclosing(wanted.get(question.key)?.parent) ??
+          plan.questions.find(({ kind, cluster }) => kind === 'device' && cluster === question.cluster)
+            ?.key ??
+          null),
+      changes: caused.get(question.key),
+    })),
+  };
+}
+
+function signatureOf({ key, fields }: Change): string {
+  return JSON.stringify([key, fields.map(({ field, afterText }) => [field, afterText])]);
+}

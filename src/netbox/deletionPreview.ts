@@ -1,0 +1,70 @@
+import { kindFacts, pluginKinds } from './kinds.ts';
+import { addressesByInterface, hasUnreadAddresses } from './leftovers.ts';
+import type { Matching } from './matching.ts';
+import { MultiMap } from './multiMap.ts';
+import type { DeletionPreview } from './plan.ts';
+import { fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+
+/** Lists what NetBox deletes along with a VM, and the addresses that have to be unassigned first so that they stay. */
+export class DeletionPreviews {
+  readonly #present: PresentObjects;
+  readonly #matching: Matching;
+  readonly #addresses: MultiMap<unknown, PresentObject>;
+  /** Parts and plugin records by kind and ID of their VM. */
+  readonly #parts = new MultiMap<string, PresentObject>();
+
+  constructor(present: PresentObjects, matching: Matching) {
+    this.#present = present;
+    this.#matching = matching;
+    this.#addresses = addressesByInterface(present);
+    for (const kind of ['disk', 'vmInterface', ...pluginKinds] as const)
+      for (const part of present.all(kind))
+        this.#parts.add(`${kind}:${fieldOf(part, 'virtual_machine')}`, part);
+  }
+
+  of(vm: PresentObject): DeletionPreview {
+    const cards = this.#parts.get(`vmInterface:${vm.id}`);
+    const disks = this.#parts.get(`disk:${vm.id}`);
+    const addresses = cards.flatMap(({ id }) => this.#addresses.get(id));
+    const kept = addresses.filter(
+      (address) =>
+        this.#matching.ownership(address).origin !== 'created' || this.#matching.userData(address).length > 0,
+    );
+    const records = pluginKinds.filter((kind) => this.#parts.get(`${kind}:${vm.id}`).length > 0);
+    const isComplete =
+      Number(fieldOf(vm, 'interface_count')) <= cards.length &&
+      Number(fieldOf(vm, 'virtual_disk_count')) <= disks.length &&
+      !cards.some((card) => hasUnreadAddresses(card, this.#addresses.get(card.id)));
+    return {
+      deletes: [
+        ...[...disks, ...cards].map((part) => this.#describe(part)),
+        ...cards.flatMap(macsOf).map((mac) => `MAC address ${mac}`),
+        ...addresses
+          .filter((address) => !kept.includes(address))
+          .map((address) => `IP address ${textOf(address, 'address')}`),
+        ...this.#present.dependentsOf(vm),
+        ...(records.length === 0 ? [] : ["the plugin's records of it (links, snapshots, backups, tasks)"]),
+        ...[...this.#present.unreadDependents]
+          .sort()
+          .map((noun) => `any ${noun} (the token cannot list them)`),
+      ],
+      keeps: kept.map((address) => ({ id: address.id, address: textOf(address, 'address') })),
+      releases: (['primary_ip4', 'primary_ip6'] as const).flatMap((field) =>
+        kept
+          .filter(({ id }) => id === fieldOf(vm, field))
+          .map(({ id }) => ({ kind: 'vm' as const, id: vm.id, field, addressId: id })),
+      ),
+      refusal: isComplete
+        ? null
+        : 'is not deleted: the token cannot see all of its interfaces, disks and addresses. Delete it in NetBox, or allow the token to view them',
+    };
+  }
+
+  #describe(part: PresentObject): string {
+    const isUsers = this.#matching.ownership(part).origin !== 'created';
+    const userData = isUsers
+      ? ['entered by hand', ...this.#present.dependentsOf(part)]
+      : this.#matching.userData(part);
+    return `${kindFacts[part.kind].noun} ${textOf(part, 'name')}${userData.length === 0 ? '' : ` (${userData.join(', ')})`}`;
+  }
+}

@@ -1,0 +1,81 @@
+import { hostOf } from './addressObjects.ts';
+import { shortName } from './hostNames.ts';
+import { MultiMap } from './multiMap.ts';
+import {
+  type Assignee,
+  assigneeOf,
+  isMarked,
+  macsOf,
+  type PresentObject,
+  type PresentObjects,
+  textOf,
+} from './present.ts';
+
+/** Indexes the traits by which a device or VM in NetBox can be recognized. Parts name their owner even when the token cannot see it. */
+export class Evidence {
+  readonly #byShortName = new MultiMap<string, PresentObject>();
+  readonly #byMac = new MultiMap<string, Assignee>();
+  readonly #byHost = new MultiMap<string, PresentObject>();
+  readonly #macs = new MultiMap<number, string>();
+  /** Owners of parts that a sync created, by kind and lower-case name. */
+  readonly #syncedOwners = new MultiMap<string, Assignee>();
+
+  constructor(present: PresentObjects) {
+    for (const kind of ['cluster', 'device', 'vm'] as const)
+      for (const object of present.all(kind))
+        this.#byShortName.add(`${kind}:${shortName(textOf(object, 'name'))}`, object);
+    for (const kind of ['vmInterface', 'macAddress', 'disk', 'deviceInterface'] as const)
+      for (const part of present.all(kind)) {
+        const owner = assigneeOf(part);
+        if (owner === null) continue;
+        if (isMarked(part)) this.#syncedOwners.add(`${owner.kind}:${owner.name.toLowerCase()}`, owner);
+        if (owner.kind !== 'vm') continue;
+        for (const mac of kind === 'macAddress' ? [textOf(part, 'mac_address')] : macsOf(part)) {
+          this.#byMac.add(mac, owner);
+          this.#macs.add(owner.id, mac);
+        }
+      }
+    for (const address of present.all('ipAddress'))
+      this.#byHost.add(hostOf(textOf(address, 'address')), address);
+  }
+
+  /** Objects whose name differs from this one at most in case and domain. */
+  named(kind: string, name: string): readonly PresentObject[] {
+    return this.#byShortName.get(`${kind}:${shortName(name)}`);
+  }
+
+  /** VMs that have one of these MAC addresses. */
+  withMacs(macs: readonly string[]): Assignee[] {
+    return macs.flatMap((mac) => this.#byMac.get(mac));
+  }
+
+  macsOfVm(id: number): readonly string[] {
+    return this.#macs.get(id);
+  }
+
+  /** IP address objects for a host, in every VRF. */
+  addresses(host: string): readonly PresentObject[] {
+    return this.#byHost.get(host);
+  }
+
+  /** Devices and VMs that have one of these IP addresses. */
+  ownersOf(hosts: readonly string[]): Assignee[] {
+    return hosts.flatMap((host) => this.addresses(host)).flatMap((address) => assigneeOf(address) ?? []);
+  }
+
+  /** Devices or VMs of this name that have a part which a sync created. */
+  syncedOwners(kind: string, name: string): readonly Assignee[] {
+    return this.#syncedOwners.get(`${kind}:${name.toLowerCase()}`);
+  }
+
+  /** Whether an object without a note was created by a sync, rather than entered by a user who chose the `proxbox` tag. */
+  looksSynced(object: PresentObject): boolean {
+    return (
+      isMarked(object) &&
+      (/^(?:Synced from Proxmox|Proxmox (?:node|cluster|standalone))\b/i.test(
+        textOf(object, 'description'),
+      ) ||
+        this.syncedOwners(object.kind, textOf(object, 'name')).some(({ id }) => id === object.id))
+    );
+  }
+}

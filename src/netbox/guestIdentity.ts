@@ -1,0 +1,50 @@
+import { isSameName } from './hostNames.ts';
+import { recordedOwnership } from './ownership.ts';
+import { memoryOf, type PresentObject, textOf } from './present.ts';
+import type { WantedObject } from './wanted.ts';
+
+/** Whether a guest and a VM that the sync maintains are the same machine. */
+export type Verdict = 'same' | 'likely' | 'different';
+
+/** Which traits a guest and a VM share; `null` where one side is unknown. */
+export interface Resemblance {
+  readonly uuid: boolean | null;
+  readonly mac: boolean | null;
+  readonly name: boolean;
+}
+
+/** @param macs MAC addresses of the VM's interfaces in NetBox */
+export function resemblance(guest: WantedObject, vm: PresentObject, macs: readonly string[]): Resemblance {
+  const { uuid = null, macs: own = [], isContainer = false } = guest.identity ?? {};
+  const recorded = recordedOwnership(vm)?.uuid;
+  const names = [memoryOf(vm)?.name ?? '', textOf(vm, 'name')];
+  return {
+    uuid: recorded === undefined || (uuid === null && !isContainer) ? null : recorded === uuid,
+    mac: own.length === 0 || macs.length === 0 ? null : own.some((mac) => macs.includes(mac)),
+    name: names.some((name) => isSameName(name, guest.label)),
+  };
+}
+
+/** For a VM that has the guest's cluster and VMID. Proxmox offers the lowest free VMID, so a new guest often gets a used one. */
+export function verdictInPlace({ uuid, mac, name }: Resemblance): Verdict {
+  if (uuid === null) return mac === false && !name ? 'different' : 'same';
+  if (uuid) return 'same';
+  // A restore with unique IDs changes the UUID too, and so does rebuilding a guest under its old name.
+  return mac === true || name ? 'likely' : 'different';
+}
+
+/** For a VM whose guest has left its cluster or VMID. */
+export function verdictAfterMove({ uuid, mac, name }: Resemblance): Verdict {
+  if (uuid !== false && [uuid, mac, name].filter((trait) => trait === true).length >= 2) return 'same';
+  return uuid === true || mac === true ? 'likely' : 'different';
+}
+
+/**
+ * For a VM whose cluster was not read, so that the guest may have moved or may be a copy.
+ *
+ * @param hasSameVmid clusters built from one image share VMIDs and UUIDs, which then prove nothing without the name
+ */
+export function verdictOfUnreadCluster({ uuid, mac, name }: Resemblance, hasSameVmid: boolean): Verdict {
+  const isAlike = uuid === true || (uuid === null && mac === true);
+  return isAlike && (name || !hasSameVmid) ? 'likely' : 'different';
+}

@@ -1,0 +1,20 @@
+import type { NetBoxKind } from './kinds.ts';
+import type { Match, MatchOptions } from './match.ts';
+import type { Ownership } from './ownershipRecord.ts';
+import type { PresentObject } from './present.ts';
+import type { SubjectMatching } from './subjectMatching.ts';
+import type { WantedObject } from './wanted.ts';
+
+/** The matches made so far, as the searches for later kinds use them. `Matching` documents the members. */
+export interface MatchResults {
+  readonly options: MatchOptions;
+  readonly subjects: SubjectMatching;
+  of(key: string): Match;
+  idOf(key: string): number | null;
+  keyOf(kind: NetBoxKind, id: number): string | null;
+  objectOf(key: string | null): PresentObject | null;
+  isClaimed(object: PresentObject): boolean;
+  ownership(object: PresentObject): Ownership;
+  userData(object: PresentObject): string[];
+  linked(wanted: WantedObject, part: PresentObject): Match;
+}

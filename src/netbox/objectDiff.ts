@@ -1,0 +1,328 @@
+import { hasOwnershipRecord, objectTypes, rankOf } from './kinds.ts';
+import { isCertainlyNew, isWritable, nameOfKey } from './match.ts';
+import type { Matching } from './matching.ts';
+import { movesAway } from './movedAddresses.ts';
+import { isBlank, mayWrite, needsFingerprint } from './ownership.ts';
+import type { Ownership } from './ownershipRecord.ts';
+import type { Change, FieldChange, WrittenValue } from './plan.ts';
+import {
+  customValuesOf,
+  fieldOf,
+  isRecord,
+  memoryOf,
+  type PresentObject,
+  type PresentObjects,
+  tagsOf,
+  textOf,
+} from './present.ts';
+import { customFieldNames, goneTag, markTag, memoryField, ownershipField } from './sharedObjects.ts';
+import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
+import { valueText } from './valueText.ts';
+import {
+  isRef,
+  type Memory,
+  type Remark,
+  type WantedField,
+  type WantedObject,
+  type WantedObjects,
+} from './wanted.ts';
+
+type Fields = readonly (readonly [name: string, field: WantedField])[];
+type Values = Readonly<Record<string, unknown>>;
+
+/** Works out what is written to one object, as far as its ownership allows, together with the new ownership record. */
+export class ObjectDiff {
+  readonly remarks: Remark[] = [];
+  readonly #wanted: WantedObjects;
+  readonly #present: PresentObjects;
+  readonly #matching: Matching;
+  /** Keys of the plan's removals. */
+  readonly #removed: ReadonlySet<string>;
+
+  constructor(
+    wanted: WantedObjects,
+    present: PresentObjects,
+    matching: Matching,
+    removals: readonly Change[],
+  ) {
+    this.#wanted = wanted;
+    this.#present = present;
+    this.#matching = matching;
+    this.#removed = new Set(removals.map(({ key }) => key));
+  }
+
+  /** The fields of a new object. */
+  created(object: WantedObject): FieldChange[] {
+    const fields = this.#writableFields(object);
+    const tags = this.#allowedTags(object);
+    const custom = {
+      ...this.#defaultsOf(object),
+      ...this.#customValues(object, null, false),
+      ...this.#recordValue(object, this.#record(object, { origin: 'created', fields: {} }, fields, tags)),
+    };
+    return [
+      ...fields.map(([name, { value }]) => this.#change(object, name, undefined, value)),
+      ...(tags.length === 0
+        ? []
+        : [
+            this.#change(
+              object,
+              'tags',
+              undefined,
+              tags.map((ref) => ({ ref })),
+            ),
+          ]),
+      ...(Object.keys(custom).length === 0 ? [] : [this.#change(object, 'custom_fields', undefined, custom)]),
+    ];
+  }
+
+  /** The fields of an existing object that differ and may be written. */
+  updated(object: WantedObject, present: PresentObject, isAdopted: boolean): FieldChange[] {
+    const before = this.#matching.ownership(present);
+    const ownership: Ownership = isAdopted ? { ...before, origin: 'adopted' } : before;
+    const differing = this.#writableFields(object).filter(([name, field]) =>
+      this.#differs(field, fieldOf(present, name)),
+    );
+    const due = differing.filter(
+      ([name, field]) =>
+        mayWrite(ownership, present, name, field) ||
+        this.#losesAddress(object, field, fieldOf(present, name)),
+    );
+    this.#remarkOnKeptFacts(
+      object,
+      present,
+      differing.filter((entry) => !due.includes(entry)),
+    );
+    const tags = this.#tagUpdate(object, present, ownership);
+    const stored: Values = { ...customValuesOf(present), [memoryField]: memoryOf(present) };
+    const custom = Object.entries(
+      this.#customValues(object, memoryOf(present), ownership.origin === 'adopted'),
+    ).filter(([name, value]) => !isSame(value, stored[name] ?? null));
+    const changes = [
+      ...due.map(([name, { value }]) => this.#change(object, name, fieldOf(present, name), value)),
+      ...tags.changes,
+    ];
+    const record = this.#record(object, ownership, due, tags.owned);
+    // Only a decision is worth a write of its own. Everything else is recorded with the next change, so an upgrade writes nothing.
+    const isDecision =
+      record.origin !== before.origin ||
+      (before.uuid !== undefined && record.uuid !== before.uuid) ||
+      record.attempted?.some((host) => before.attempted?.includes(host) !== true) === true;
+    if ((isDecision || changes.length + custom.length > 0) && !isSame(record, stored[ownershipField]))
+      custom.push(...Object.entries(this.#recordValue(object, record)));
+    if (custom.length === 0) return changes;
+    const shown = Object.fromEntries(custom.map(([name]) => [name, stored[name] ?? null]));
+    return [...changes, this.#change(object, 'custom_fields', shown, Object.fromEntries(custom))];
+  }
+
+  /** The wanted fields, without those that name an object which neither exists nor is created. */
+  #writableFields({ fields }: WantedObject): Fields {
+    return Object.entries(fields).flatMap(([name, field]): Fields => {
+      if (!isRef(field.value)) return [[name, field]];
+      const usable = [field.value, ...(field.fallbacks ?? [])].filter(({ ref }) =>
+        isWritable(this.#matching.of(ref)),
+      );
+      const certain = usable.find(
+        ({ ref }) => this.#matching.idOf(ref) !== null || isCertainlyNew(this.#matching.of(ref)),
+      );
+      const value = certain ?? usable[0];
+      return value === undefined ? [] : [[name, { ...field, value }]];
+    });
+  }
+
+  #differs({ value }: WantedField, before: unknown): boolean {
+    if (!isRef(value)) return !isSame(value, before);
+    const id = this.#matching.idOf(value.ref);
+    return id === null || id !== before;
+  }
+
+  /** Whether a primary address field becomes empty because this plan takes that address away. */
+  #losesAddress({ key }: WantedObject, { value, upkeep }: WantedField, before: unknown): boolean {
+    if (upkeep !== 'ifEmpty' || !isRef(value) || this.#wanted.get(value.ref)?.kind !== 'ipAddress')
+      return false;
+    const address = this.#present.get('ipAddress', Number(before));
+    if (address === undefined) return false;
+    const card =
+      fieldOf(address, 'assigned_object_type') === objectTypes.vmInterface
+        ? fieldOf(address, 'assigned_object_id')
+        : null;
+    return (
+      this.#removed.has(`ipAddress#${address.id}`) ||
+      (this.#removed.has(`vmInterface#${card}`) && this.#matching.keyOf('ipAddress', address.id) === null) ||
+      movesAway(address.id, key, this.#wanted, this.#matching)
+    );
+  }
+
+  #remarkOnKeptFacts({ key, cluster, label }: WantedObject, present: PresentObject, kept: Fields): void {
+    const differences = kept
+      .filter(([, { isFact, upkeep }]) => isFact && upkeep === 'always')
+      .map(([name, { value }]) => {
+        const related = present.row[name];
+        const before =
+          isRecord(related) && name in naturalKeys
+            ? related[naturalKeys[name] ?? '']
+            : fieldOf(present, name);
+        return `${name} ${valueText(before, name, this.#present)}, Proxmox has ${String(this.#comparable(name, value))}`;
+      });
+    if (differences.length > 0)
+      this.remarks.push({
+        cluster,
+        label,
+        text: `was entered by hand and keeps its values (${differences.join('; ')}). To follow Proxmox: --adopt ${nameOfKey(key)}`,
+      });
+  }
+
+  /** A wanted value as it is recorded; `undefined` for a relation without a natural key. */
+  #comparable(name: string, value: WantedField['value']): unknown {
+    return isRef(value) ? this.#wanted.get(value.ref)?.fields[naturalKeys[name] ?? '']?.value : value;
+  }
+
+  /** The ownership record after these fields are written. */
+  #record(object: WantedObject, before: Ownership, written: Fields, tags: readonly string[]): Ownership {
+    const fields = { ...before.fields };
+    for (const [name, field] of written) {
+      const value = this.#comparable(name, field.value);
+      if (isBlank(value)) delete fields[name];
+      else if (needsFingerprint(before.origin, name, field)) fields[name] = fingerprintOf(value);
+    }
+    const slugs = tags
+      .filter((key) => key !== markTag)
+      .map(nameOfKey)
+      .sort();
+    const uuid = object.identity === null ? before.uuid : object.identity.uuid;
+    const isPartByHand = before.origin !== 'created' && object.memory === null;
+    const part = isPartByHand ? object.fields.name?.value : undefined;
+    const attempted = this.#attempted(object);
+    return {
+      origin: before.origin,
+      fields,
+      ...(slugs.length === 0 ? {} : { tags: slugs }),
+      ...(uuid == null ? {} : { uuid }),
+      ...(typeof part === 'string' ? { part } : {}),
+      ...(attempted.length === 0 ? {} : { attempted }),
+    };
+  }
+
+  /** Addresses of an interface that NetBox is, or was, asked to store a second time. */
+  #attempted({ key, identity }: WantedObject): string[] {
+    const present = this.#matching.objectOf(key);
+    const before = present === null ? [] : (this.#matching.ownership(present).attempted ?? []);
+    const now = (identity?.hosts ?? []).filter((host) => {
+      const match = this.#matching.of(`ipAddress:${host}@${key}`);
+      return match.state === 'missing' && match.ifRefused !== undefined;
+    });
+    return [...new Set([...before, ...now])].slice(-maxAttempts);
+  }
+
+  #recordValue({ kind }: WantedObject, record: Ownership): Values {
+    return hasOwnershipRecord(kind) && this.#isAvailable(ownershipField) ? { [ownershipField]: record } : {};
+  }
+
+  /** Adds missing tags and removes those that the sync added and Proxmox no longer has. Parts that users entered get none. */
+  #tagUpdate(object: WantedObject, present: PresentObject, ownership: Ownership) {
+    const ours = (ownership.tags ?? []).map((slug) => `tag:${slug}`);
+    const isUsersPart = ownership.origin !== 'created' && object.memory === null;
+    if (isUsersPart || object.tagUpkeep !== 'always' || object.tags.length === 0)
+      return { changes: [], owned: ours };
+    const before = tagsOf(present);
+    const dropped = [goneTag, ...ours].filter((key) => !object.tags.includes(key));
+    const kept = before.filter((id) => !dropped.includes(this.#tagKeyOf(id)));
+    const added = this.#allowedTags(object).filter((key) => !before.includes(this.#matching.idOf(key) ?? -1));
+    const isChanged = added.length > 0 || kept.length < before.length;
+    return {
+      changes: isChanged
+        ? [this.#change(object, 'tags', before, [...kept, ...added.map((ref) => ({ ref }))])]
+        : [],
+      owned: object.tags.filter((key) => added.includes(key) || ours.includes(key)),
+    };
+  }
+
+  /** The wanted tags without those that NetBox restricts to other object types. */
+  #allowedTags({ kind, tags, cluster, label }: WantedObject): string[] {
+    return tags.filter((key) => {
+      const tag = this.#matching.objectOf(key);
+      const types = tag?.row.object_types;
+      if (
+        tag === null ||
+        !hasOwnershipRecord(kind) ||
+        !Array.isArray(types) ||
+        types.length === 0 ||
+        types.includes(objectTypes[kind])
+      )
+        return true;
+      this.remarks.push({
+        cluster,
+        label,
+        text: `does not get the tag ${textOf(tag, 'name')}, which NetBox restricts to other object types`,
+      });
+      return false;
+    });
+  }
+
+  #tagKeyOf(id: number): string {
+    const tag = this.#present.get('tag', id);
+    return this.#matching.keyOf('tag', id) ?? `tag:${tag === undefined ? id : textOf(tag, 'slug')}`;
+  }
+
+  /** The wanted custom fields with the object's note, without fields that NetBox does not accept there. */
+  #customValues({ memory, customFields }: WantedObject, last: Memory | null, isAdopted: boolean): Values {
+    const label = memory?.label ?? last?.label;
+    const note = memory && {
+      ...memory,
+      name: memory.name === '' ? (last?.name ?? '') : memory.name,
+      ...(label === undefined ? {} : { label }),
+      ...(isAdopted ? { adopted: true } : {}),
+    };
+    const values = { ...customFields, ...(note === null ? {} : { [memoryField]: note }) };
+    return Object.fromEntries(Object.entries(values).filter(([name]) => this.#isAvailable(name)));
+  }
+
+  #isAvailable(customField: string): boolean {
+    return this.#matching.of(`customField:${customField}`).state !== 'blocked';
+  }
+
+  /** NetBox applies the defaults of custom fields only to a new object that is sent without any custom field. */
+  #defaultsOf({ kind }: WantedObject): Values {
+    if (!hasOwnershipRecord(kind)) return {};
+    return Object.fromEntries(
+      this.#present
+        .all('customField')
+        .filter(({ row }) => row.default != null && [row.object_types].flat().includes(objectTypes[kind]))
+        .filter((field) => !customFieldNames.includes(textOf(field, 'name')))
+        .map((field) => [textOf(field, 'name'), field.row.default]),
+    );
+  }
+
+  /** @param before `undefined` for an object that is created */
+  #change(object: WantedObject, field: string, before: unknown, after: WrittenValue): FieldChange {
+    const target = isRef(after) ? this.#wanted.get(after.ref) : undefined;
+    return {
+      field,
+      before: before === undefined ? null : valueText(before, field, this.#present),
+      after,
+      afterText: valueText(after, field, this.#present),
+      isLate: target !== undefined && rankOf(target.kind) > rankOf(object.kind),
+    };
+  }
+}
+
+/** Bounds the record of an interface that keeps getting addresses which NetBox has elsewhere. */
+const maxAttempts = 256;
+
+/** Equal as JSON, whatever the order of keys and the zone of times: NetBox has its own of both. */
+function isSame(a: unknown, b: unknown): boolean {
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((value, index) => isSame(value, b[index]));
+  if (isTime(a) && isTime(b)) return Date.parse(a) === Date.parse(b);
+  if (!isRecord(a) || !isRecord(b)) return a === b;
+  const keys = Object.keys(a);
+  return keys.length === Object.keys(b).length && keys.every((key) => isSame(a[key], b[key]));
+}
+
+function isTime(value: unknown): value is string {
+  return (
+    typeof value === 'string' &&
+    /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/.test(value) &&
+    !Number.isNaN(Date.parse(value))
+  );
+}

@@ -1,0 +1,85 @@
+import { hasOwnershipRecord } from './kinds.ts';
+import { inferredOwnership } from './legacyOwnership.ts';
+import type { Origin, Ownership } from './ownershipRecord.ts';
+import { customValuesOf, fieldOf, isRecord, type PresentObject } from './present.ts';
+import { ownershipField } from './sharedObjects.ts';
+import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
+import type { Scalar, WantedField } from './wanted.ts';
+
+const origins: readonly unknown[] = ['created', 'adopted', 'linked'] satisfies Origin[];
+
+/** The record stored on an object; `null` when there is none or it is unreadable. */
+export function recordedOwnership(object: PresentObject): Ownership | null {
+  const record = customValuesOf(object)[ownershipField];
+  if (!isRecord(record) || !origins.includes(record.origin) || !isRecord(record.fields)) return null;
+  const strings = (list: unknown[]): string[] => list.filter((entry) => typeof entry === 'string');
+  return {
+    origin: record.origin as Origin,
+    fields: Object.fromEntries(
+      Object.entries(record.fields).filter(
+        (entry): entry is [string, Scalar] => typeof entry[1] !== 'object',
+      ),
+    ),
+    ...(Array.isArray(record.tags) ? { tags: strings(record.tags) } : {}),
+    ...(typeof record.uuid === 'string' ? { uuid: record.uuid } : {}),
+    ...(typeof record.part === 'string' ? { part: record.part } : {}),
+    ...(Array.isArray(record.attempted) ? { attempted: strings(record.attempted) } : {}),
+  };
+}
+
+/**
+ * What the sync owns of an object: its record, else what follows from the marks of earlier releases.
+ *
+ * @param dnsNames host names that guests report now
+ */
+export function ownershipOf(object: PresentObject, dnsNames: ReadonlySet<unknown> = new Set()): Ownership {
+  if (!hasOwnershipRecord(object.kind)) return { origin: 'created', fields: {} };
+  return recordedOwnership(object) ?? inferredOwnership(object, dnsNames);
+}
+
+/** Whether a field still holds the value that the sync wrote. */
+export function ownsField(ownership: Ownership, object: PresentObject, name: string): boolean {
+  if (!Object.hasOwn(ownership.fields, name)) return false;
+  const key = naturalKeys[name];
+  const related = object.row[name];
+  const value = key !== undefined && isRecord(related) ? related[key] : fieldOf(object, name);
+  return ownership.fields[name] === fingerprintOf(value);
+}
+
+/** Whether a value is what NetBox stores for a field that was left empty. */
+export function isBlank(value: unknown, blank: Scalar = null): boolean {
+  return value == null || value === '' || value === blank || (Array.isArray(value) && value.length === 0);
+}
+
+/** Whether the sync may write a field of an existing object. Every update is decided here. */
+export function mayWrite(
+  ownership: Ownership,
+  object: PresentObject,
+  name: string,
+  field: WantedField,
+): boolean {
+  const { origin } = ownership;
+  const isEmpty = isBlank(fieldOf(object, name), field.blank);
+  const mayFill = isEmpty && (origin === 'created' || field.isFact);
+  switch (field.upkeep) {
+    case 'once':
+      return false;
+    case 'ifEmpty':
+      return mayFill;
+    case 'ifOurs':
+      // A value that a user cleared stays cleared.
+      return Object.hasOwn(ownership.fields, name) ? ownsField(ownership, object, name) : mayFill;
+    case 'always':
+      return (
+        mayFill ||
+        ownsField(ownership, object, name) ||
+        origin === 'created' ||
+        (origin === 'adopted' && field.isFact)
+      );
+  }
+}
+
+/** Whether writing a field has to be recorded. Facts of objects that follow Proxmox anyway need no record. */
+export function needsFingerprint(origin: Origin, name: string, { upkeep, isFact }: WantedField): boolean {
+  return origin === 'linked' || !isFact || upkeep !== 'always' || name in naturalKeys;
+}

@@ -1,0 +1,105 @@
+import { hostOf } from './addressObjects.ts';
+import { addressesByInterface } from './leftovers.ts';
+import { type Match, missing, nameOfKey } from './match.ts';
+import type { MatchResults } from './matchResults.ts';
+import { MultiMap } from './multiMap.ts';
+import { assigneeOf, fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import type { WantedObject, WantedObjects } from './wanted.ts';
+
+/**
+ * Matches disks and interfaces: by name, else among those that users entered under names of their own. An interface is recognized by
+ * its MAC address or one of its IP addresses, a disk by its size. The only one on both sides is the same unless its MAC address differs.
+ */
+export class PartMatching {
+  readonly #wanted: WantedObjects;
+  readonly #matching: MatchResults;
+  /** By kind and ID of the device or VM. */
+  readonly #parts = new MultiMap<string, PresentObject>();
+  /** By kind and key of the device or VM. */
+  readonly #wantedParts = new MultiMap<string, WantedObject>();
+  readonly #addresses: MultiMap<unknown, PresentObject>;
+
+  constructor(wanted: WantedObjects, present: PresentObjects, matching: MatchResults) {
+    this.#wanted = wanted;
+    this.#matching = matching;
+    this.#addresses = addressesByInterface(present);
+    for (const kind of ['vmInterface', 'disk', 'deviceInterface'] as const) {
+      for (const part of present.all(kind)) this.#parts.add(`${kind}:${assigneeOf(part)?.id}`, part);
+      for (const part of wanted.ofKind(kind)) this.#wantedParts.add(`${kind}:${part.parent}`, part);
+    }
+  }
+
+  search(wanted: WantedObject): Match {
+    const { kind, parent } = wanted;
+    const ownerId = this.#matching.idOf(parent ?? '');
+    if (ownerId === null) return missing;
+    const all = this.#parts.get(`${kind}:${ownerId}`).filter((part) => !this.#matching.isClaimed(part));
+    const name = nameOf(wanted);
+    const known =
+      all.find((part) => textOf(part, 'name') === name) ??
+      all.find((part) => this.#matching.ownership(part).part === name);
+    if (known !== undefined) return this.#matching.linked(wanted, known);
+    if (kind === 'deviceInterface') return missing;
+    const siblings = this.#wantedParts.get(`${kind}:${parent}`);
+    const names: unknown[] = siblings.map(nameOf);
+    const byHand = all.filter((part) => {
+      const ownership = this.#matching.ownership(part);
+      return (
+        ownership.origin !== 'created' &&
+        !names.includes(textOf(part, 'name')) &&
+        !names.includes(ownership.part)
+      );
+    });
+    const isOnly = byHand.length === 1 && siblings.length === 1;
+    const part =
+      kind === 'disk' ? this.#disk(wanted, byHand, isOnly) : this.#interface(wanted, byHand, isOnly);
+    if (part !== undefined) return this.#matching.linked(wanted, part);
+    return kind === 'disk' ? this.#newDisk(wanted, byHand, siblings, ownerId) : missing;
+  }
+
+  #disk({ fields }: WantedObject, disks: readonly PresentObject[], isOnly: boolean) {
+    return disks.find((disk) => isOnly || hasSize(disk, fields.size?.value));
+  }
+
+  #interface({ key, identity }: WantedObject, cards: readonly PresentObject[], isOnly: boolean) {
+    const hasAddress = (card: PresentObject): boolean =>
+      this.#addresses
+        .get(card.id)
+        .some((address) => this.#wanted.has(`ipAddress:${hostOf(textOf(address, 'address'))}@${key}`));
+    return (
+      cards.find((card) => macsOf(card).some((mac) => identity?.macs.includes(mac))) ??
+      cards.find((card) => (isOnly && macsOf(card).length === 0) || hasAddress(card))
+    );
+  }
+
+  /** NetBox adds up a VM's disks, so none is added next to unmatched disks that may describe the same storage. */
+  #newDisk(
+    wanted: WantedObject,
+    byHand: readonly PresentObject[],
+    siblings: readonly WantedObject[],
+    ownerId: number,
+  ): Match {
+    const unmatched = byHand.filter(
+      (disk) => !siblings.some(({ fields }) => hasSize(disk, fields.size?.value)),
+    );
+    const isMaintained = this.#parts
+      .get(`disk:${ownerId}`)
+      .some((disk) => this.#matching.ownership(disk).origin === 'created');
+    if (unmatched.length === 0 || isMaintained || this.#matching.options.adopts(wanted.key, false))
+      return missing;
+    return {
+      state: 'skipped',
+      why: `is not added, because the disks entered in NetBox (${unmatched.map((disk) => textOf(disk, 'name')).join(', ')}) may describe the same storage. Rename one to ${nameOf(wanted)}, or add it with --adopt ${nameOfKey(wanted.key)}`,
+    };
+  }
+}
+
+function nameOf({ fields }: WantedObject): string {
+  return String(fields.name?.value);
+}
+
+/** Users enter 32 GiB as 32,768 or as 32,000 MB. */
+function hasSize(disk: PresentObject, megabytes: unknown): boolean {
+  const size = Number(fieldOf(disk, 'size'));
+  return size === megabytes || (size * 1024) / 1000 === megabytes;
+}

@@ -1,0 +1,71 @@
+import { replacedSuffix } from './identities.ts';
+import { kindFacts } from './kinds.ts';
+import { isWritable, nameOfKey } from './match.ts';
+import type { Matching } from './matching.ts';
+import type { Change, FieldChange, WrittenValue } from './plan.ts';
+import { customValuesOf, fieldOf, isRecord, type PresentObjects, textOf } from './present.ts';
+import { memoryField, vmidField } from './sharedObjects.ts';
+import type { Remark } from './wanted.ts';
+
+/**
+ * Detaches objects from a place in Proxmox that now belongs to something else. A VM loses its VMID in the custom field and in the
+ * plugin's link, because the plugin's buttons would otherwise start and stop the new guest.
+ */
+export function retirements(present: PresentObjects, matching: Matching): Change[] {
+  return matching.subjects.displaced().flatMap(({ object, wanted, isReplaced }): Change[] => {
+    if (!isReplaced || !isWritable(matching.of(wanted.key))) return [];
+    const label = textOf(object, 'name');
+    const common = {
+      action: 'update',
+      cluster: wanted.cluster,
+      subject: wanted.key,
+      label,
+      reason: `is no longer ${nameOfKey(wanted.key)}`,
+    } as const;
+    const stored = customValuesOf(object);
+    const note = {
+      name: label,
+      ...(isRecord(stored[memoryField]) ? stored[memoryField] : {}),
+      id: `${wanted.memory?.id}${replacedSuffix}`,
+    };
+    const custom = { [memoryField]: note, ...(stored[vmidField] == null ? {} : { [vmidField]: null }) };
+    const links =
+      object.kind === 'vm'
+        ? present.all('vmState').filter((link) => fieldOf(link, 'virtual_machine') === object.id)
+        : [];
+    return [
+      {
+        ...common,
+        kind: object.kind,
+        key: `${object.kind}#${object.id}`,
+        id: object.id,
+        fields: [cleared('custom_fields', custom)],
+      },
+      ...links.map(({ kind, id }) => ({
+        ...common,
+        kind,
+        key: `${kind}#${id}`,
+        id,
+        fields: [cleared('proxmox_vm_id', null)],
+      })),
+    ];
+  });
+}
+
+function cleared(field: string, after: WrittenValue): FieldChange {
+  return { field, before: null, after, afterText: 'nothing', isLate: false };
+}
+
+/** Names second records of one cluster, node or guest. Only a user can decide which to keep. */
+export function duplicateProblems(matching: Matching): Remark[] {
+  return matching.subjects.displaced().flatMap(({ object, wanted, isReplaced }) => {
+    const kept = matching.objectOf(wanted.key);
+    if (isReplaced || kept === null) return [];
+    const { noun } = kindFacts[object.kind];
+    return {
+      cluster: wanted.cluster,
+      label: wanted.label,
+      text: `is in NetBox twice: ${noun} ${kept.id} (${textOf(kept, 'name')}) is updated, ${noun} ${object.id} (${textOf(object, 'name')}) is not. Delete one of them`,
+    };
+  });
+}

@@ -1,0 +1,294 @@
+import { Evidence } from './evidence.ts';
+import {
+  resemblance,
+  type Verdict,
+  verdictAfterMove,
+  verdictInPlace,
+  verdictOfUnreadCluster,
+} from './guestIdentity.ts';
+import { isSameName } from './hostNames.ts';
+import { Identities, isReplaced, type NotedKind, notedKinds, ownName } from './identities.ts';
+import { kindFacts } from './kinds.ts';
+import { cluesFor } from './likelyMatches.ts';
+import {
+  found,
+  held,
+  isWritable,
+  type Match,
+  type MatchOptions,
+  missing,
+  nameOfKey,
+  newObject,
+} from './match.ts';
+import { MultiMap } from './multiMap.ts';
+import { recordedOwnership } from './ownership.ts';
+import { fieldOf, isMarked, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
+import type { WantedObject, WantedObjects } from './wanted.ts';
+
+/** A NetBox object whose note names a wanted object, although another object is the match. */
+export interface Displaced {
+  readonly object: PresentObject;
+  readonly wanted: WantedObject;
+  /** True when it is known to be something else, false when it is a second record of the same thing. */
+  readonly isReplaced: boolean;
+}
+
+/**
+ * Matches clusters, nodes and guests. Each step runs for all objects of a kind before the next, so that weak evidence never takes an
+ * object for which there is stronger evidence: mappings, notes and links, moved guests, then likely matches.
+ */
+export class SubjectMatching {
+  readonly identities: Identities;
+  readonly evidence: Evidence;
+  readonly #wanted: WantedObjects;
+  readonly #present: PresentObjects;
+  readonly #options: MatchOptions;
+  readonly #matches = new Map<string, Match>();
+  /** Objects that are matched or asked about. */
+  readonly #claimed = new Set<PresentObject>();
+  readonly #displaced = new Map<PresentObject, Displaced>();
+
+  constructor(wanted: WantedObjects, present: PresentObjects, options: MatchOptions) {
+    this.#wanted = wanted;
+    this.#present = present;
+    this.#options = options;
+    this.identities = new Identities(wanted, present);
+    this.evidence = new Evidence(present);
+    for (const kind of notedKinds) {
+      const step = (search: (object: WantedObject) => Match | null): void => {
+        for (const object of wanted.ofKind(kind))
+          if (!this.#matches.has(object.key)) this.#settle(object, search(object));
+      };
+      step((object) => (present.unread.has(kind) || !isWritable(this.of(object.parent)) ? held : null));
+      step((object) => this.#mapped(kind, object));
+      step((object) => this.#identified(kind, object));
+      step((object) => (this.#mappingOf(object) === newObject ? missing : null));
+      if (kind === 'vm') this.#matchMoved(step);
+      step((object) => this.#hidden(object));
+      for (const clue of cluesFor(kind, {
+        wanted,
+        present,
+        evidence: this.evidence,
+        identities: this.identities,
+      }))
+        step((object) => this.#likely(object, clue.find(object, this.#idOf(object.parent)), clue.detail));
+    }
+  }
+
+  of(key: string | null): Match {
+    return this.#matches.get(key ?? '') ?? missing;
+  }
+
+  /** Objects that lost their place and were not matched elsewhere. */
+  displaced(): Displaced[] {
+    return [...this.#displaced.values()].filter(({ object }) => !this.#claimed.has(object));
+  }
+
+  /** The node or guest that an object was synced from, when its cluster was read completely and no longer has it; else `null`. */
+  gone(
+    object: PresentObject,
+  ): { readonly cluster: string; readonly name: string; readonly isReplaced: boolean } | null {
+    const name = this.identities.nameOf(object);
+    const cluster = this.#clustersOf(object).find((key) => this.#options.readClusters.has(key));
+    if (name === null || cluster === undefined || this.#claimed.has(object)) return null;
+    const wasReplaced = isReplaced(object) || this.#displaced.get(object)?.isReplaced === true;
+    return !wasReplaced && this.#exists(`${object.kind}:${cluster}/${name}`)
+      ? null
+      : { cluster, name, isReplaced: wasReplaced };
+  }
+
+  /** Keys of the cluster that an object's note names, and of the cluster that contains it in NetBox. */
+  #clustersOf(object: PresentObject): string[] {
+    const id = fieldOf(object, 'cluster');
+    const containing = this.#wanted
+      .ofKind('cluster')
+      .find(({ key }) => id !== null && this.#idOf(key) === id);
+    return [memoryOf(object)?.id.replace(/\/[^/]*$/, ''), containing?.cluster].filter((key) => key != null);
+  }
+
+  #exists(key: string): boolean {
+    return this.#wanted.has(key) || this.#wanted.excluded.has(key);
+  }
+
+  #settle({ key }: WantedObject, match: Match | null): void {
+    if (match === null) return;
+    this.#matches.set(key, match);
+    if ('object' in match) this.#claimed.add(match.object);
+  }
+
+  #idOf(key: string | null): number | null {
+    const match = this.of(key);
+    return match.state === 'found' ? match.object.id : null;
+  }
+
+  #mappingOf({ key }: WantedObject): number | string | undefined {
+    return this.#options.mappings.get(nameOfKey(key));
+  }
+
+  /** Whether an object is, as far as is known, none of the other wanted ones. */
+  #isFree(object: PresentObject): boolean {
+    const id = memoryOf(object)?.id;
+    return (
+      !this.#claimed.has(object) &&
+      (id === undefined ||
+        !this.#exists(`${object.kind}:${id}`) ||
+        this.#displaced.get(object)?.isReplaced === true)
+    );
+  }
+
+  #mapped(kind: NotedKind, wanted: WantedObject): Match | null {
+    const target = this.#mappingOf(wanted);
+    if (target === undefined || target === newObject) return null;
+    const noted = this.identities.noted(wanted.key);
+    const candidates = this.#present
+      .all(kind)
+      .filter((object) => object.id === target || isSameName(textOf(object, 'name'), String(target)));
+    const [object, other] = candidates.length > 1 ? preferring(candidates, noted) : candidates;
+    // A mapping by name still holds after the object was renamed.
+    if (object === undefined && typeof target === 'string' && noted.some((one) => memoryOf(one)?.adopted))
+      return null;
+    const subject = `is mapped to the ${kindFacts[kind].noun} ${JSON.stringify(target)}`;
+    if (object === undefined)
+      return { state: 'blocked', why: `${subject}, which NetBox does not list. Correct the mapping` };
+    if (other !== undefined)
+      return { state: 'blocked', why: `${subject}, but NetBox has several. Map it by ID` };
+    if (!noted.includes(object) && !this.#isFree(object))
+      return {
+        state: 'blocked',
+        why: `${subject}, which belongs to another Proxmox object. Correct the mapping`,
+      };
+    for (const former of noted) this.#displaced.set(former, { object: former, wanted, isReplaced: true });
+    return found(object, memoryOf(object) === null && !this.evidence.looksSynced(object));
+  }
+
+  /** By the note on the object, or by a link of the plugin. */
+  #identified(kind: NotedKind, wanted: WantedObject): Match | null {
+    const clusterId = this.#idOf(wanted.parent);
+    const noted = this.identities.noted(wanted.key);
+    const member =
+      clusterId === null ? [] : this.identities.members(kind, clusterId, ownName(wanted.memory?.id ?? ''));
+    const others = [...member, this.identities.linked(wanted) ?? []]
+      .flat()
+      .filter((one) => this.#isFree(one));
+    const candidates = [
+      ...new Set([...noted, ...(noted.length > 0 ? member.filter((one) => this.#isFree(one)) : others)]),
+    ].filter((object) => !this.#claimed.has(object));
+    const verdicts = candidates.map((object): Verdict => {
+      const verdict = kind === 'vm' ? verdictInPlace(this.#resemblance(wanted, object)) : 'same';
+      return verdict === 'likely' && this.#mappingOf(wanted) === newObject ? 'different' : verdict;
+    });
+    const index = verdicts.includes('same') ? verdicts.indexOf('same') : verdicts.indexOf('likely');
+    for (const [place, object] of candidates.entries())
+      if (place !== index)
+        this.#displaced.set(object, { object, wanted, isReplaced: verdicts[place] !== 'same' });
+    const object = candidates[index];
+    if (object === undefined) return null;
+    if (verdicts[index] === 'likely')
+      return this.#ask(wanted, object, 'synced from a guest with this VMID and another UUID');
+    // Without the guest's configuration, a new name may as well be a new guest.
+    if (
+      kind === 'vm' &&
+      wanted.identity === null &&
+      wanted.memory?.name !== '' &&
+      !this.#resemblance(wanted, object).name
+    )
+      return held;
+    return found(object, memoryOf(object) === null && !isMarked(object));
+  }
+
+  /** Guests that were synced before under another cluster or VMID. */
+  #matchMoved(step: (search: (guest: WantedObject) => Match | null) => void): void {
+    const byUuid = new MultiMap<unknown, PresentObject>();
+    for (const vm of this.#present.all('vm')) byUuid.add(recordedOwnership(vm)?.uuid, vm);
+    const isCandidate = (vm: PresentObject): boolean => memoryOf(vm) !== null && this.#isFree(vm);
+    const withVerdict = (guest: WantedObject, verdict: Verdict): PresentObject | undefined =>
+      [
+        ...byUuid.get(guest.identity?.uuid ?? null),
+        ...this.evidence
+          .withMacs(guest.identity?.macs ?? [])
+          .flatMap(({ id }) => this.#present.get('vm', id) ?? []),
+      ].find((vm) => isCandidate(vm) && this.#verdictElsewhere(guest, vm) === verdict);
+    step((guest) => {
+      const vm = withVerdict(guest, 'same');
+      return vm === undefined ? null : found(vm);
+    });
+    step((guest) => {
+      const vm = withVerdict(guest, 'likely');
+      if (vm !== undefined)
+        return this.#ask(
+          guest,
+          vm,
+          `synced from the guest ${memoryOf(vm)?.id}, with the same UUID or MAC address`,
+        );
+      const mayHaveMoved =
+        guest.identity === null &&
+        this.evidence.named('vm', guest.label).some((one) => isCandidate(one) && this.gone(one) !== null);
+      return mayHaveMoved ? held : null;
+    });
+  }
+
+  #verdictElsewhere(guest: WantedObject, vm: PresentObject): Verdict {
+    const traits = this.#resemblance(guest, vm);
+    if (isReplaced(vm) || this.gone(vm) !== null) return verdictAfterMove(traits);
+    if (this.#clustersOf(vm).some((key) => this.#options.readClusters.has(key))) return 'different';
+    return verdictOfUnreadCluster(traits, this.identities.nameOf(vm) === ownName(guest.key));
+  }
+
+  #resemblance(guest: WantedObject, vm: PresentObject) {
+    return resemblance(guest, vm, this.evidence.macsOfVm(vm.id));
+  }
+
+  /** Blocks an object whose parts are in NetBox under an owner that the token's permission hides. */
+  #hidden(wanted: WantedObject): Match | null {
+    const owner = this.hintedOwners(wanted).find(({ kind, id }) => this.#present.isHidden(kind, id));
+    if (owner === undefined) return null;
+    return {
+      state: 'blocked',
+      why: `is left out: its parts belong to the ${kindFacts[owner.kind].noun} ${owner.name} (ID ${owner.id}), which the token cannot see. Allow the token to view and change it`,
+    };
+  }
+
+  /** Devices or VMs that parts in NetBox point to as the wanted object, whether or not they were read. */
+  hintedOwners({ kind, label, identity }: WantedObject) {
+    const macs = identity?.macs ?? [];
+    return [
+      ...this.evidence.withMacs(macs),
+      ...this.evidence
+        .syncedOwners(kind, label)
+        .filter(({ id }) =>
+          kind === 'vm'
+            ? macs.length === 0 || this.evidence.macsOfVm(id).length === 0
+            : this.evidence
+                .ownersOf(identity?.hosts ?? [])
+                .some((owner) => owner.kind === kind && owner.id === id),
+        ),
+    ];
+  }
+
+  #likely(wanted: WantedObject, candidates: readonly PresentObject[], detail: string): Match | null {
+    const object = candidates.find((one) => this.#isFree(one) && !this.#displaced.has(one));
+    if (object === undefined) return null;
+    const memory = memoryOf(object);
+    if (memory !== null)
+      return this.#ask(wanted, object, `kept for a cluster that is called "${memory.id}" elsewhere`);
+    const hasSameName = isSameName(textOf(object, 'name'), wanted.label);
+    if (hasSameName && this.evidence.looksSynced(object)) return found(object);
+    return this.#ask(
+      wanted,
+      object,
+      `entered by hand${hasSameName ? '' : ` as "${textOf(object, 'name')}"${detail}`}`,
+    );
+  }
+
+  #ask({ key }: WantedObject, object: PresentObject, why: string): Match {
+    return this.#options.adopts(key, true)
+      ? { state: 'found', object, isAdopted: memoryOf(object) === null, answered: why }
+      : { state: 'question', object, why };
+  }
+}
+
+/** The preferred objects among the candidates, or all candidates when there is none. */
+function preferring(candidates: readonly PresentObject[], preferred: readonly PresentObject[]) {
+  const both = candidates.filter((object) => preferred.includes(object));
+  return both.length > 0 ? both : candidates;
+}

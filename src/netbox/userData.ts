@@ -1,0 +1,68 @@
+import type { NetBoxKind } from './kinds.ts';
+import { isBlank, ownsField } from './ownership.ts';
+import type { Ownership } from './ownershipRecord.ts';
+import {
+  customValuesOf,
+  fieldOf,
+  isRecord,
+  macsOf,
+  type PresentObject,
+  type PresentObjects,
+  textOf,
+  written,
+} from './present.ts';
+import { customFieldNames, isOwnTag } from './sharedObjects.ts';
+
+/** Fields in which a user may have stored something on a part. */
+const userFields: Partial<Record<NetBoxKind, readonly string[]>> = {
+  disk: ['description', 'owner'],
+  vmInterface: [
+    'description',
+    'owner',
+    'mtu',
+    'parent',
+    'bridge',
+    'vrf',
+    'mode',
+    'untagged_vlan',
+    'tagged_vlans',
+    'primary_mac_address',
+  ],
+  ipAddress: [
+    'address',
+    'status',
+    'dns_name',
+    'description',
+    'comments',
+    'owner',
+    'role',
+    'tenant',
+    'vrf',
+    'nat_inside',
+    'nat_outside',
+  ],
+};
+
+/** Names what users stored on or attached to a disk, interface or address, and what deleting it would therefore lose. */
+export function userDataOf(object: PresentObject, ownership: Ownership, present: PresentObjects): string[] {
+  const fields = (userFields[object.kind] ?? []).filter(
+    (name) => !isBlank(fieldOf(object, name)) && !ownsField(ownership, object, name),
+  );
+  const tags = Array.isArray(object.row.tags) ? object.row.tags.filter(isRecord) : [];
+  const custom = Object.entries(customValuesOf(object)).filter(
+    ([name, value]) =>
+      !customFieldNames.includes(name) && !isBlank(value) && !isDefault(name, value, present),
+  );
+  return [
+    ...fields,
+    ...(tags.some(({ slug }) => !isOwnTag(String(slug))) ? ['tags'] : []),
+    ...custom.map(([name]) => name),
+    ...(macsOf(object).length > 1 ? ['mac_addresses'] : []),
+    ...present.dependentsOf(object),
+  ];
+}
+
+function isDefault(name: string, value: unknown, present: PresentObjects): boolean {
+  const field = present.all('customField').find((object) => textOf(object, 'name') === name);
+  return field !== undefined && JSON.stringify(field.row.default) === JSON.stringify(written(value));
+}

@@ -1,0 +1,53 @@
+import { NetBoxClient, NetBoxRefusal } from '../../../src/aggregator/netbox/netboxClient.ts';
+import type { ResolvedNetBox } from '../../../src/aggregator/netbox/resolveNetBox.ts';
+import { answerTo } from './netboxStandIn.ts';
+import { NetBoxTables } from './netboxTables.ts';
+import { accessThrough, type NetBoxUnderTest } from './netboxUnderTest.ts';
+
+/** The stand-in without sockets, for tests that run thousands of updates. */
+export function inProcessNetBox(): NetBoxUnderTest {
+  const tables = new NetBoxTables('4.7');
+  const call = async (method: string, target: string, sent: unknown = null): Promise<unknown> => {
+    const [path = '', query = ''] = target.split('?');
+    const request = {
+      method,
+      path,
+      query,
+      body: JSON.parse(JSON.stringify(sent)),
+      branch: null,
+      connection: tables,
+    };
+    const { status, body } = answerTo(request, new URLSearchParams(query), tables, '4.7', {});
+    if (status >= 400) throw new NetBoxRefusal(status, body);
+    return body;
+  };
+  return {
+    ...accessThrough(call),
+    url: 'http://127.0.0.1:1',
+    token: 'unused',
+    standIn: null,
+    openClient: (config) => new DirectClient(config, call),
+    stop: async () => undefined,
+  };
+}
+
+type Call = Parameters<typeof accessThrough>[0];
+
+class DirectClient extends NetBoxClient {
+  readonly #call: Call;
+
+  constructor({ url, token }: ResolvedNetBox, call: Call) {
+    super({ url, token, trust: { mode: 'verified' }, deadlineMs: 1_000, maxAtOnce: 1 });
+    this.#call = call;
+  }
+
+  override get(path: string): Promise<unknown> {
+    this.sent.reads += 1;
+    return this.#call('GET', path);
+  }
+
+  override send(method: string, path: string, objects: readonly object[]): Promise<unknown> {
+    this.sent.writes += 1;
+    return this.#call(method, path, objects);
+  }
+}

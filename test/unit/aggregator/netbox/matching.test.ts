@@ -1,0 +1,235 @@
+import assert from 'node:assert/strict';
+import { confirmGone } from '../../../../src/aggregator/netbox/goneGuests.ts';
+import {
+  joined,
+  on,
+  paths,
+  plain,
+  putCluster,
+  putDevice,
+  putNamed,
+  remarkLabels, settle,
+  valuesOf,
+} from '../../../support/netbox/existingData.ts';
+import { fleetOf, macOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
+import { describeOnNetBox } from '../../../support/netbox/netboxUnderTest.ts';
+
+const { vms, cards, devices, clusters, addresses } = paths;
+
+const asked = ({ plan }: Awaited<ReturnType<typeof update>>) =>
+  plan.questions.map(({ key, id }) => [key, id]);
+const edge = (guests = {}) =>
+  fleetOf({ key: 'edge', cluster: { name: 'edge' }, nodes: [{ ip: '10.9.0.1' }], guests });
+const twoNodes = [{}, { name: 'pve2', ip: '10.0.0.12' }];
+
+describeOnNetBox('matching', (use, isReal) => {
+  it('asks about a device and a VM that were entered with their domain, and derives nothing meanwhile', async () => {
+    const netbox = use();
+    const device = await putDevice(netbox, 'PVE1.example.net', 'Berlin');
+    const vm = await netbox.put(vms, {
+      name: 'web.example.net',
+      site: await putNamed(netbox, '/dcim/sites/', 'Berlin'),
+    });
+    const fleet = fleetOf({ guests: { 101: { name: 'web' } } });
+    const first = await update(netbox, fleet);
+    assert.deepEqual(
+      [asked(first), first.sent.writes],
+      [
+        [
+          ['device:prod/pve1', device],
+          ['vm:prod/101', vm],
+        ],
+        0,
+      ],
+    );
+    await settle(netbox, fleet, { adopt: ['all'] });
+    assert.deepEqual(
+      [...(await netbox.all(devices)), ...(await netbox.all(vms))].map(({ name }) => name),
+      ['PVE1.example.net', 'web.example.net'],
+    );
+  });
+
+  it('asks about a device with the node address and a VM with the MAC address under any name', async () => {
+    const netbox = use();
+    const device = await putDevice(netbox, 'rack7-u12', 'Berlin');
+    const port = await netbox.put('/dcim/interfaces/', { device, name: 'mgmt', type: 'other' });
+    const fleet = fleetOf({ guests: { 101: {} } });
+    await netbox.put(addresses, {
+      address: `${fleet.records.nodes[0]?.ip}/24`,
+      assigned_object_type: 'dcim.interface',
+      assigned_object_id: port,
+    });
+    const vm = await netbox.put(vms, { name: 'Web shop', cluster: await putCluster(netbox, 'Legacy') });
+    await netbox.put(paths.macs, {
+      mac_address: macOf(101),
+      ...on(await netbox.put(cards, { virtual_machine: vm, name: 'eth0' })),
+    });
+    assert.deepEqual(asked(await update(netbox, fleet)), [
+      ['device:prod/pve1', device],
+      ['vm:prod/101', vm],
+    ]);
+    await settle(netbox, fleet, { adopt: ['all'] });
+    for (const path of [devices, vms, cards, paths.macs])
+      assert.equal((await netbox.all(path)).length, 1, path);
+  });
+
+  it('recognizes a cluster by its members, and previews every question and change that adopting implies', async () => {
+    const netbox = use();
+    const cluster = await putCluster(netbox, 'Edge Proxmox');
+    await putDevice(netbox, 'pve1', 'Berlin', { cluster });
+    await netbox.put(vms, { name: 'web', cluster });
+    const fleet = fleetOf({ guests: { 101: { name: 'web' }, 102: { name: 'db' } } });
+    const { plan, sent } = await update(netbox, fleet);
+    assert.equal(sent.writes, 0);
+    assert.deepEqual(
+      plan.questions.map(({ key, after }) => [key, after]),
+      [
+        ['cluster:prod', null],
+        ['device:prod/pve1', 'cluster:prod'],
+        ['vm:prod/101', 'cluster:prod'],
+      ],
+    );
+    const { outcome } = await settle(netbox, fleet, { adopt: ['all'] });
+    assert.deepEqual(new Set(plan.questions.flatMap(({ changes }) => changes)), new Set(outcome?.written));
+    assert.deepEqual(
+      (await netbox.all(clusters)).map(({ name }) => name),
+      ['Edge Proxmox'],
+    );
+  });
+
+  it('follows mappings, also away from a device that an earlier run created', async () => {
+    const netbox = use();
+    const fleet = fleetOf({ guests: { 101: {} } });
+    const cluster = await putCluster(netbox, 'Hall 2');
+    await settle(netbox, fleet, { config: { mappings: { prod: cluster } } });
+    const device = await putDevice(netbox, 'rack7-u12', 'Berlin');
+    const wrong = await update(netbox, fleet, { config: { mappings: { 'prod/pve1': 'rack8' } } });
+    assert.deepEqual([wrong.plan.problems.map(({ label }) => label), wrong.sent.writes], [['pve1'], 0]);
+    await settle(netbox, fleet, { config: { mappings: { 'prod/pve1': 'rack7-u12' } } });
+    assert.deepEqual(await valuesOf(netbox, vms, (await netbox.all(vms))[0]?.id, 'cluster', 'device'), [
+      cluster,
+      device,
+    ]);
+    assert.equal((await update(netbox, fleet)).plan.ids.get('device:prod/pve1'), device);
+  });
+
+  it('gives a guest with a reused VMID a VM of its own, and lists the former one as gone', async () => {
+    const netbox = use();
+    await update(netbox, fleetOf({ guests: { 110: { name: 'runner', parts: { uuid: 'a' } } } }));
+    const { id } = await netbox.named(vms, 'runner');
+    await netbox.change(vms, Number(id), { comments: 'Ask Ada' });
+    const fleet = fleetOf({
+      guests: { 110: { name: 'payroll', parts: { uuid: 'b', nics: partsOf(111).nics } } },
+    });
+    await settle(netbox, fleet);
+    assert.equal((await netbox.named(vms, 'payroll')).comments, '');
+    assert.partialDeepStrictEqual(await netbox.named(vms, 'runner'), {
+      comments: 'Ask Ada',
+      custom_fields: { proxmox_vm_id: null },
+    });
+    assert.deepEqual(
+      (await confirmGone((await update(netbox, fleet)).plan.gone, [clusterWithoutFreeVmids])).map(
+        (gone) => gone.id,
+      ),
+      [id],
+    );
+  });
+
+  it('asks when only the UUID of a guest has changed, and takes either answer', async () => {
+    const netbox = use();
+    const fleet = (uuid: string) => fleetOf({ guests: { 101: { name: 'web', parts: { uuid } } } });
+    await update(netbox, fleet('a'));
+    const { id } = await netbox.named(vms, 'web');
+    const open = await update(netbox, fleet('b'));
+    assert.deepEqual([asked(open), open.plan.gone, open.sent.writes], [[['vm:prod/101', id]], [], 0]);
+    await settle(netbox, fleet('b'), { adopt: ['vm:prod/101'] });
+    assert.deepEqual(asked(await update(netbox, fleet('b'))), []);
+    await settle(netbox, fleet('c'), { answers: { 'prod/101': 'new' } });
+    const after = await update(netbox, fleet('c'));
+    assert.deepEqual([asked(after), after.plan.gone.map((gone) => gone.id)], [[], [id]]);
+  });
+
+  it('moves the VM of a guest that moved to another cluster, and asks while the former cluster is not read', async () => {
+    const netbox = use();
+    const guest = {
+      name: 'cad',
+      parts: { uuid: 'a', nics: partsOf(101).nics.map((nic) => ({ ...nic, vlan: 20 })) },
+    };
+    await update(netbox, joined(fleetOf({ guests: { 101: guest } }), edge()));
+    const { id } = await netbox.named(vms, 'cad');
+    assert.deepEqual(asked(await update(netbox, edge({ 205: guest }))), [['vm:edge/205', id]]);
+    const { plan } = await settle(netbox, joined(fleetOf(), edge({ 205: guest })));
+    assert.deepEqual([plan.gone, (await netbox.all(vms)).length], [[], 1]);
+    const { id: cluster, scope_id: site } = await netbox.named(clusters, 'edge');
+    assert.deepEqual(await valuesOf(netbox, vms, id, 'cluster', 'site'), [cluster, site]);
+    const vlan = plain((await netbox.all(cards))[0]?.untagged_vlan);
+    assert.deepEqual(await valuesOf(netbox, '/ipam/vlans/', vlan, 'site'), [site]);
+  });
+
+  it('gives a cluster over two sites no site, and moves a migrated VM to the site of its node', async () => {
+    const netbox = use();
+    await putDevice(netbox, 'pve1', 'Berlin');
+    const hamburg = await valuesOf(netbox, devices, await putDevice(netbox, 'pve2', 'Hamburg'), 'site');
+    const nics = partsOf(101).nics.map((nic) => ({ ...nic, vlan: 20 }));
+    const fleet = (node: string) => fleetOf({ nodes: twoNodes, guests: { 101: { node, parts: { nics } } } });
+    await settle(netbox, fleet('pve1'), { adopt: ['all'] });
+    assert.equal((await netbox.named(clusters, 'prod')).scope_id, null);
+    await settle(netbox, fleet('pve2'));
+    assert.deepEqual(await valuesOf(netbox, vms, (await netbox.all(vms))[0]?.id, 'site'), hamburg);
+  });
+
+  it('gives new objects the configured tenant, else the tenant of their cluster', async () => {
+    const netbox = use();
+    const tenant = await putNamed(netbox, paths.tenants, 'Acme');
+    const unknown = await update(netbox, fleetOf(), { config: { tenants: { prod: 'nobody' } } });
+    assert.deepEqual([unknown.plan.problems.length, unknown.sent.writes], [1, 0]);
+    await settle(netbox, fleetOf({ guests: { 101: {} } }), { config: { tenants: { prod: 'acme' } } });
+    await settle(netbox, fleetOf({ guests: { 101: {}, 102: {} } }));
+    assert.deepEqual(
+      (await netbox.all(vms)).map((vm) => plain(vm.tenant)),
+      [tenant, tenant],
+    );
+  });
+
+  if (isReal) return;
+
+  it('leaves out a guest whose VM the token cannot see, and names a second VM of one guest', async () => {
+    const netbox = use();
+    const tables = netbox.standIn?.tables ?? assert.fail();
+    const fleet = fleetOf({ guests: { 101: { name: 'router' } } });
+    await update(netbox, fleet);
+    const { id, cluster, custom_fields } = await netbox.named(vms, 'router');
+    await netbox.change(vms, Number(id), { tenant: await putNamed(netbox, paths.tenants, 'Acme') });
+    tables.isVisible = (path, row) => path !== vms || row.tenant === null;
+    const hidden = await update(netbox, fleet);
+    assert.deepEqual([hidden.plan.problems.map(({ label }) => label), hidden.sent.writes], [['router'], 0]);
+    tables.isVisible = () => true;
+    const copy = await netbox.put(vms, { name: 'router', cluster: plain(cluster), custom_fields });
+    assert.match((await update(netbox, fleet)).plan.problems[0]?.text ?? '', new RegExp(`${id} .* ${copy} `));
+  });
+
+  it('asks about a manually entered VM although it has the proxbox tag', async () => {
+    const netbox = use();
+    await update(netbox, fleetOf());
+    const tags = [(await netbox.named(paths.tags, 'Proxbox')).id];
+    const vm = await netbox.put(vms, {
+      name: 'web',
+      cluster: (await netbox.named(clusters, 'prod')).id,
+      tags,
+    });
+    assert.deepEqual(asked(await update(netbox, fleetOf({ guests: { 101: { name: 'web' } } }))), [
+      ['vm:prod/101', vm],
+    ]);
+  });
+
+  it('names the device of a node that has left, and leaves out templates on request', async () => {
+    const netbox = use();
+    const guests = { 900: { template: true } };
+    await update(netbox, fleetOf({ nodes: twoNodes, guests }));
+    const fleet = fleetOf({ guests: { ...guests, 901: { template: true } } });
+    const { plan } = await update(netbox, fleet, { config: { includeTemplates: false } });
+    assert.deepEqual([remarkLabels(plan), plan.changes, plan.gone], [['pve2'], [], []]);
+  });
+});
+
+const clusterWithoutFreeVmids = { key: 'prod', get: () => Promise.reject(new Error('The VMID is in use.')) };
