@@ -73,6 +73,12 @@ describe('migration targets', () => {
     );
   });
 
+  it('an HA guest that no other node can run is not left to HA maintenance', async () => {
+    cluster.bridgeNodes.set('vmbr2', ['pve1']);
+    const vmid = guestWith({ net1: 'name=eth1,bridge=vmbr2' }, { type: 'lxc', ha: {} });
+    assert.equal((await planned(vmid))?.verb, 'shutdown');
+  });
+
   it('a bridge that no node lists is reported as unchecked and blocks nothing', async () => {
     cluster.bridgeNodes.set('hidden', []);
     const step = await planned(guestWith({ net1: 'virtio,bridge=hidden' }));

@@ -91,6 +91,30 @@ describeOnEngines('records of the intent path', (stores) => {
     assert.equal(await again.deletions.find(99), null);
   });
 
+  it('let one step at a time claim the migration of a guest, until it ends', async () => {
+    const { runs } = await stores.fresh();
+    const steps = [0, 1].map((item_index) => ({ ...item, item_index }));
+    await runs.create(run(), steps, planned);
+    const holders = await Promise.all(steps.map((step) => runs.claimMigration('prod', 100, step)));
+    const [winner, ...others] = holders.filter((holder) => holder !== null);
+    assert.ok(winner);
+    assert.deepEqual(others, []);
+    const loser = { ...item, item_index: 1 - winner.item_index };
+    assert.equal(await runs.claimMigration('lab', 100, loser), null);
+    await runs.saveItem(run(), { ...winner, ended_at_ms: 5 }, planned);
+    assert.equal(await runs.claimMigration('prod', 100, loser), null);
+  });
+
+  it('pause a run only when it was inactive for too long', async () => {
+    const { runs } = await stores.fresh();
+    await runs.create(run({ key_id: 'key-1', active_at_ms: 10 * day }), [item], planned);
+    const reasonAfter = async (sinceMs: number) => {
+      await runs.pauseIfInactive('r-1', sinceMs, 'too long');
+      return (await runs.find('r-1'))?.run.pause_reason;
+    };
+    assert.deepEqual([await reasonAfter(10 * day), await reasonAfter(10 * day + 1)], [null, 'too long']);
+  });
+
   it('of runs outlive the step that gave them journal entries', async () => {
     const place = await stores.next();
     const before = await stores.open(place);

@@ -62,7 +62,7 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
           vmid,
           name,
           kind,
-          verb: movesInMaintenance(facts, guest) ? 'maintenance' : 'shutdown',
+          verb: movesInMaintenance(facts, guest, found) ? 'maintenance' : 'shutdown',
           target: null,
           reason: choice.reason,
         };
@@ -74,8 +74,13 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
   };
 }
 
-/** Whether HA has another node for a guest once this one is in maintenance. */
-function movesInMaintenance({ ha, nodes }: ClusterFacts, { kind, vmid, node: from }: GuestFacts): boolean {
+/** Whether HA has another node that can run a guest once this one is in maintenance. */
+function movesInMaintenance(
+  { ha, nodes }: ClusterFacts,
+  { kind, vmid, node: from }: GuestFacts,
+  { obstacle, targets }: Migration,
+): boolean {
+  if (obstacle !== null) return false;
   const sid = haSid(kind, vmid);
   const entry = ha.resources?.find((resource) => resource.sid === sid);
   if (entry === undefined || entry.state === 'ignored') return false;
@@ -85,6 +90,7 @@ function movesInMaintenance({ ha, nodes }: ClusterFacts, { kind, vmid, node: fro
       name !== from &&
       online === true &&
       maintenance !== true &&
+      targets.some(({ node, missing }) => node === name && missing === null) &&
       (preference?.isStrict !== true || preference.priorities.has(name)),
   );
 }

@@ -25,6 +25,7 @@ const reply = z.object({
   local_disks: z.array(z.unknown()).catch([]).default([]),
   local_resources: texts,
   'mapped-resources': texts,
+  'dependent-ha-resources': texts,
   // The first spelling is used for VMs, the second for containers.
   not_allowed_nodes: nodeRefusals,
   'not-allowed-nodes': nodeRefusals,
@@ -42,6 +43,8 @@ export interface MigrationCheck {
   /** Drives that hold an ISO image from local storage, or the host's own drive. */
   readonly localImages: readonly string[];
   readonly hasLocalDisks: boolean;
+  /** Guests that HA moves along because of a keep-together rule. */
+  readonly partnerVmids: readonly number[];
   readonly refusals: Readonly<Record<string, NodeRefusal>>;
 }
 
@@ -81,6 +84,7 @@ function toCheck(answer: unknown): MigrationCheck {
     mappedDevices: reported.local_resources.filter((key) => mapped.has(key)),
     localImages: images.map(({ drivename }) => drivename),
     hasLocalDisks: volumes.length > 0,
+    partnerVmids: reported['dependent-ha-resources'].map((sid) => Number(sid.split(':')[1])),
     refusals: { ...reported['not-allowed-nodes'], ...reported.not_allowed_nodes },
   };
 }

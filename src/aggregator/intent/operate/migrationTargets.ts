@@ -14,6 +14,8 @@ export interface MigrationTarget {
   readonly node: string;
   /** Why the guest cannot go there, as a predicate: "is offline"; `null` when it can. */
   readonly obstacle: string | null;
+  /** The storage, device or bridge that it lacks, in the same form. Not even HA can run the guest there. */
+  readonly missing: string | null;
   /** What could not be verified: "bridge vmbr1 not checked"; `null` when everything was. */
   readonly caution: string | null;
   /** Memory that is free with the guest on it; below 0 when it does not fit. `null` when not reported. */
@@ -59,23 +61,32 @@ export async function readMigration(
   // Before Proxmox VE 9, containers have no check that would report the lock.
   if (kind === 'lxc' && state.live.lock !== undefined) return locked(vmid, state.live.lock);
   const needs = guestNeeds(guest, state);
+  const partners = await readPartners(api, check, facts);
   const preference = haPreference(facts.ha, haSid(kind, vmid));
   const neededBytes = status === 'stopped' ? 0 : (facts.guests.get(vmid)?.memoryBytes ?? 0);
   const judge = async (target: NodeFacts): Promise<MigrationTarget> => {
     const { name, memoryBytes: total, memoryUsedBytes: used } = target;
     const refusal = check.refusals[name];
-    const obstacle =
-      stateObstacle(target) ??
-      lacks('storage', [
-        ...(refusal?.unavailable_storages ?? []),
-        ...missingStorages(needs, facts, node, name),
-      ]) ??
-      lacks('mapped device for', refusal?.['unavailable-resources'] ?? []) ??
-      haObstacle(refusal) ??
-      haObjection(preference, node, name);
+    const isOffline = target.online === false;
+    const network = await checkBridges(
+      isOffline ? [] : [{ ...needs, node, partner: null }, ...partners],
+      probe,
+      name,
+    );
+    const missing = isOffline
+      ? null
+      : (lacks('storage', [
+          ...(refusal?.unavailable_storages ?? []),
+          ...missingStorages(needs, facts, node, name),
+        ]) ??
+        lacks('mapped device for', refusal?.['unavailable-resources'] ?? []) ??
+        network.missing);
     return {
       node: name,
-      ...(obstacle === null ? await checkBridges(needs, probe, node, name) : { obstacle, caution: null }),
+      obstacle:
+        stateObstacle(target) ?? missing ?? haObstacle(refusal) ?? haObjection(preference, node, name),
+      missing,
+      caution: network.caution,
       memoryFreeAfterBytes: total === null || used === null ? null : total - used - neededBytes,
     };
   };
@@ -152,26 +163,55 @@ function haObstacle(refusal: NodeRefusal | undefined): string | null {
   return blocking.length === 0 ? null : "is not allowed by the guest's HA node affinity rule";
 }
 
+/** The bridges that a guest uses on its current node. */
+interface BridgeUser extends Pick<GuestNeeds, 'bridges'> {
+  readonly node: string;
+  /** The VMID of a guest that HA moves along; `null` for the migrated guest itself. */
+  readonly partner: number | null;
+}
+
+async function readPartners(
+  api: ClusterApi,
+  { partnerVmids }: MigrationCheck,
+  { guests }: ClusterFacts,
+): Promise<BridgeUser[]> {
+  const partners: BridgeUser[] = [];
+  for (const vmid of partnerVmids) {
+    const guest = guests.get(vmid);
+    if (guest === undefined || guest.node === null || guest.status === 'stopped') continue;
+    const { bridges } = guestNeeds(guest, await readGuestState(api, guest.node, guest.kind, vmid));
+    partners.push({ bridges, node: guest.node, partner: vmid });
+  }
+  return partners;
+}
+
 /**
  * Proxmox does not check bridges: it stops a container, moves it and then fails to start it. It also hides the bridges that the
- * token may not see, so a bridge counts as missing only when the source lists it.
+ * token may not see, so a bridge counts as missing only when the guest's current node lists it.
  */
 async function checkBridges(
-  { bridges }: GuestNeeds,
+  users: readonly BridgeUser[],
   probe: ClusterProbe,
-  from: string,
-  to: string,
-): Promise<Pick<MigrationTarget, 'obstacle' | 'caution'>> {
-  if (bridges.length === 0) return { obstacle: null, caution: null };
-  const [here, there] = await Promise.all([probe.bridges(from), probe.bridges(to)]);
-  const unlisted = bridges.filter((bridge) => there?.includes(bridge) !== true);
-  const obstacle =
-    there === null
-      ? null
-      : lacks(
-          'bridge',
-          unlisted.filter((bridge) => here?.includes(bridge)),
-        );
-  const isUnchecked = obstacle === null && unlisted.length > 0;
-  return { obstacle, caution: isUnchecked ? `bridge ${unlisted.join(', ')} not checked` : null };
+  target: string,
+): Promise<Pick<MigrationTarget, 'missing' | 'caution'>> {
+  const unchecked = new Set<string>();
+  for (const { bridges, node, partner } of users) {
+    if (bridges.length === 0) continue;
+    const [here, there] = await Promise.all([probe.bridges(node), probe.bridges(target)]);
+    const unlisted = bridges.filter((bridge) => there?.includes(bridge) !== true);
+    const missing = lacks(
+      'bridge',
+      unlisted.filter((bridge) => there !== null && here?.includes(bridge)),
+    );
+    if (missing !== null)
+      return {
+        missing: partner === null ? missing : `${missing} for guest ${partner}, which HA moves along`,
+        caution: null,
+      };
+    for (const bridge of unlisted) unchecked.add(bridge);
+  }
+  return {
+    missing: null,
+    caution: unchecked.size === 0 ? null : `bridge ${[...unchecked].join(', ')} not checked`,
+  };
 }

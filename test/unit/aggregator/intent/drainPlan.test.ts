@@ -33,6 +33,17 @@ describe('the plan of a drain', () => {
     assert.equal(cluster.gets.length - asked.length, 3);
   });
 
+  it('avoids a node that lacks the bridge of a guest that HA moves along', async () => {
+    const cluster = three();
+    cluster.set('/nodes/pve1/qemu/106/migrate', { ...free, 'dependent-ha-resources': ['vm:107'] });
+    cluster.set('/nodes/pve1/qemu/107/config', { net0: 'virtio,bridge=vmbr1' });
+    const target = async () =>
+      (await planDrain(cluster.api, 'pve1', new FakeClock()))?.steps.find(({ vmid }) => vmid === 106)?.target;
+    assert.equal(await target(), 'pve2');
+    cluster.set('/nodes/pve2/network?type=any_bridge', [{ iface: 'vmbr0' }]);
+    assert.equal(await target(), null);
+  });
+
   it('says a reason once, however many nodes it holds for', async () => {
     const cluster = three();
     const nodes = ['pve1', 'pve2', 'pve3', 'pve4'];
