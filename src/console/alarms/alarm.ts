@@ -18,6 +18,7 @@ export const alarmKinds = [
   'resourceStuck',
   'guestHalted',
   'guestOff',
+  'plannedOutage',
   'storageFull',
   'storageAway',
   'nodeExhausted',
@@ -113,7 +114,12 @@ export function saidBy({
 }
 
 /** These begin as a warning. Their failure is another alarm, so that it is news to whoever acknowledged the warning. */
-const worsening: ReadonlySet<AlarmKind> = new Set(['storageFull', 'nodeExhausted', 'certificateEnds']);
+const worsening: ReadonlySet<AlarmKind> = new Set([
+  'storageFull',
+  'nodeExhausted',
+  'plannedOutage',
+  'certificateEnds',
+]);
 
 /** An alarm of a cluster; without a record of its own it is about the cluster as a whole. */
 export function clusterAlarm(entry: ClusterEntry, particulars: Particulars): Alarm {

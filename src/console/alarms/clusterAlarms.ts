@@ -4,6 +4,7 @@ import { loadAlarms, storageAlarms } from './capacityAlarms.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { guestAlarms } from './guestAlarms.ts';
 import { nodeAlarms } from './nodeAlarms.ts';
+import { plannedOutageAlarms } from './plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './quorumAlarms.ts';
 import { partAlarms, sightAlarms } from './readingAlarms.ts';
 import { riskAlarms } from './riskAlarms.ts';
@@ -13,6 +14,7 @@ import { backupAlarms, certificateAlarms, replicationAlarms } from './upkeepAlar
 /** What can only be said of a cluster whose rows are current. */
 const judgedFamilies = [
   nodeAlarms,
+  plannedOutageAlarms,
   memberAlarms,
   guestAlarms,
   storageAlarms,

@@ -3,6 +3,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { recoverButton, verbButton } from '../operate/verbButton.ts';
 import { offStates, whyItShouldRun } from '../states/guestStates.ts';
+import { isMeantToRun } from '../states/haResourceStates.ts';
 import { nameText, resourceLabel } from '../tree/rowWords.ts';
 import { type Alarm, type AlarmGuest, type AlarmKind, clusterAlarm } from './alarm.ts';
 import type { ClusterScene } from './clusterScene.ts';
@@ -68,13 +69,14 @@ export function guestAlarms(scene: ClusterScene): Alarm[] {
   return [...groups].map(([trouble, affected]) => groupAlarm(scene, trouble, affected.sort(byNumber)));
 }
 
-/** `null` for what other alarms tell: guests on a lost node are down with it. */
+/** `null` for what other alarms tell: guests on a node that is lost or shutting down are down with it. */
 function troubleOf({ source, entry }: ClusterScene, id: string): GuestTrouble | null {
   const resource = source.resource(id);
   if (resource !== undefined) {
     if (source.isLost(entry.id, resource.node)) return null;
     if (resource.state === 'error') return inError;
     if (resource.state === 'recovery') return stuck;
+    if (source.shutdownOf(entry.id, resource.node) !== null && isMeantToRun(resource)) return null;
     return resource.state === 'started' && source.guestOf(id)?.status === 'stopped' ? off : null;
   }
   const guest = source.guest(id);

@@ -11,29 +11,26 @@ import type { ClusterScene } from './clusterScene.ts';
 import { lossSentence } from './lossWords.ts';
 import { lostGuests } from './lostGuests.ts';
 
-/** A planned restart that takes longer than this is a loss after all, milliseconds. */
-const plannedLeaveMs = 5 * 60_000;
-
 /** Nodes that are lost, until they are back: what HA restarts elsewhere heals guests, not the node. */
 export function nodeAlarms(scene: ClusterScene): Alarm[] {
-  const { source, entry, context, nowMs } = scene;
+  const { source, entry, context } = scene;
   const alarms = [...source.index(entry.id).ids.node].flatMap((id) => {
     const node = source.node(id);
     const loss = source.lossOf(id);
     if (node === undefined || loss === undefined || isNodeLost(node) !== true) return [];
-    return isExpected(node, loss, nowMs) ? [] : [lostNode(scene, id, node, loss)];
+    return isExpected(node, loss) || source.shutdownOf(entry.id, node.name) !== null
+      ? []
+      : [lostNode(scene, id, node, loss)];
   });
   const [first, ...others] = alarms;
   if (first === undefined || context.quorum.tone !== 'warn') return alarms;
   return [{ ...first, meaning: `${first.meaning} The cluster can lose no more votes.` }, ...others];
 }
 
-/** Whether somebody sent the node away: drained for maintenance, or restarting for a few minutes. */
-function isExpected(node: ClusterNode, loss: NodeLoss, nowMs: number): boolean {
+/** Whether the node was removed from the cluster or drained for maintenance. */
+function isExpected(node: ClusterNode, loss: NodeLoss): boolean {
   if (node.haState === 'gone') return true;
   if (node.haState === 'fence') return false;
-  // One that was seen in the future was seen before the machine's time was set back: nobody knows how long it takes.
-  if (loss.isPlanned && nowMs >= loss.seenMs && nowMs - loss.seenMs < plannedLeaveMs) return true;
   return isDeclared(node) && loss.wasDrained;
 }
 

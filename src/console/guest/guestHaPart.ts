@@ -126,8 +126,10 @@ function resourceFacts(facts: GuestPageFacts, resource: HaResource, isMemory: bo
   const clockOffsetMs = entry === undefined ? 0 : model.clockOffsetMs(entry.connection.id);
   const shown = (state: StateView): StateView => (isMemory ? lastKnownState(state) : state);
   const nodeLost = entry !== undefined && model.isLost(entry.id, resource.node);
+  const nodeShutdown = entry === undefined ? null : model.shutdownOf(entry.id, resource.node);
+  const standstill = standstillOf(facts.guest);
   const state = shown(
-    haResourceState(resource, { nowMs, clockOffsetMs, nodeLost, standstill: standstillOf(facts.guest) }),
+    haResourceState(resource, { nowMs, clockOffsetMs, nodeLost, nodeShutdown, standstill }),
   );
   const crm = shown(crmState(resource, { nowMs }));
   const { wanted, restarts, moves, failback } = resourceWords(model, entry?.id ?? null, resource);

@@ -13,7 +13,7 @@ import { AlarmBook } from '../alarms/alarmBook.ts';
 import type { Survival } from '../foresight/survival.ts';
 import type { NetBoxNote } from '../inventory/netboxNote.ts';
 import type { Rights } from '../operate/rights.ts';
-import { withoutQuorum } from '../states/nodeStates.ts';
+import { type ShutdownMode, withoutQuorum } from '../states/nodeStates.ts';
 import { isProblemTone, lastKnownState } from '../states/states.ts';
 import { BackgroundNotes } from './backgroundNotes.ts';
 import { BackgroundWork } from './backgroundWork.ts';
@@ -332,6 +332,11 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     return this.#losses.has(id) || (members.size > 0 && !members.has(id));
   }
 
+  /** Returns the mode of a node's clean shutdown or reboot, from its start until five minutes offline; else `null`. */
+  shutdownOf(clusterId: string, node: string | null): ShutdownMode | null {
+    return node === null ? null : this.#losses.shutdownOf(this.nodeId(clusterId, node));
+  }
+
   #add(entry: ModelConnection, change: MutableChange): void {
     const subscriptions = new DisposableStore();
     const { connection } = entry;
@@ -491,10 +496,9 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
       const clusterId = this.#clusterOf.get(id);
       const node = this.node(id);
       if (clusterId === undefined || node === undefined) continue;
-      const isNews = this.#losses.look(id, node, () => ({
-        seenMs: this.#clock.now(),
-        ...leftOn(this, clusterId, node.name),
-      }));
+      const shutdown = this.#losses.shutdownOf(id);
+      const isNews = this.#losses.look(id, node, this.#clock.now(), () => leftOn(this, clusterId, node.name));
+      if (this.#losses.shutdownOf(id) !== shutdown) touched.membersOn(this, id, clusterId);
       const verdict = verdictOnNode(this, id, clusterId, node, this.#losses.get(id));
       if (this.index(clusterId).judge(id, verdict)) change.changed.add(id);
       if (!isNews) continue;
@@ -557,7 +561,8 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     const change = newChange();
     change.ticked = true;
     const touched = new Touched();
-    for (const index of this.#indexes.values()) for (const id of index.timed) touched.others.add(id);
+    for (const index of this.#indexes.values())
+      for (const id of index.timed) touched.of(id, index.link(id)?.kind);
     this.#judgeTouched(touched, change);
     for (const { id } of this.clusters()) this.#renewContext(id, change);
     this.#events.publish(change);

@@ -1,5 +1,6 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
+import type { ShutdownMode } from '../states/nodeStates.ts';
 import type { ClusterIndex } from './clusterIndex.ts';
 import type { ConnectedRecords } from './connectedRecords.ts';
 import type { LossFates } from './lossFates.ts';
@@ -9,6 +10,7 @@ export interface JoinedRecords extends ConnectedRecords {
   index(clusterId: string): ClusterIndex;
   drain(nodeId: string): DrainProgress | undefined;
   isLost(clusterId: string, node: string | null): boolean;
+  shutdownOf(clusterId: string, node: string | null): ShutdownMode | null;
   guestOf(resourceId: string): Guest | undefined;
   resourceIdOf(guestId: string): string | undefined;
   lossFates(clusterId: string): LossFates | undefined;

@@ -14,7 +14,13 @@ import {
   resourceBucket,
 } from '../states/haResourceStates.ts';
 import { type LrmFacts, lrmState } from '../states/haStackStates.ts';
-import { isNodeLost, isUnseenByHa, nodeState, withoutFigures } from '../states/nodeStates.ts';
+import {
+  isNodeLost,
+  isUnseenByHa,
+  nodeState,
+  type ShutdownMode,
+  withoutFigures,
+} from '../states/nodeStates.ts';
 import { groupState, type PlacedMember, ruleState, ruleViolations } from '../states/placementStates.ts';
 import { isProblemTone, stateView, worstState } from '../states/states.ts';
 import { type StorageFacts, storageState } from '../states/storageStates.ts';
@@ -51,6 +57,7 @@ export interface NodeJudgementFacts extends LrmFacts {
   readonly lrmIsReported: boolean;
   readonly drain: DrainProgress | null;
   readonly unmanaged: number;
+  readonly shutdown?: ShutdownMode | null;
 }
 
 export function judgeNode(node: ClusterNode, facts: NodeJudgementFacts): Judgement {
@@ -60,7 +67,7 @@ export function judgeNode(node: ClusterNode, facts: NodeJudgementFacts): Judgeme
     isNodeLost(node) === false && own.tone === 'calm'
       ? worstState(withoutFigures(node) ?? own, worstWithLrm(node, own, facts))
       : own;
-  return { state, bucket: nodeBucket(node, state), timed: false };
+  return { state, bucket: nodeBucket(node, state), timed: facts.shutdown != null };
 }
 
 function worstWithLrm(node: ClusterNode, own: StateView, facts: NodeJudgementFacts): StateView {
@@ -83,7 +90,7 @@ function nodeBucket(node: ClusterNode, state: StateView): string | null {
     if (state.tone === 'held') return 'in maintenance';
     if (node.online === true) return 'drain stuck';
   }
-  if (isNodeLost(node) === true) return node.haState === 'gone' ? 'removed' : 'lost';
+  if (isNodeLost(node) === true && state.tone !== 'warn') return node.haState === 'gone' ? 'removed' : 'lost';
   return state.tone === 'calm' || state.tone === 'off' ? null : (state.label.split(' · ')[0] ?? null);
 }
 

@@ -1,6 +1,6 @@
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { restartsElsewhere } from '../states/haResourceStates.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
+import { isMeantToRun, restartsElsewhere } from '../states/haResourceStates.ts';
+import { isNodeLost, type ShutdownMode } from '../states/nodeStates.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 
 /** What is remembered of a node's loss, because the cluster's rows forget it. */
@@ -11,8 +11,6 @@ export interface NodeLoss {
   readonly wasMaster: boolean;
   /** No HA resource that is to run was left on it. */
   readonly wasDrained: boolean;
-  /** Its LRM said before that it restarts or shuts down. */
-  readonly isPlanned: boolean;
   /** Console ids of the guests that ran on it. Proxmox calls them unknown after some minutes. */
   readonly ran: ReadonlySet<string>;
   /** The same of those that were stopped, and so lost nothing. */
@@ -23,10 +21,13 @@ interface Remembered extends NodeLoss {
   readonly ran: Set<string>;
 }
 
+/** A node that stays offline for longer after a clean shutdown counts as lost, milliseconds. */
+const plannedOutageMs = 5 * 60_000;
+
 /** The nodes that are lost now, with what was true when that was first seen. */
 export class NodeLosses {
   readonly #losses = new Map<string, Remembered>();
-  readonly #leaving = new Set<string>();
+  readonly #shutdowns = new Map<string, ShutdownMode>();
 
   get(id: string): NodeLoss | undefined {
     return this.#losses.get(id);
@@ -36,15 +37,21 @@ export class NodeLosses {
     return this.#losses.has(id);
   }
 
+  /** Returns the mode of a clean shutdown that is in progress or recent, else `null`. */
+  shutdownOf(id: string): ShutdownMode | null {
+    return this.#shutdowns.get(id) ?? null;
+  }
+
   /** Takes notice of a node as it is now; @returns whether it was lost or came back with this. */
-  look(id: string, node: ClusterNode, remember: () => Omit<Remembered, 'isPlanned'>): boolean {
+  look(id: string, node: ClusterNode, nowMs: number, remember: () => Omit<Remembered, 'seenMs'>): boolean {
     const isLost = isNodeLost(node) === true;
-    const isPlanned = this.#leaving.has(id);
-    if (!isLost) this.#noteLeave(id, node);
-    if (isLost === this.#losses.has(id)) return false;
-    if (isLost) this.#losses.set(id, { ...remember(), isPlanned });
-    else this.#losses.delete(id);
-    return true;
+    const isChanged = isLost !== this.#losses.has(id);
+    if (isChanged && isLost) this.#losses.set(id, { ...remember(), seenMs: nowMs });
+    else if (isChanged) this.forget(id);
+    const mode = this.#nextShutdownMode(id, node, nowMs);
+    if (mode === null) this.#shutdowns.delete(id);
+    else this.#shutdowns.set(id, mode);
+    return isChanged;
   }
 
   /** A guest that is reported to run on a node that is lost: it ran there when that happened. */
@@ -54,12 +61,19 @@ export class NodeLosses {
 
   forget(id: string): void {
     this.#losses.delete(id);
-    this.#leaving.delete(id);
+    this.#shutdowns.delete(id);
   }
 
-  #noteLeave(id: string, { lrm }: ClusterNode): void {
-    if (lrm?.state === 'restarting' || lrm?.state === 'shuttingDown') this.#leaving.add(id);
-    else this.#leaving.delete(id);
+  /** Proxmox reports the LRM's mode for only 30s after its last update, so the mode is kept while the node is offline. */
+  #nextShutdownMode(id: string, { lrm, haState }: ClusterNode, nowMs: number): ShutdownMode | null {
+    const offlineMs = nowMs - (this.#losses.get(id)?.seenMs ?? nowMs);
+    // A node stays in `fence` only if it did not release its lock. A negative age means that the clock was set back.
+    if (haState === 'fence' || offlineMs < 0 || offlineMs >= plannedOutageMs) return null;
+    if (lrm?.state === 'shuttingDown') return 'failover';
+    if (lrm?.state === 'restarting') return 'freeze';
+    const known = this.shutdownOf(id);
+    // A slow shutdown outlasts the LRM's report. Mode `restart` is also used for package updates, so it is not kept then.
+    return this.#losses.has(id) || (known === 'failover' && lrm?.state === 'silent') ? known : null;
   }
 }
 
@@ -72,13 +86,16 @@ export function leftOn(
   const index = model.index(clusterId);
   const guestsThatAre = (status: string): Set<string> =>
     new Set([...index.guestsOn(node)].filter((id) => model.guest(id)?.status === status));
+  const resources = [...index.resourcesOn(node)].flatMap((id) => model.resource(id) ?? []);
+  // A clean shutdown stops HA guests before the node goes offline, and they are down because of it all the same.
+  const meantToRun = resources
+    .filter(isMeantToRun)
+    .flatMap(({ vmid }) => (vmid === null ? [] : model.guestId(clusterId, vmid)));
+  const ran = new Set([...guestsThatAre('running'), ...meantToRun]);
   return {
     wasMaster: model.cluster(clusterId)?.master.node === node,
-    wasDrained: ![...index.resourcesOn(node)].some((id) => {
-      const resource = model.resource(id);
-      return resource !== undefined && restartsElsewhere(resource);
-    }),
-    ran: guestsThatAre('running'),
-    stopped: guestsThatAre('stopped'),
+    wasDrained: !resources.some(restartsElsewhere),
+    ran,
+    stopped: new Set([...guestsThatAre('stopped')].filter((id) => !ran.has(id))),
   };
 }

@@ -33,6 +33,7 @@ export function verdictOnNode(
     // Counted only where it is asked for: a node in use has many.
     busy: isInMaintenance(node) === true ? model.index(clusterId).busyOn(node.name) : null,
     drain: model.drain(id) ?? null,
+    shutdown: model.shutdownOf(clusterId, node.name),
     unmanaged:
       loss === undefined ? 0 : model.index(clusterId).unmanagedOn(node.name).filter(wentWithIt).length,
     clockOffsetMs: offsetOf(model, id),
@@ -75,6 +76,7 @@ export function verdictOn(
       nowMs,
       clockOffsetMs: offsetOf(model, id),
       nodeLost,
+      nodeShutdown: model.shutdownOf(clusterId, resource.node),
       standstill: standstillOf(model.guestOf(id)),
       whyStuck: fate?.fate === 'stuck' ? fate.why : null,
     });

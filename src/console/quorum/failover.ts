@@ -15,13 +15,19 @@ export interface Failover {
   readonly isMomentKnown: boolean;
   /** HA resources that wait on it to be started elsewhere. */
   readonly resources: number;
-  /** `null` once the manager fences it. */
+  /** `null` once the manager fences it, and after a clean shutdown. */
   readonly fence: CountdownMark | null;
   readonly recovery: CountdownMark;
 }
 
 /** A recovery that is overdue for this long is no countdown any more: its resources tell what keeps them. */
 const overMs = 60_000;
+
+/**
+ * Seconds from a clean shutdown to the restart of the node's guests. The node has released its locks, so the manager only waits
+ * until it has been offline for a minute. The new node then needs one round of its own.
+ */
+const recoveryAfterShutdownS = fenceS + 10;
 
 /**
  * The failover of a lost node; `null` when none is under way: it is no loss, HA is disarmed, nothing waits on it, or its
@@ -46,14 +52,19 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
   const sinceMs = lostSinceMs === null ? seen.seenMs : model.toConsoleTime(entry.connection.id, lostSinceMs);
   const isMomentKnown = isLossMomentKnown(node);
   const certainty = isMomentKnown ? 'about' : 'latest';
+  const common = { nodeId, node: node.name, sinceMs, isMomentKnown, resources };
+  if (model.shutdownOf(entry.id, node.name) === 'failover') {
+    const atMs = sinceMs + recoveryAfterShutdownS * 1000;
+    return {
+      ...common,
+      fence: null,
+      recovery: { what: 'HA restart', atMs, certainty, due: 'HA restart is due' },
+    };
+  }
   const fenceAtMs = sinceMs + (seen.wasMaster ? recoveryAfterTakeoverS : fenceS) * 1000;
   const recoveryAtMs = sinceMs + (seen.wasMaster ? recoveryAfterTakeoverS : recoveryS) * 1000;
   return {
-    nodeId,
-    node: node.name,
-    sinceMs,
-    isMomentKnown,
-    resources,
+    ...common,
     fence:
       node.haState === 'fence'
         ? null

@@ -162,6 +162,7 @@ const downKinds: ReadonlySet<AlarmKind> = new Set([
   'resourceStuck',
   'guestHalted',
   'guestOff',
+  'plannedOutage',
 ]);
 
 /** A last line in place of what is not listed; an empty list would not say whether it is still being searched. */

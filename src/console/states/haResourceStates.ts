@@ -1,6 +1,7 @@
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { guestState, type Standstill } from './guestStates.ts';
+import type { ShutdownMode } from './nodeStates.ts';
 import { isProblemTone, notReportedState, stateView, unlistedState } from './states.ts';
 
 export interface ResourceFacts {
@@ -8,6 +9,8 @@ export interface ResourceFacts {
   readonly clockOffsetMs: number;
   /** Its node left the quorate part: HA repeats the last state until the node is fenced. */
   readonly nodeLost: boolean;
+  /** Set while its node shuts down cleanly or is offline after that. */
+  readonly nodeShutdown?: ShutdownMode | null;
   /** The list of guests says that its guest does no work. Left out where no such list was read. */
   readonly standstill?: Standstill | null;
   /** Why no node takes it, as What If foresees it while its node is lost; `null` or left out where one does. */
@@ -39,6 +42,8 @@ export function haResourceState(resource: HaResource, facts: ResourceFacts): Sta
   // HA looks for a node for minutes, also where there is none to find.
   if (facts.whyStuck != null && (resource.state === 'fence' || resource.state === 'recovery'))
     return noNodeFits(sinceMs, facts.whyStuck);
+  if (facts.nodeShutdown != null && facts.standstill === 'stopped' && isMeantToRun(resource))
+    return stoppedWithNode(facts.nodeShutdown);
   if (isStartedButOff(resource, facts)) return startedButOff(sinceMs, facts.nowMs);
   // HA looks at the process alone, which goes on while the guest is paused or its disk fails.
   if (resource.state === 'started' && !facts.nodeLost && facts.standstill != null)
@@ -62,6 +67,22 @@ function isStartedButOff({ state }: HaResource, { nodeLost, standstill }: Resour
   return state === 'started' && !nodeLost && standstill === 'stopped';
 }
 
+/** Whether HA has started a resource and still wants it to run. A node's shutdown stops the guest without changing this. */
+export function isMeantToRun(resource: HaResource): boolean {
+  return wantedWord(resource) === 'started' && (resource.state === 'started' || resource.state === 'freeze');
+}
+
+function stoppedWithNode(mode: ShutdownMode): StateView {
+  return stateView(
+    'stopped with its node',
+    'warn',
+    'vm-outline',
+    mode === 'freeze'
+      ? 'HA stopped the guest for a reboot or shutdown of its node. The guest will stay down until the node is back.'
+      : 'HA stopped the guest for a shutdown of its node. HA will look for another node about a minute after the node goes offline.',
+  );
+}
+
 /** HA reports it as started and its guest is off: at first because the list of guests is late. */
 export function startedButOff(sinceMs: number | null, nowMs: number): StateView {
   return sinceMs !== null && nowMs - sinceMs <= startReportedMs
@@ -75,7 +96,7 @@ export function startedButOff(sinceMs: number | null, nowMs: number): StateView 
         'not running',
         'warn',
         'vm-outline',
-        'HA reports it as started, but its guest is off; the node is to start it again.',
+        'HA reports it as started, but the guest is not running.',
         'If over 3 min: check pve-ha-lrm on its node.',
       );
 }
@@ -257,7 +278,7 @@ export function resourceBucket(resource: HaResource, state: StateView): string |
     case 'error':
       return 'error';
     case 'freeze':
-      return 'on hold';
+      return state.tone === 'warn' ? state.label : 'on hold';
     case 'not found':
       return 'missing';
     case 'ignore':

@@ -10,7 +10,15 @@ import { notReportedState, stateView, unlistedState } from './states.ts';
 /** Memory and processors of a node beyond this leave nothing for the host itself. */
 export const exhaustedRatio = 0.95;
 
+/**
+ * What HA does with the guests of a node that shuts down or reboots cleanly, as its LRM announced: it restarts them on other
+ * nodes (`failover`) or leaves them stopped until the node is back (`freeze`). The shutdown policy decides which.
+ */
+export type ShutdownMode = 'failover' | 'freeze';
+
 export interface NodeFacts {
+  /** Set while the node is offline after a clean shutdown. */
+  readonly shutdown?: ShutdownMode | null;
   /** HA resources the CRM still places on this node. */
   readonly resources: number;
   /** Of those, the ones that a drain waits for; `null` when not reported. Asked for in maintenance only. */
@@ -87,6 +95,7 @@ export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
   if (lost === true) {
     if (maintained && busy !== null && busy > 0) return lostWhileDraining(busy, sinceMs);
     if (maintained) return maintenancePoweredOff();
+    if (facts.shutdown != null) return plannedOffline(facts.shutdown, sinceMs);
     const word = sinceMs === null || isLossMomentKnown(node) ? 'lost' : 'lost at least';
     return lostState(word, facts, sinceMs);
   }
@@ -136,6 +145,18 @@ export function withoutFigures(node: Pick<ClusterNode, 'online' | 'status'>): St
     'question',
     'Member of the quorate part, but its statistics daemon reports nothing: it does not run, or a storage hangs and holds it up. Run states and load of its guests are old.',
     'Check pvestatd and the storages on this node.',
+  );
+}
+
+/** State of a node that is offline after a clean shutdown or during a reboot. */
+export function plannedOffline(mode: ShutdownMode, sinceMs: number | null): StateView {
+  return stateView(
+    'offline (planned)',
+    'warn',
+    'debug-disconnect',
+    'The node stopped its guests and shut down cleanly.',
+    mode === 'freeze' ? 'Wait for the node to return, or power it on.' : 'Power it on when the work is done.',
+    sinceMs,
   );
 }
 

@@ -55,6 +55,6 @@ export function toRow(parts: RowParts): TreeRow {
 /** Without the seconds that are counted: a label that changed every second would be read out every second. */
 function steadyText(description: string): string {
   return description
-    .replace(/\b(lost|being fenced|locked out|waiting)( <?\d+ (d|h|min|s)\b)+/g, '$1')
+    .replace(/\b(lost|offline \(planned\)|being fenced|locked out|waiting)( <?\d+ (d|h|min|s)\b)+/g, '$1')
     .replace(/ in (at most |about )?\d+ (min|s)( \d+ s)?(?= ·|$)/g, ' soon');
 }

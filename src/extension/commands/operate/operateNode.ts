@@ -73,7 +73,7 @@ export async function operateNode(
   const nodes = [...new Set([node, ...others])];
   if (stops !== null) {
     await requirePossible(chosen, title, [{ verb, node, options: {} }]);
-    const meaning = nodeOffLines(views.services.model, clusterId, node);
+    const meaning = nodeOffLines(views.services.model, clusterId, node, verb);
     const isConfirmed = await confirmed({
       kind: 'typed',
       title: `${title} ${node}`,

@@ -130,7 +130,10 @@ describe('the alarm of a lost node', () => {
     const restarted = await openAlarms();
     await restarted.change({}, { nodes: [buildNode('pve3', { lrm: buildLrm({ state: 'restarting' }) })] });
     await restarted.change(twoVotes, { nodes: [buildLostNode('pve3', restarted.clock.now())] });
-    assert.deepEqual(restarted.news(), []);
+    assert.deepEqual(
+      restarted.alarms().map(({ kind }) => kind),
+      ['plannedOutage'],
+    );
     await restarted.clock.advance(300_000);
     await restarted.change(twoVotes);
     assert.match(restarted.news()[0] ?? '', /^pve3 lost 5 min \d s · 3 guests down$/);
