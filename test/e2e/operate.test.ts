@@ -175,6 +175,10 @@ describe('everyday jobs from the row where the trouble shows', function () {
       waitMs,
     );
     await menu('vm:104 cad-licence', 'Recover from HA Error…');
+    // If the tree is redrawn while the menu is open, the editor drops the row and the command asks for the guest.
+    const picker = workbench.page.getByPlaceholder('Recover which guest?');
+    await picker.or(workbench.page.locator('.monaco-dialog-box')).first().waitFor({ timeout: waitMs });
+    if (await picker.isVisible()) await pick(/104 cad-licence/);
     await answer(/qmstart at \d\d:\d\d failed, no such dongle/, 'Recover');
     await says(/cad-licence: HA has it started/);
   });
