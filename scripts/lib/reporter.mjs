@@ -3,8 +3,15 @@
 import { appendFileSync } from 'node:fs';
 import Mocha from 'mocha';
 
-const { EVENT_RUN_BEGIN, EVENT_RUN_END, EVENT_TEST_PASS, EVENT_TEST_FAIL, EVENT_TEST_PENDING } =
-  Mocha.Runner.constants;
+const {
+  EVENT_SUITE_BEGIN,
+  EVENT_SUITE_END,
+  EVENT_RUN_BEGIN,
+  EVENT_RUN_END,
+  EVENT_TEST_PASS,
+  EVENT_TEST_FAIL,
+  EVENT_TEST_PENDING,
+} = Mocha.Runner.constants;
 
 function describeError(error) {
   const { message, stack, showDiff, expected, actual } = error ?? {};
@@ -32,6 +39,15 @@ export default class JsonLinesReporter {
     runner.on(EVENT_TEST_FAIL, (test, error) =>
       write({ kind: 'fail', ...of(test), ...describeError(error) }),
     );
+    // Outermost suites are timed, because the durations of tests leave out their hooks.
+    let startedAt = 0;
+    runner.on(EVENT_SUITE_BEGIN, (suite) => {
+      if (suite.parent?.root) startedAt = performance.now();
+    });
+    runner.on(EVENT_SUITE_END, (suite) => {
+      if (suite.parent?.root && suite.file)
+        write({ kind: 'timed', file: suite.file, durationMs: performance.now() - startedAt });
+    });
     runner.on(EVENT_RUN_END, () => write({ kind: 'end' }));
   }
 }

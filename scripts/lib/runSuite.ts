@@ -1,8 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { rootDir, secondsSince } from './base.mjs';
+import { saveDurations, splitByDuration } from './fileDurations.ts';
 import { startOwned } from './processes.ts';
 
 /** One line of a suite's report; written by lib/reporter.mjs. */
@@ -17,10 +18,11 @@ type ReportEvent =
       readonly stack: string;
       readonly diff: string;
     }
+  | { readonly kind: 'timed'; readonly file: string; readonly durationMs: number }
   | { readonly kind: 'end' };
 
 interface Suite {
-  /** Files for mocha, shared by two processes unless they are serial, or a program that runs mocha somewhere else. */
+  /** A folder or one file for mocha, shared by two processes unless they are serial, or a program that runs mocha somewhere else. */
   readonly run:
     | { readonly files: string; readonly timeoutMs?: number; readonly isSerial?: boolean }
     | { readonly program: string; readonly args?: readonly string[] };
@@ -45,6 +47,7 @@ const suites: Readonly<Record<string, Suite>> = {
   webview: { run: { files: 'test/webview', timeoutMs: 60_000 }, deadlineMs: 15 * minuteMs },
   service: { run: { files: 'test/service', timeoutMs: 60_000 }, deadlineMs: 20 * minuteMs, listsTests: true },
   'pve-simulated': { run: { program: 'test/pve/run.ts', args: ['simulator'] }, deadlineMs: 15 * minuteMs },
+  smoke: { run: { files: 'test/e2e/start.test.ts' }, deadlineMs: 10 * minuteMs, listsTests: true },
   host: { run: { program: 'test/host/run.ts' }, deadlineMs: 20 * minuteMs, listsTests: true },
   oldest: {
     run: { program: 'test/host/run.ts', args: ['--oldest'] },
@@ -86,6 +89,7 @@ export interface Counts {
 }
 
 function listTestFiles(folder: string): string[] {
+  if (folder.endsWith('.test.ts')) return [folder];
   try {
     return readdirSync(path.join(rootDir, folder), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.test.ts'))
@@ -94,18 +98,6 @@ function listTestFiles(folder: string): string[] {
   } catch {
     return [];
   }
-}
-
-/** Two lists of files that are about as long, each in the order of the whole. */
-function halve(files: readonly string[]): string[][] {
-  const halves = [0, 1].map(() => ({ bytes: 0, files: new Set<string>() }));
-  const sized = files.map((file) => ({ file, bytes: statSync(path.join(rootDir, file)).size }));
-  for (const { file, bytes } of sized.sort((a, b) => b.bytes - a.bytes)) {
-    const shorter = halves.reduce((a, b) => (b.bytes < a.bytes ? b : a));
-    shorter.files.add(file);
-    shorter.bytes += bytes;
-  }
-  return halves.map((half) => files.filter((file) => half.files.has(file)));
 }
 
 /** What is run at the same time; nothing where there are no tests. */
@@ -128,7 +120,7 @@ function commandsOf(suite: Suite, passedOn: readonly string[]): string[][] {
   ];
   // With options such as --grep, half of the files may hold no test.
   const isWhole = suite.run.isSerial || passedOn.length > 0 || files.length < 2;
-  const parts = isWhole ? [files] : halve(files);
+  const parts = isWhole ? [files] : splitByDuration(files);
   return parts.map((part) => [...command, ...part]);
 }
 
@@ -223,6 +215,7 @@ async function runCommand(
   const folder = mkdtempSync(path.join(tmpdir(), `proxbox-${name}-`));
   const reportFile = path.join(folder, 'report.jsonl');
   const readReport = createReportReader(reportFile);
+  const durations: Record<string, number> = {};
   let endedAt: number | undefined;
   const takeIn = (): void => {
     for (const event of readReport()) {
@@ -241,6 +234,11 @@ async function runCommand(
           counts.failed++;
           say(describeFailure(event));
           break;
+        case 'timed': {
+          const file = path.relative(rootDir, event.file);
+          durations[file] = Math.round((durations[file] ?? 0) + event.durationMs);
+          break;
+        }
         case 'end':
           endedAt = performance.now();
           break;
@@ -291,6 +289,9 @@ async function runCommand(
       problem = 'ran no test, which counts as a failure';
     }
   }
+  // Options such as --grep leave out tests, and a failure may be a timeout.
+  const isComplete = !problem && counts.failed === 0 && options.passedOn.every((arg) => arg.endsWith('.ts'));
+  if (isComplete && 'files' in suite.run) saveDurations(durations);
   if (problem) {
     counts.failed++;
     say(`  ✖ ${name} ${problem}`);

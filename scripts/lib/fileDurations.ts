@@ -1,0 +1,49 @@
+// How long each test file takes, for splitting a suite evenly over two processes.
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { resultsDir, rootDir } from './base.mjs';
+
+/** Milliseconds by the path of a test file, relative to the project. */
+export type Durations = Readonly<Record<string, number>>;
+
+const recordedFile = path.join(rootDir, 'test', 'durations.json');
+const measuredFile = path.join(resultsDir, 'durations.json');
+
+function read(file: string): Durations {
+  return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+}
+
+/** Adds measurements to `test-results/durations.json`, which can be copied over `test/durations.json`. */
+export function saveDurations(measured: Durations): void {
+  const rows = Object.entries({ ...read(recordedFile), ...read(measuredFile), ...measured })
+    .filter(([file]) => existsSync(path.join(rootDir, file)))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+  mkdirSync(resultsDir, { recursive: true });
+  writeFileSync(measuredFile, `${JSON.stringify(Object.fromEntries(rows), null, 2)}\n`);
+}
+
+/**
+ * Splits files into two lists of about the same duration, each in the original order. A file without a recorded duration
+ * is estimated from its size, at the rate of the others.
+ */
+export function splitByDuration(
+  files: readonly string[],
+  durations: Durations = read(recordedFile),
+  sizeOf: (file: string) => number = (file) => statSync(path.join(rootDir, file)).size,
+): string[][] {
+  const recorded = files.filter((file) => durations[file] !== undefined);
+  const total = (of: (file: string) => number): number => recorded.reduce((sum, file) => sum + of(file), 0);
+  const msPerByte = total((file) => durations[file] ?? 0) / total(sizeOf) || 1;
+  // At least 1, so that neither list stays empty.
+  const weighted = files.map((file) => ({
+    file,
+    ms: Math.max(1, durations[file] ?? sizeOf(file) * msPerByte),
+  }));
+  const halves = [0, 1].map(() => ({ ms: 0, files: new Set<string>() }));
+  for (const { file, ms } of weighted.sort((a, b) => b.ms - a.ms)) {
+    const shorter = halves.reduce((a, b) => (b.ms < a.ms ? b : a));
+    shorter.files.add(file);
+    shorter.ms += ms;
+  }
+  return halves.map((half) => files.filter((file) => half.files.has(file)));
+}
