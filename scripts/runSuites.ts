@@ -2,13 +2,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { announce, resultsDir } from './lib/base.mjs';
+import { announce, resultsDir, rootDir } from './lib/base.mjs';
+import { startOwned } from './lib/processes.ts';
 import { type Counts, runSuite } from './lib/runSuite.ts';
+import { slowNeeds, suiteNeeds } from './lib/suites.mjs';
 import { ensureVsix } from './lib/vsix.ts';
 
 /** Suites that need the bundle, respectively the VSIX. */
-const needsBundle = new Set(['webview', 'service', 'host', 'oldest', 'e2e']);
-const needsVsix = new Set(['e2e']);
+const needsBundle = new Set(['webview', 'service', 'smoke', 'host', 'oldest', 'e2e']);
+const needsVsix = new Set(['smoke', 'e2e']);
 
 const separator = process.argv.indexOf('--', 2);
 const names = process.argv.slice(2, separator);
@@ -38,6 +40,20 @@ async function prepare(): Promise<string | undefined> {
   }
 }
 
+const slowNeedsOf = (name: string): string[] => slowNeeds.filter((need) => suiteNeeds[name]?.includes(need));
+
+/** Installs the editors and NetBox, or waits for the process that does. Resolves with whether they are ready. */
+async function finishSetUp(): Promise<boolean> {
+  const needs = new Set(names.flatMap(slowNeedsOf));
+  if (needs.size === 0) return true;
+  const setUp = startOwned(process.execPath, [path.join(rootDir, 'scripts', 'setup.mjs'), ...needs], {
+    inherit: true,
+  });
+  interruption.signal.addEventListener('abort', () => void setUp.stop());
+  return (await setUp.exited) === 0;
+}
+let finishedSetUp: Promise<boolean> | undefined;
+
 /** With fewer cores browsers and their tests wait for each other, and what is slow then looks like a fault. */
 const coresForTwo = 4;
 
@@ -55,7 +71,11 @@ async function runLanes(preparationProblem: string | undefined): Promise<void> {
         process.stdout.write(`${isNamed ? text : text.replaceAll(/^/gm, `${name}: `)}\n`);
       };
       let counts: Counts = { passed: 0, failed: 1, skipped: 0 };
-      if (preparationProblem && needsBundle.has(name)) {
+      // Suites with servers and browsers do not share the processor with an installation.
+      if (suiteNeeds[name]?.length !== 0) finishedSetUp ??= finishSetUp();
+      if ((await finishedSetUp) === false && slowNeedsOf(name).length > 0) {
+        say(`${name}: set-up failed, see above`);
+      } else if (preparationProblem && needsBundle.has(name)) {
         say(`${name}: the bundle could not be built\n${preparationProblem}`);
       } else {
         counts = await runSuite(name, {

@@ -7,9 +7,11 @@ const { setUp } = await import('./lib/setUp.mjs');
 const { allSuiteNames, suiteNames, suiteNeeds, usualSuiteNames } = await import('./lib/suites.mjs');
 
 const usage = `Usage: npm test -- [suites…] [mocha options or test files]
-Runs every suite but \`oldest\`, \`netbox\` and \`pve\`, or the named ones: ${suiteNames.join(', ')}.
-\`oldest\` is the host suite in the oldest supported editor, \`netbox\` tries what is kept in NetBox on a real one. Both are
-installed for it, which takes minutes the first time. \`all\` has them as well.
+Runs the named suites: ${suiteNames.join(', ')}.
+Without a name it runs ${usualSuiteNames.join(', ')}.
+\`all\` runs every suite but \`pve\`. \`smoke\` is one test of \`e2e\`, in the real editor and browser.
+\`oldest\` is the host suite in the oldest supported editor, and \`netbox\` uses a real NetBox. Both are installed when
+they are first needed, which takes minutes.
 \`pve\` is the acceptance suite for a disposable Proxmox VE cluster and runs only when it is named; see CONTRIBUTING.md.
 \`pve-simulated\` runs the same tests against the simulator.
 Ends with one line: N passed, N failed, N skipped.
@@ -31,7 +33,9 @@ if (rest.includes('--help')) {
 } else {
   await runMain(async () => {
     const names = named.length > 0 ? suiteNames.filter((name) => named.includes(name)) : usualSuiteNames;
-    await setUp([...new Set(['dependencies', ...names.flatMap((name) => suiteNeeds[name])])]);
+    await setUp([...new Set(['dependencies', ...names.flatMap((name) => suiteNeeds[name])])], {
+      skipsSlow: true,
+    });
     handOver('scripts/runSuites.ts', [...names, '--', ...rest]);
   });
 }

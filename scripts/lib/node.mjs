@@ -1,7 +1,7 @@
 // Which Node runs what: the project needs Node 24, its oldest editor host Node 22. Plain JavaScript for Node 20, which is
 // what a newcomer may have.
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { cacheDir, cleanNpmEnv, runStep, SetupError } from './base.mjs';
@@ -111,5 +111,9 @@ export async function setUpNode(major = projectMajor, { hasHeaders = false } = {
       `Node ${major} could not be set up for ${process.platform} ${process.arch}. Install Node ${major} and run the command again with it.`,
     );
   }
-  return { node: findNode(major), headers: findNodeHeaders(major) };
+  const node = findNode(major);
+  const own = path.join(ownDir(major), 'bin', 'node');
+  // A running Node knows only its real path, where conda-forge's npm would hide the user's.
+  const isOwn = existsSync(own) && realpathSync(own) === realpathSync(node);
+  return isOwn ? { node: own, headers: ownDir(major) } : { node, headers: findNodeHeaders(major) };
 }

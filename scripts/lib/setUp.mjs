@@ -33,6 +33,7 @@ import { makePartDir, putInPlace } from './partDir.mjs';
 import { setUpPostgres } from './postgres.mjs';
 import { setUpProxies } from './proxies.mjs';
 import { setUpSshd } from './sshd.mjs';
+import { slowNeeds } from './suites.mjs';
 
 const usualNeeds = ['dependencies', 'editor-host', 'browser', 'postgres', 'proxies', 'sshd'];
 export const allNeeds = [
@@ -282,16 +283,23 @@ function packagesFor(needs) {
   ];
 }
 
-/** Sets up the named needs; `dependencies` always belongs to them. Quietly: only what it installs is reported. */
-export async function setUp(needs = usualNeeds, { isQuiet = false } = {}) {
+/**
+ * Sets up the named needs; `dependencies` always belongs to them. With `isQuiet`, only installations are reported. With
+ * `skipsSlow`, the editors and NetBox get only their Debian packages.
+ */
+export async function setUp(needs = usualNeeds, { isQuiet = false, skipsSlow = false } = {}) {
   const startedAt = performance.now();
+  // They wait for the network most of the time.
+  const runSteps = (list) => Promise.all(list.map((need) => steps[need]?.()));
+  const slow = needs.filter((need) => slowNeeds.includes(need));
   mkdirSync(cacheDir, { recursive: true });
   await withLock('setup', async () => {
     await setUpPackages(packagesFor(needs));
     await setUpDependencies();
-    // The others wait for the network most of the time.
-    await Promise.all(needs.map((need) => steps[need]?.()));
+    await runSteps(needs.filter((need) => !slow.includes(need)));
   });
+  // A lock of their own, so that commands that do not need them can run meanwhile.
+  if (slow.length > 0 && !skipsSlow) await withLock('setup-slow', () => runSteps(slow));
   if (!isQuiet) {
     announce(`setup: ready (${secondsSince(startedAt)})`);
   }

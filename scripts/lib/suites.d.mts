@@ -4,3 +4,5 @@ export const suiteNames: readonly string[];
 export const allSuiteNames: readonly string[];
 /** Those that run when none is named. */
 export const usualSuiteNames: readonly string[];
+/** Needs that take minutes to install. */
+export const slowNeeds: readonly string[];

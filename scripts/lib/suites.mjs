@@ -1,13 +1,14 @@
-// The suites in the order they run, and what each needs on the machine.
+// The suites in the order they run, and what each needs on the machine. The first ones need nothing, and run during set-up in CI.
 export const suiteNeeds = {
   unit: [],
-  store: ['postgres'],
-  released: ['postgres'],
   simulator: [],
   contract: [],
+  store: ['postgres'],
+  released: ['postgres'],
   webview: ['browser'],
   service: ['proxies', 'sshd'],
   'pve-simulated': [],
+  smoke: ['editor-host', 'browser'],
   host: ['editor-host', 'browser'],
   oldest: ['editor-host-oldest', 'browser'],
   e2e: ['editor-host', 'browser'],
@@ -17,8 +18,13 @@ export const suiteNeeds = {
 
 export const suiteNames = Object.keys(suiteNeeds);
 
-/** Suites that `all` stands for. `pve` changes a real cluster, so it runs only when it is named. */
-export const allSuiteNames = suiteNames.filter((name) => name !== 'pve');
+/** Suites that `all` stands for. `pve` changes a real cluster, so it runs only when it is named; `smoke` is a part of `e2e`. */
+export const allSuiteNames = suiteNames.filter((name) => name !== 'pve' && name !== 'smoke');
 
-/** Suites that run when none is named: the oldest editor host and a real NetBox take minutes to set up. */
-export const usualSuiteNames = allSuiteNames.filter((name) => name !== 'oldest' && name !== 'netbox');
+const slowSuites = ['released', 'host', 'oldest', 'e2e', 'netbox'];
+
+/** Suites that run when none is named. */
+export const usualSuiteNames = suiteNames.filter((name) => name !== 'pve' && !slowSuites.includes(name));
+
+/** Needs that take minutes to install. Only the suites after the first ones wait for them. */
+export const slowNeeds = ['editor-host', 'editor-host-oldest', 'netbox'];
