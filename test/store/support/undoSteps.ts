@@ -4,7 +4,13 @@ import { notContinued } from './notContinued.ts';
 
 /** Takes a store back to before a step that gave tables new columns or made new tables. */
 export async function undoSteps({ db }: Store, from: '004' | '006'): Promise<void> {
-  for (const table of ['audit_open', 'plugin_endpoints', 'acknowledgements', 'migration_claims', 'write_probe'])
+  for (const table of [
+    'audit_open',
+    'plugin_endpoints',
+    'acknowledgements',
+    'migration_claims',
+    'write_probe',
+  ])
     await db.schema.dropTable(table).execute();
   await db.schema.dropIndex('intent_run_items_by_upid').execute();
   const later = {
