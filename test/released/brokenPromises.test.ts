@@ -24,6 +24,11 @@ describe('the check of promises', () => {
     assert.deepEqual(brokenPromises(answer(guest), answer(less)), ['GET /x no longer gives note']);
   });
 
+  it('misses a whole reply only if its schema was known', () => {
+    assert.deepEqual(brokenPromises(answer({}), []), []);
+    assert.deepEqual(brokenPromises(answer({ type: 'array' }), []), ['GET /x no longer gives value']);
+  });
+
   it('names a route that lets in others, except those with a permission that is new', () => {
     const then = ['GET /keys lets in admin', 'GET /x lets in admin, view'];
     assert.deepEqual(

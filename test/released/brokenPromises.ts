@@ -74,6 +74,8 @@ export function brokenPromises(then: readonly string[], now: readonly string[]):
       if (!facts.has(line)) broken.push(`No longer true: ${line}`);
       continue;
     }
+    // Streams and replies without a body were recorded like this, which promises no JSON.
+    if (line.endsWith(' gives value: anything')) continue;
     thenKeys.add(keyOf(was));
     const is = fields.get(keyOf(was));
     const does = isAnswer(was) ? 'gives' : 'takes';
