@@ -81,7 +81,10 @@ async function testCluster({ settings, timing, launch, without = [] }: Target): 
       endpoints: [{ cluster: settings.clusterName, allow_writes: true }],
     });
     await runFilesConcurrently(filesIn('guests').filter(isWanted), lab, options);
-    for (const file of filesIn('cluster').filter(isWanted)) await runFile(file, lab, options);
+    const clusterWide = filesIn('cluster').filter(isWanted);
+    if (mode === 'cluster' && clusterWide.length > 0 && !signal.aborted)
+      process.stdout.write('  Starting the cluster-wide tests\n');
+    for (const file of clusterWide) await runFile(file, lab, options);
   } finally {
     await aggregator.stop();
     // This client ignores the interruption.

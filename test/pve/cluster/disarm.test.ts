@@ -29,6 +29,9 @@ function defineTests(lab: Lab): void {
     assert.equal(await haArmedState(pve), 'disarmed');
 
     const before = await vm.tasks();
+    await aggregator.refuse({ verb: 'shutdown', vmid });
+    await aggregator.refuse({ verb: 'stop', vmid });
+    await aggregator.refuse({ verb: 'migrate', vmid, options: { target: layout.nodeB } });
     await aggregator.refuse({ verb: 'set_ha_state', vmid, options: { state: 'stopped' } });
     assert.deepEqual(await vm.tasks(), before);
 

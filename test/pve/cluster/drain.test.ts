@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { drainSteps, returnSteps } from '../../../src/console/operate/drainWords.ts';
+import { drainSteps } from '../../../src/console/operate/drainWords.ts';
+import { returnSteps } from '../../../src/console/operate/returnSteps.ts';
 import { runListSchema } from '../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../src/contract/operate/drain.ts';
 import { runningGuests } from '../support/clusterState.ts';
@@ -39,7 +40,8 @@ function defineTests(lab: Lab): void {
       guests.map(({ vmid }) => `${vmid} migrate`).sort(),
       JSON.stringify(plan),
     );
-    await aggregator.succeed(drainSteps(plan), 2);
+    const drain = await aggregator.succeed(drainSteps(plan), { at_once: 2, drain_node: node });
+    assert.deepEqual([drain.overall, drain.remaining_guests], ['succeeded', []]);
     assert.deepEqual(await runningGuests(pve, node), []);
     for (const guest of guests) {
       const target = plan.steps.find(({ vmid }) => vmid === guest.vmid)?.target;
@@ -48,7 +50,7 @@ function defineTests(lab: Lab): void {
 
     await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
     const { runs } = runListSchema.parse(await aggregator.ok('GET', '/intent/runs'));
-    await aggregator.succeed(returnSteps(runs, cluster, node), 2);
+    await aggregator.succeed(returnSteps(runs, cluster, node), { at_once: 2 });
     for (const guest of guests) assert.deepEqual(await guest.state(), { node, status: 'running' });
   });
 }

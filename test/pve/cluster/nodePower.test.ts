@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { listNodes } from '../support/clusterState.ts';
+import { onlineNodes } from '../support/clusterState.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
 
 export default {
@@ -10,8 +10,7 @@ export default {
 function defineTests(lab: Lab): void {
   const { aggregator, settings, pve } = lab;
   const node = lab.layout.drainNode;
-  const isOnline = async (): Promise<boolean> =>
-    (await listNodes(pve)).some(({ name, online }) => name === node && online === 1);
+  const isOnline = async (): Promise<boolean> => (await onlineNodes(pve)).includes(node);
   // A node rejoins the cluster before its API is up.
   const uptime = async (): Promise<number> =>
     (await pve.until(`${node} to answer`, () => pve.get<{ uptime: number }>(`/nodes/${node}/status`))).uptime;

@@ -48,5 +48,10 @@ function defineTests(lab: Lab): void {
     );
     // Proxmox refuses a backup beyond the limit unless it may prune. The result must say which of the two happened.
     assert.equal(result.status, after.length > before.length ? 'succeeded' : 'failed', describeItem(result));
+
+    await aggregator.succeed({ verb: 'backup', vmid: container.vmid, options: { storage, protected: true } });
+    const withProtected = await backups();
+    assert.equal(withProtected.length, after.length + 1);
+    assert.ok(after.every((volid) => withProtected.includes(volid)));
   });
 }

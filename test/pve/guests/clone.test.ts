@@ -21,11 +21,25 @@ function defineTests(lab: Lab): void {
     return found.length;
   }
 
-  it('clones a container', async () => {
+  it('gives two simultaneous clones different VMIDs', async () => {
+    const sources = [await lab.createVm(layout.nodeA), await lab.createVm(layout.nodeB)];
+    guests.push(...sources);
+    await Promise.all(
+      sources.map(({ vmid }) =>
+        aggregator.succeed({ verb: 'clone', vmid, options: { name: `copy-of-${vmid}` } }),
+      ),
+    );
+    for (const { vmid } of sources) assert.equal(await countClones(`copy-of-${vmid}`), 1);
+  });
+
+  it('does not report a refused clone as done right after a successful one', async () => {
     const container = await lab.createContainer(layout.nodeB);
     guests.push(container);
     const { vmid } = container;
     await aggregator.succeed({ verb: 'clone', vmid, options: { name: 'first' } });
+    await container.ensure('running');
+    await aggregator.refuse({ verb: 'clone', vmid, options: { name: 'second' } });
     assert.equal(await countClones('first'), 1);
+    assert.equal(await countClones('second'), 0);
   });
 }

@@ -21,6 +21,14 @@ function defineTests(lab: Lab): void {
     assert.deepEqual(await guest.snapshots(), []);
   });
 
+  it('refuses the reserved snapshot name "pending" right after another snapshot', async () => {
+    guest = await lab.createVm(layout.nodeB);
+    const { vmid } = guest;
+    await aggregator.succeed({ verb: 'snapshot', vmid, options: { name: 'first' } });
+    await aggregator.refuse({ verb: 'snapshot', vmid, options: { name: 'pending' } });
+    assert.deepEqual(await guest.snapshots(), ['first']);
+  });
+
   for (const [label, disk] of [
     ['VM', 'scsi0'],
     ['container', 'rootfs'],

@@ -42,4 +42,18 @@ function defineTests(lab: Lab): void {
     await aggregator.succeed({ verb: 'delete_ha_rule', name });
     assert.equal(await readRule(name), undefined);
   });
+
+  it('saves a rule whose comment Proxmox alters', async function () {
+    const rule = { type: 'resource-affinity', affinity: 'negative', resources: await resources(this) };
+    const name = `${lab.tag}-apart`;
+    await aggregator.succeed({ verb: 'create_ha_rule', name, options: { ...rule, comment: 'Zähler: a, b' } });
+    assert.match(String((await readRule(name))?.comment), /^Z.+hler: a, b$/);
+    await aggregator.succeed({
+      verb: 'change_ha_rule',
+      name,
+      options: { ...rule, comment: '  outer spaces  ' },
+    });
+    assert.equal((await readRule(name))?.comment, 'outer spaces');
+    await pve.write('DELETE', `/cluster/ha/rules/${name}`);
+  });
 }

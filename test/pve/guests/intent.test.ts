@@ -127,6 +127,7 @@ function defineTests(lab: Lab): void {
     const { id } = deletionRequestSchema.parse(
       await aggregator.ok('POST', '/intent/deletion-requests', { ...target, cluster }),
     );
+    await aggregator.refuse({ verb: 'delete_snapshot', vmid: vm.vmid, options: { name: 'before' } });
     await approveAndExecute(id, target, async () => assert.equal(Number((await vm.config()).cores), 2));
     assert.equal(Number((await vm.config()).cores), 1);
     assert.equal(await vm.status(), 'running');

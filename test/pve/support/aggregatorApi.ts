@@ -18,6 +18,11 @@ export interface AggregatorAccess {
   readonly cluster: string;
 }
 
+interface RunOptions {
+  readonly at_once?: number;
+  readonly drain_node?: string;
+}
+
 interface Dependencies {
   readonly pve: Proxmox;
   readonly signal: AbortSignal;
@@ -69,31 +74,32 @@ export class AggregatorApi {
     return run;
   }
 
-  /** Runs steps and returns their results, whatever they are. */
-  async run(steps: readonly OperateStep[], atOnce = 1): Promise<readonly RunItem[]> {
-    const request = this.#request(steps, atOnce);
+  /** Runs steps and returns the ended run, whatever its results are. */
+  async run(steps: readonly OperateStep[], options: RunOptions = {}): Promise<IntentRun> {
+    const request = this.#request(steps, options);
     await this.ok('POST', '/operate', request);
-    return (await this.finished(request.run_uuid)).results;
+    return this.finished(request.run_uuid);
   }
 
   /** Runs one step and returns its result, whatever it is. */
   async attempt(step: OperateStep): Promise<RunItem> {
-    const [item] = await this.run([step]);
+    const [item] = (await this.run([step])).results;
     assert.ok(item);
     return item;
   }
 
   /** Runs steps that must all succeed. */
-  async succeed(steps: OperateStep | readonly OperateStep[], atOnce = 1): Promise<void> {
+  async succeed(steps: OperateStep | readonly OperateStep[], options: RunOptions = {}): Promise<IntentRun> {
     const list = [steps].flat();
-    const results = await this.run(list, atOnce);
-    assert.equal(results.length, list.length);
-    assertSucceeded(results);
+    const run = await this.run(list, options);
+    assert.equal(run.results.length, list.length);
+    assertSucceeded(run.results);
+    return run;
   }
 
   /** Runs a step that must be refused, as a request or as a step, without a task in Proxmox. */
   async refuse(step: OperateStep): Promise<void> {
-    const request = this.#request([step], 1);
+    const request = this.#request([step]);
     const { status, body } = await this.send('POST', '/operate', request);
     if (status === 409 || status === 422) return;
     assert.ok(status < 300, `POST /operate: ${status} ${JSON.stringify(body)}`);
@@ -107,13 +113,13 @@ export class AggregatorApi {
     );
   }
 
-  #request(steps: readonly OperateStep[], atOnce: number) {
+  #request(steps: readonly OperateStep[], options: RunOptions = {}) {
     for (const { vmid } of steps)
       assert.ok(
         vmid === undefined || this.#dependencies.ownsGuest(vmid),
         `guest ${vmid} was not created by this run`,
       );
-    return { run_uuid: randomUUID(), cluster: this.cluster, steps, at_once: atOnce };
+    return { run_uuid: randomUUID(), cluster: this.cluster, steps, ...options };
   }
 }
 

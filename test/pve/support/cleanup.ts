@@ -1,4 +1,4 @@
-import { haArmedState, listBackups, listGuests } from './clusterState.ts';
+import { haArmedState, listBackups, listGuests, onlineNodes } from './clusterState.ts';
 import { Guest } from './guest.ts';
 import type { ClusterLayout } from './preflight.ts';
 import type { Proxmox } from './proxmox.ts';
@@ -13,10 +13,12 @@ export interface CleanupTarget {
   readonly layout: ClusterLayout;
 }
 
-/** Returns the guests that carry a tag. Clones inherit it, so this also finds those outside the VMID range. */
+/** Returns the guests on online nodes that carry a tag. Clones inherit it, so this also finds those outside the VMID range. */
 export async function findTagged(pve: Proxmox, tag: string): Promise<Guest[]> {
   const found: Guest[] = [];
-  for (const { type, vmid } of await listGuests(pve)) {
+  const online = await onlineNodes(pve);
+  for (const { type, vmid, node } of await listGuests(pve)) {
+    if (!online.includes(node)) continue;
     const guest = new Guest(pve, type, vmid);
     // A guest may be destroyed or migrate between the two calls.
     const { tags } = await pve.until(`the tags of ${guest.sid}`, async () => ({
@@ -37,7 +39,7 @@ export async function findLeftoverTags({ pve, settings }: CleanupTarget): Promis
 
 /** Destroys a guest with its HA resource and backups, but only if it carries the tag. Retries while it is locked. */
 export async function destroyGuest(
-  { pve, settings, layout }: CleanupTarget,
+  { pve, settings }: CleanupTarget,
   guest: Guest,
   tag: string,
 ): Promise<void> {
@@ -48,13 +50,16 @@ export async function destroyGuest(
     await guest.ensure('stopped');
     // Outside the range, a backup with this VMID belongs to an earlier guest.
     if (guest.vmid >= first && guest.vmid <= last) {
-      for (const { name } of layout.nodes) {
-        for (const { volid, vmid } of await listBackups(pve, name, settings.backupStorage)) {
+      for (const name of await onlineNodes(pve)) {
+        for (const { volid, vmid, protected: isProtected } of await listBackups(
+          pve,
+          name,
+          settings.backupStorage,
+        )) {
           if (Number(vmid) !== guest.vmid) continue;
-          await pve.write(
-            'DELETE',
-            `/nodes/${name}/storage/${settings.backupStorage}/content/${encodeURIComponent(volid)}`,
-          );
+          const path = `/nodes/${name}/storage/${settings.backupStorage}/content/${encodeURIComponent(volid)}`;
+          if (isProtected) await pve.write('PUT', path, { protected: 0 });
+          await pve.write('DELETE', path);
         }
       }
     }
@@ -82,10 +87,14 @@ export async function removeRun(target: CleanupTarget, tag: string): Promise<voi
   const problems = results.flatMap((result) =>
     result.status === 'rejected' ? [(result.reason as Error).message] : [],
   );
+  const online = await onlineNodes(pve);
+  for (const { name } of layout.nodes)
+    if (!online.includes(name))
+      problems.push(`${name} is offline. Start it, and then use: npm test -- pve --clean`);
   const [path, key] = layout.hasHaRules ? ['/cluster/ha/rules', 'rule'] : ['/cluster/ha/groups', 'group'];
   for (const row of await pve.get<Record<string, string>[]>(path)) {
     if (row[key]?.startsWith(tag))
       await pve.write('DELETE', `${path}/${row[key]}`).catch((error: Error) => problems.push(error.message));
   }
-  if (problems.length > 0) throw new Error(`Objects with the tag ${tag} remain:\n${problems.join('\n')}`);
+  if (problems.length > 0) throw new Error(`The cleanup of ${tag} is incomplete:\n${problems.join('\n')}`);
 }

@@ -10,7 +10,6 @@ export interface ListedGuest {
 
 export interface NodeStatus {
   readonly name: string;
-  readonly ip: string;
   readonly online: number;
   /** 1 for the node that answered. */
   readonly local: number;
@@ -34,6 +33,10 @@ export function guestPath({ node, type, vmid }: ListedGuest): string {
 export async function listNodes(pve: Proxmox): Promise<NodeStatus[]> {
   const rows = await pve.get<(NodeStatus & { type: string })[]>('/cluster/status');
   return rows.filter(({ type }) => type === 'node').sort((a, b) => a.name.localeCompare(b.name));
+}
+
+export async function onlineNodes(pve: Proxmox): Promise<string[]> {
+  return (await listNodes(pve)).filter(({ online }) => online === 1).map(({ name }) => name);
 }
 
 /** Returns the VMIDs of the guests that are running on a node. */
@@ -66,7 +69,7 @@ export function listBackups(
   pve: Proxmox,
   node: string,
   storage: string,
-): Promise<{ volid: string; vmid?: number }[]> {
+): Promise<{ volid: string; vmid?: number; protected?: number }[]> {
   return pve.get(`/nodes/${node}/storage/${storage}/content`, { content: 'backup' });
 }
 
