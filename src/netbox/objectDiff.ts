@@ -300,10 +300,14 @@ export class ObjectDiff {
       field,
       before: before === undefined ? null : valueText(before, field, this.#present),
       after,
-      afterText: valueText(after, field, this.#present),
+      afterText: target?.kind === 'macAddress' ? macText(target) : valueText(after, field, this.#present),
       isLate: target !== undefined && rankOf(target.kind) > rankOf(object.kind),
     };
   }
+}
+
+function macText({ fields }: WantedObject): string {
+  return String(fields.mac_address?.value);
 }
 
 /** Bounds the record of an interface that keeps getting addresses which NetBox has elsewhere. */
