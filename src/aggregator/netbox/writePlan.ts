@@ -80,13 +80,16 @@ class PlanWriter {
     for (const kind of firstRemovedKinds) await remove(kind);
     await inWritingOrder(changes, async (kind) => {
       const own = ofKind(kind);
-      await this.#write(own.filter(({ action }) => action === 'create').map(earlyPart));
+      const created = own.filter(({ action }) => action === 'create');
+      await this.#write(created.filter(({ ifRefused }) => ifRefused === undefined).map(earlyPart));
       await this.#write(
         own
           .filter(({ action }) => action === 'update')
           .map(earlyPart)
           .filter(hasFields),
       );
+      // Last, so that a duplicate is what NetBox refuses, and not the change of the object that it duplicates.
+      await this.#write(created.filter(({ ifRefused }) => ifRefused !== undefined).map(earlyPart));
       this.#report();
     });
     await settled(netBoxKinds.map((kind) => this.#write(ofKind(kind).map(latePart).filter(hasFields), true)));
