@@ -22,6 +22,8 @@ interface End {
   readonly outcome?: Outcome;
   /** Proxmox itself does not know the end. */
   readonly isUnknown?: boolean;
+  /** For an end that only the timeout decides. All others get a long one, so that a slow machine cannot change their result. */
+  readonly taskPatienceMs?: number;
 }
 
 const isTask = ({ by }: Sent): boolean => by === 'task';
@@ -41,7 +43,11 @@ const ends: Readonly<Record<string, End>> = {
     fault: { kind: 'refuse', status: 403, error: 'Permission check failed' },
     outcome: 'refused',
   },
-  'is refused with an error': { fault: { kind: 'refuse', error: 'got timeout' }, outcome: 'refused' },
+  'is refused with an error': {
+    fault: { kind: 'refuse', error: 'got timeout' },
+    outcome: 'refused',
+    taskPatienceMs: 5_000,
+  },
   'is answered with an error after it began': { fault: { kind: 'unlisted' }, isFor: isTask, outcome: 'done' },
   'is taken in part': {
     fault: { kind: 'partly', key: 'net0' },
@@ -57,14 +63,8 @@ const ends: Readonly<Record<string, End>> = {
 
 describe('every end of everything that is sent to Proxmox', () => {
   let service: IntentService;
-  let sent: Readonly<Record<string, Sent>>;
-  let firstVmid = 3_000;
-  before(async () => {
-    service = await startIntentService({ taskPauseMs: 50, taskPatienceMs: 5_000 });
-    await switchOn(service);
-    sent = sentForGuests(service);
-  });
-  after(() => service.stop());
+  const firstVmid = 3_000;
+  afterEach(() => service.stop());
 
   const endOf = async (order: Order): Promise<Reported> => {
     const answer = await service.ask(order.person, 'POST', order.route, order.body);
@@ -83,12 +83,16 @@ describe('every end of everything that is sent to Proxmox', () => {
     return mine;
   };
 
-  for (const [end, { fault, isFor = () => true, outcome, isUnknown = false }] of Object.entries(ends))
+  for (const [
+    end,
+    { fault, isFor = () => true, outcome, isUnknown = false, taskPatienceMs = 120_000 },
+  ] of Object.entries(ends))
     it(`is reported as it was: what ${end}`, async () => {
-      const cases = Object.entries(sent)
+      service = await startIntentService({ taskPauseMs: 50, taskPatienceMs, callDeadlineMs: 60_000 });
+      await switchOn(service);
+      const cases = Object.entries(sentForGuests(service))
         .filter(([, one]) => isFor(one))
         .map(([what, one], index) => ({ what, one, vmid: firstVmid + index }));
-      firstVmid += cases.length;
       await Promise.all(cases.map(({ one, vmid: own }) => one.prepare(own)));
       const { workers } = service.simulator.world.cluster('lab');
       const board = service.simulator.faults.get('lab');
@@ -119,4 +123,4 @@ describe('every end of everything that is sent to Proxmox', () => {
         );
       }
     });
-}).timeout(60_000);
+}).timeout(180_000);

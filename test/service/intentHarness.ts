@@ -55,6 +55,8 @@ export interface IntentServiceOptions {
   /** The NetBox that they keep. */
   readonly netbox?: AggregatorConfigInput['netbox'];
   readonly pollIntervalMs?: number;
+  /** Default 5,000. */
+  readonly callDeadlineMs?: number;
   /** Pause between looks at a task, milliseconds. Default 10. */
   readonly taskPauseMs?: number;
   /** How long a task may be out of sight, milliseconds. */
@@ -78,7 +80,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
             key,
             permissions: [...permissions],
           })),
-          callDeadlineMs: 5_000,
+          callDeadlineMs: options.callDeadlineMs ?? 5_000,
           rateLimitPerMinute: 100_000,
           netbox: options.netbox,
           ...(options.pollIntervalMs === undefined ? {} : { pollIntervalMs: options.pollIntervalMs }),
