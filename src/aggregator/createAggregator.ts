@@ -218,10 +218,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       intent,
       streams: runStreams,
       pluginChanges: plugin?.changes,
-      carryOutForNetBox:
-        plugin == null
-          ? undefined
-          : (netboxId, target, actor) => plugin.deletions.carryOut(netboxId, target, actor),
+      pluginDeletions: plugin?.deletions,
       renewIdentity: async ({ headers }) => {
         const presented = headers[apiKeyHeader];
         return typeof presented === 'string' ? options.keys.verify(presented, true) : null;

@@ -165,6 +165,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
           collector,
           netbox,
           clock,
+          logger,
           onSecret: (secret) => {
             if (!secrets.includes(secret)) secrets.push(secret);
           },

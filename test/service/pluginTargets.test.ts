@@ -85,6 +85,9 @@ describe('the guest that a change from NetBox reaches', () => {
     world.guests('edge').get(101)?.config.set('name', 'payroll');
     assert.deepEqual(refusalOf(await world.send(edit(camera, 'reused'))), [409, 'guest_replaced']);
     assert.equal(world.config('edge', 101).name, 'payroll');
+    const db = await world.vm('db-01');
+    world.guests('lab').get(103)?.config.set('smbios1', 'uuid=11111111-2222-3333-4444-555555555555');
+    assert.deepEqual(refusalOf(await world.send(edit(db, 'recreated'))), [409, 'guest_replaced']);
   });
 
   it('must be the only one that fits when NetBox cannot be read', async () => {

@@ -48,7 +48,7 @@ export class NetBoxDeletions {
         throw new IntentRefusal(
           409,
           'approval_needed',
-          `Proxbox request ${id} now asks for this. Nothing was deleted yet: a second person has to approve and execute it in the Proxbox console.${actor.has(decidePermission) ? ` To accept NetBox's own approval, add "${actor.actor}" to approvals.trustedNetBoxActors in the aggregator's configuration.` : ''}`,
+          `Proxbox request ${id} now asks for this. Nothing was deleted yet: a second person has to approve and execute it in the Proxbox console. NetBox cannot show the outcome.${actor.has(decidePermission) ? ` If only NetBox has this key, its approval can be accepted: add "${actor.actor}" to approvals.trustedNetBoxActors in the aggregator's configuration.` : ''}`,
           { deletion_request_id: id },
         );
       await deletions.approve(id, decidersOf(actor), target);
@@ -65,6 +65,30 @@ export class NetBoxDeletions {
     );
   }
 
+  /**
+   * Files the request as soon as NetBox has one, which also tags the guest as pending deletion.
+   *
+   * @returns the number of the request here
+   * @throws IntentRefusal
+   */
+  markPending(target: DeletionTarget, actor: IntentActor): Promise<number> {
+    return this.#fileFor(null, target, actor);
+  }
+
+  /**
+   * Withdraws this key's open request, which removes the tag, after NetBox's own request was rejected or expired.
+   *
+   * @returns the number of the request here; `null` when there was none
+   * @throws IntentRefusal
+   */
+  async withdraw(target: DeletionTarget, actor: IntentActor): Promise<number | null> {
+    const { intent, clusterOf } = this.#options;
+    const cluster = await clusterOf(target, null);
+    const open = await intent.store.deletions.findOpen(cluster.key, target.vmid);
+    if (open === null || open.action !== 'destroy' || open.requested_by !== actor.actor) return null;
+    return (await intent.deletions.reject(open.id, actor, 'Rejected or expired in NetBox')).id;
+  }
+
   /** Returns whether our request with this number is approved and concerns this guest. */
   async #isApproved(id: number, { vmid, node, kind }: DeletionTarget): Promise<boolean> {
     const own = await this.#options.intent.store.deletions.find(id);
@@ -72,11 +96,12 @@ export class NetBoxDeletions {
   }
 
   /** Number of our request for a decision of NetBox: a new one, or that which an earlier call made. */
-  async #fileFor(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<number> {
+  async #fileFor(netboxId: number | null, target: DeletionTarget, actor: IntentActor): Promise<number> {
     const { deletions } = this.#options.intent;
     const cluster = await this.#options.clusterOf(target, netboxId);
     try {
-      const reason = `Decided in NetBox (deletion request ${netboxId} there)`;
+      const reason =
+        netboxId === null ? 'Requested in NetBox' : `Decided in NetBox (deletion request ${netboxId} there)`;
       return (await deletions.request(cluster, actor, { ...target, reason, runUuid: null })).id;
     } catch (error) {
       const known = error instanceof IntentRefusal ? error.extra.deletion_request_id : null;

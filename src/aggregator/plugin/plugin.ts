@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/logger.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
@@ -32,6 +33,7 @@ export interface PluginOptions {
   /** The NetBox of the configuration. */
   readonly netbox: ResolvedNetBox | null;
   readonly clock: Clock;
+  readonly logger: Logger;
   readonly onSecret: (secret: string) => void;
 }
 
@@ -86,7 +88,7 @@ export class Plugin implements Disposable {
           return openNetBox({ ...place, callDeadlineMs }, readFileSync);
         },
       });
-    this.changes = new PluginChanges({ intent: options.intent, openResolver });
+    this.changes = new PluginChanges({ intent: options.intent, openResolver, clock, logger: options.logger });
     this.deletions = new NetBoxDeletions({
       intent: options.intent,
       clusterOf: (target, netboxId) => this.changes.clusterOfDeletion(target, netboxId),
@@ -144,6 +146,7 @@ export class Plugin implements Disposable {
     this.#isDisposed = true;
     this.#following?.dispose();
     this.stages.dispose();
+    this.changes.dispose();
   }
 
   #follow(): void {

@@ -1,12 +1,9 @@
 import type { FastifyRequest } from 'fastify';
-import type {
-  DeletionExecution,
-  DeletionRequest,
-  DeletionTarget,
-} from '../../contract/intent/deletionRequest.ts';
+import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { operateRoutes } from '../../contract/operate/operateRoutes.ts';
+import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
 import { toWireRun } from '../intent/apply/runView.ts';
 import { toWireDeletion } from '../intent/deletion/deletionView.ts';
 import type { IntentActor } from '../intent/intentActor.ts';
@@ -17,6 +14,7 @@ import { defaultConcurrency } from '../intent/operate/concurrency.ts';
 import { diffsHash } from '../intent/plan/planHash.ts';
 import { requireRunPermissions } from '../intent/runPermissions.ts';
 import type { PluginChanges } from '../plugin/changes/pluginChanges.ts';
+import type { NetBoxDeletions } from '../plugin/netboxDeletions.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
 import { isPluginKey, type KeyIdentity } from './access/apiKeys.ts';
 import { identityOf } from './identityRoutes.ts';
@@ -32,10 +30,8 @@ export interface IntentRoutesOptions {
   readonly renewIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
   /** Handles the changes that NetBox's plugin sends. Left out where there is no plugin support. */
   readonly pluginChanges?: PluginChanges | undefined;
-  /** What NetBox's plugin means by executing a request: one of its own, with a number of its own. Left out: nothing. */
-  readonly carryOutForNetBox?:
-    | ((netboxId: number, target: DeletionTarget, actor: IntentActor) => Promise<DeletionExecution>)
-    | undefined;
+  /** Handles the deletions that were requested in NetBox, whose request numbers are not ours. */
+  readonly pluginDeletions?: NetBoxDeletions | undefined;
 }
 
 type ClusterChoice = Parameters<IntentService['chooseCluster']>[0];
@@ -280,12 +276,26 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     intentRoutes.executeDeletion,
     refusing(async ({ params, body }, request) => {
       const actor = actorOf(request);
-      if (options.carryOutForNetBox !== undefined && isPluginKey(identityOf(request)))
-        return options.carryOutForNetBox(params.id, body, actor);
+      if (options.pluginDeletions !== undefined && isPluginKey(identityOf(request)))
+        return options.pluginDeletions.carryOut(params.id, body, actor);
       const record = await intent.executor.execute(params.id, actor, body);
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }),
   );
+
+  const { pluginDeletions } = options;
+  if (pluginDeletions !== undefined)
+    for (const [row, step] of [
+      [pluginRoutes.tagPendingDeletion, 'markPending'],
+      [pluginRoutes.untagPendingDeletion, 'withdraw'],
+    ] as const)
+      registrar.route(
+        row,
+        refusing(async ({ body: { vmid, node, kind } }, request) => ({
+          ok: true,
+          deletion_request_id: await pluginDeletions[step]({ vmid, node, kind }, actorOf(request)),
+        })),
+      );
 
   registrar.route(
     intentRoutes.taskLog,

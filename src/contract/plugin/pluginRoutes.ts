@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { deletionTargetSchema } from '../intent/deletionRequest.ts';
 import { noParams, route, selectorQuery } from '../routes.ts';
 import {
   pluginNetBoxChangeSchema,
@@ -17,6 +18,11 @@ const row = z.strictObject({ id: z.coerce.number().int().min(0) });
 const forPlugin = { keyless: false, permission: 'netbox_plugin' } as const;
 
 const setUpSchema = z.object({ ok: z.boolean(), detail: z.string() });
+
+const pendingDeletionSchema = deletionTargetSchema
+  .pick({ vmid: true, node: true, kind: true })
+  .extend({ tag: z.literal('proxbox-pending-deletion').optional() });
+const pendingDeletionReplySchema = z.object({ ok: z.boolean(), deletion_request_id: z.number().nullable() });
 
 /** What NetBox's plugin asks of its backend beside the HA reference. */
 export const pluginRoutes = {
@@ -119,6 +125,26 @@ export const pluginRoutes = {
     params: noParams,
     query: anyQuery,
     reply: setUpSchema,
+  }),
+  tagPendingDeletion: route({
+    method: 'PUT',
+    path: '/intent/tag-pending-deletion',
+    ...forPlugin,
+    summary: 'Files an approval request for a deletion that was requested in NetBox, which tags the guest',
+    params: noParams,
+    query: anyQuery,
+    body: pendingDeletionSchema,
+    reply: pendingDeletionReplySchema,
+  }),
+  untagPendingDeletion: route({
+    method: 'PUT',
+    path: '/intent/untag-pending-deletion',
+    ...forPlugin,
+    summary: 'Withdraws that approval request, which removes the tag',
+    params: noParams,
+    query: anyQuery,
+    body: pendingDeletionSchema,
+    reply: pendingDeletionReplySchema,
   }),
   proxmoxVersion: route({
     method: 'GET',

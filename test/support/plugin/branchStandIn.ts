@@ -9,6 +9,7 @@ export const disksPath = '/virtualization/virtual-disks/';
 const objectTypes: Readonly<Record<string, string>> = {
   [vmsPath]: 'virtualization.virtualmachine',
   [disksPath]: 'virtualization.virtualdisk',
+  '/virtualization/interfaces/': 'virtualization.vminterface',
 };
 
 /**
@@ -119,6 +120,11 @@ export class BranchStandIn {
   }
 
   #record(path: string, id: number, action: string, before: Row | null): void {
+    const known = this.changes.find((change) => change.object_id === id);
+    if (known !== undefined && action === 'update') {
+      known.modified_data = this.#standIn.tables.get(path, id);
+      return;
+    }
     this.changes.push({
       id: this.changes.length + 1,
       branch: { id: this.id },

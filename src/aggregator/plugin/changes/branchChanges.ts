@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import { deepEqual } from '../../../base/deepEqual.ts';
+import { ifAvailable, listRows, optionalNumber, optionalText } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
-import { ifAvailable, listRows, optionalNumber, optionalText } from './netboxRows.ts';
 
 const choice = z.union([z.string(), z.object({ value: z.string() }).transform(({ value }) => value)]);
 const snapshot = z.record(z.string(), z.unknown()).nullable().catch(null);
@@ -27,8 +28,13 @@ const applyJobSchema = z.object({
 /** The plugin's record of applying one merged branch. */
 export type ApplyJob = z.infer<typeof applyJobSchema>;
 
-const vmType = 'virtualization.virtualmachine';
-const intentType = 'netbox_proxbox.proxmoxvmintent';
+const objectTypes = {
+  vm: 'virtualization.virtualmachine',
+  disk: 'virtualization.virtualdisk',
+  interface: 'virtualization.vminterface',
+  intent: 'netbox_proxbox.proxmoxvmintent',
+} as const;
+type ObjectKind = keyof typeof objectTypes;
 
 /** What a branch of netbox-branching changes. NetBox keeps these rows after the merge. */
 export class BranchChanges {
@@ -40,10 +46,10 @@ export class BranchChanges {
 
   /** Returns the IDs of the VMs for which the plugin sends a change with this operation. */
   vmIds(op: string): number[] {
-    const own = this.#rows.filter((row) => row.object_type === vmType);
+    const own = this.#rows.filter((row) => row.object_type === objectTypes.vm);
     // The plugin treats a change of a VM's intent alone as an update of the VM.
     const byIntent = this.#rows
-      .filter((row) => op === 'update' && row.object_type === intentType)
+      .filter((row) => op === 'update' && row.object_type === objectTypes.intent)
       .map(ownerOf)
       .filter((id) => id !== null)
       .filter((id) => !own.some((row) => row.object_id === id));
@@ -52,8 +58,22 @@ export class BranchChanges {
 
   /** Returns the name that a VM had before the branch. */
   formerName(vmId: number): string | null {
-    const name = this.#find(vmType, vmId)?.original_data?.name;
+    const name = this.#find(objectTypes.vm, vmId)?.original_data?.name;
     return typeof name === 'string' ? name : null;
+  }
+
+  /** Whether the branch gives a field of an object a new value. Creating the object counts, unless the field is empty. */
+  isChanged(kind: ObjectKind, id: number, field: string): boolean {
+    const row = this.#find(objectTypes[kind], id);
+    if (row === undefined || row.modified_data === null) return false;
+    return !deepEqual(row.original_data?.[field] ?? '', row.modified_data[field] ?? '');
+  }
+
+  /** Returns the changed objects of one kind that belong to a VM. */
+  ofVm(kind: ObjectKind, vmId: number): { readonly id: number; readonly action: string }[] {
+    return this.#rows
+      .filter((row) => row.object_type === objectTypes[kind] && ownerOf(row) === vmId)
+      .map((row) => ({ id: row.object_id, action: row.action }));
   }
 
   #find(type: string, id: number): ChangeRow | undefined {

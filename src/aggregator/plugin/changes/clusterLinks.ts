@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { ifAvailable, listRows, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
-import { ifAvailable, listRows, optionalText, relationId, statusOf } from './netboxRows.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 
 /** A Proxmox endpoint that the plugin registered with the aggregator. */
@@ -61,8 +61,8 @@ export class ClusterLinks {
     );
     const synced = this.#registrations.filter(({ cluster }) => !isNew && cluster === vm.synced?.cluster);
     const [first, ...others] = [
-      linked.map((id) => this.#clusterOfEndpoint(id)),
-      vm.state?.endpoint == null ? [] : [this.#clusterOfEndpoint(vm.state.endpoint)],
+      linked.map((id) => this.clusterOfEndpoint(id)),
+      vm.state?.endpoint == null ? [] : [this.clusterOfEndpoint(vm.state.endpoint)],
       synced.map(({ cluster }) => cluster),
     ].filter((keys) => keys.length > 0);
     return first === undefined
@@ -113,8 +113,8 @@ export class ClusterLinks {
       );
   }
 
-  /** An endpoint that is not registered gets a label that no cluster key can equal. */
-  #clusterOfEndpoint(netboxId: number): string {
+  /** Returns the key of an endpoint's cluster. An endpoint that is not registered gets a label that no cluster key can equal. */
+  clusterOfEndpoint(netboxId: number): string {
     return (
       this.#registrations.find((one) => one.netboxId === netboxId)?.cluster ?? `NetBox endpoint ${netboxId}`
     );

@@ -1,7 +1,9 @@
+import { plainText } from '../../../base/text.ts';
 import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import type { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { decisive, warning } from '../../intent/plan/findings.ts';
 import { nameIn, vmidIn } from './matchVm.ts';
 
 /** Returns the verdict on a change that was decided without planning it. */
@@ -15,14 +17,56 @@ export function verdictOf(diff: IntentDiff, index: number, finding: PlanFinding)
     findings: [finding],
     changes: [],
     ha: [],
-    no_change: finding.verdict !== 'blocked',
+    no_change: false,
   };
 }
 
 /**
- * Combines the plans of several clusters into one reply. The plugin shows only a verdict's reason and message, so each message
- * names its guest.
+ * Adapts a verdict to the plugin, which shows only its reason and message: the message names the guest, what will change and all
+ * warnings. Deleting a VM whose guest is already gone must not block the merge.
  */
+export function verdictForPlugin(
+  planned: PlanVerdict,
+  cluster: string,
+  warnings: readonly string[],
+): PlanVerdict {
+  const guest = `${planned.kind === 'lxc' ? 'CT' : 'VM'} ${planned.vmid}${planned.name === null ? '' : ` (${planned.name})`} in ${cluster}`;
+  if (planned.op === 'delete' && planned.reason === 'guest_missing') {
+    const message = `${guest} was not found in Proxmox, so no deletion will be requested.`;
+    return {
+      ...planned,
+      verdict: 'warning',
+      message,
+      findings: [warning('guest_missing', message)],
+      no_change: true,
+    };
+  }
+  const findings = [...planned.findings, ...warnings.map((message) => warning('not_applied', message))];
+  const worst = decisive(findings);
+  const changes = planned.changes
+    .filter(({ key, before, after }) => planned.op !== 'delete' && key !== 'vmid' && Boolean(before || after))
+    .map(({ key, after }) =>
+      key === 'description' ? 'notes' : `${key} ${plainText(after || 'to none', 60)}`,
+    );
+  const effect = planned.no_change
+    ? 'Nothing changes.'
+    : changes.length > 0
+      ? `Sets ${changes.join(', ')}.`
+      : [];
+  const sentences =
+    worst?.verdict === 'blocked'
+      ? findings.filter(({ verdict }) => verdict === 'blocked').map(({ message }) => message)
+      : [effect, findings.map(({ message }) => message)].flat();
+  return {
+    ...planned,
+    verdict: worst?.verdict ?? planned.verdict,
+    reason: worst?.code ?? planned.reason,
+    message: `${guest}: ${sentences.join(' ')}`,
+    findings,
+  };
+}
+
+/** Combines the plans of several clusters into one reply. */
 export function combinePlans(
   plans: readonly PlanReply[],
   verdicts: readonly PlanVerdict[],
@@ -35,7 +79,10 @@ export function combinePlans(
   const [only] = plans.length === 1 ? plans : [];
   return {
     permitted: blockers.length === 0 && blocked === 0,
-    verdicts: [...verdicts].sort((a, b) => a.index - b.index),
+    verdicts: [...verdicts]
+      .sort((a, b) => a.index - b.index)
+      // The plugin's plan summary page fails with an error 500 on a verdict without these three keys.
+      .map((verdict) => ({ ...verdict, vm: verdict.name, level: verdict.verdict, code: verdict.reason })),
     summary: [
       verdicts.length === 0 ? 'Nothing to do.' : `${counts}${blocked === 0 ? '' : `, ${blocked} blocked`}.`,
       ...new Set(blockers.map(({ message }) => message)),

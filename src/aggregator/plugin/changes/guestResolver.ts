@@ -3,16 +3,17 @@ import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { isNameOfGuest, namelessGuest } from '../../../netbox/naming.ts';
+import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { IntentCluster } from '../../intent/intentCluster.ts';
 import { IntentRefusal } from '../../intent/intentRefusal.ts';
 import type { ClusterFacts } from '../../intent/probe/clusterFacts.ts';
 import { ClusterProbe } from '../../intent/probe/clusterProbe.ts';
+import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { RegistrationRefusal } from '../registrationRefusal.ts';
 import { type BranchChanges, readApplyJobs, readBranchChanges, readBranchSchema } from './branchChanges.ts';
 import { ClusterLinks, type Registration } from './clusterLinks.ts';
 import { matchVm, nameIn, vmidIn } from './matchVm.ts';
-import { isNetBoxFailure } from './netboxRows.ts';
 import { type NetBoxVm, readDeletedVm, readVms, readVmsNamed, readVmsWithVmid, vmidOf } from './netboxVms.ts';
 
 export interface GuestResolverOptions {
@@ -62,6 +63,7 @@ export class GuestResolver implements Disposable {
   readonly #probes = new Map<string, ClusterProbe>();
   readonly #clients: NetBoxClient[] = [];
   #main: Promise<NetBoxClient> | null = null;
+  #readLinks: Promise<ClusterLinks> | null = null;
 
   constructor(options: GuestResolverOptions) {
     this.#options = options;
@@ -71,6 +73,11 @@ export class GuestResolver implements Disposable {
   main(): Promise<NetBoxClient> {
     this.#main ??= this.#open();
     return this.#main;
+  }
+
+  /** Returns that client with the links between NetBox's clusters and the aggregator's. */
+  async netbox(): Promise<{ readonly client: NetBoxClient; readonly links: ClusterLinks }> {
+    return { client: await this.main(), links: await this.#links() };
   }
 
   /** Returns this request's view of a live cluster. */
@@ -156,7 +163,7 @@ export class GuestResolver implements Disposable {
         ? await this.withoutNetBox(target, "NetBox's deletion request names no cluster")
         : this.#cluster(key);
     links.requireWrites(cluster.key);
-    if (vm?.name != null) await this.#requireNamed(cluster, target.vmid, vm.name, [vm.synced?.name]);
+    if (vm?.name != null) await this.#requireRecorded(cluster, target.vmid, { ...vm, name: vm.name });
     return cluster;
   }
 
@@ -185,7 +192,7 @@ export class GuestResolver implements Disposable {
     const cluster = this.#cluster(key);
     if (keys.length === 1 || hint.isNew === true || hint.name == null) return cluster;
     // The guest that was meant may be gone from another cluster, leaving a stranger as the only one with its VMID.
-    const live = await this.#liveGuest(cluster, hint.vmid);
+    const live = await this.liveGuest(cluster, hint.vmid);
     if (live !== null && !isNameOfGuest(hint.name, live.name))
       throw refuse(`guest ${hint.vmid} of ${key} is named ${live.name}, not ${hint.name}`);
     return cluster;
@@ -201,8 +208,9 @@ export class GuestResolver implements Disposable {
     return client;
   }
 
-  async #links(): Promise<ClusterLinks> {
-    return ClusterLinks.read(await this.main(), this.#options.registrations);
+  #links(): Promise<ClusterLinks> {
+    this.#readLinks ??= this.main().then((client) => ClusterLinks.read(client, this.#options.registrations));
+    return this.#readLinks;
   }
 
   async #readSources(diffs: readonly IntentDiff[], origin: ChangeOrigin) {
@@ -276,29 +284,31 @@ export class GuestResolver implements Disposable {
   }
 
   #requireSameGuest(cluster: IntentCluster, vm: NetBoxVm, formerName: string | null): Promise<void> {
-    const others = [formerName, vm.state?.proxmox_vm_name, vm.synced?.name];
-    return this.#requireNamed(cluster, vmidOf(vm) ?? 0, vm.name, others);
+    return this.#requireRecorded(cluster, vmidOf(vm) ?? 0, vm, [formerName, vm.state?.proxmox_vm_name]);
   }
 
-  /** Proxmox reuses VMIDs, so a guest under a name that NetBox never had for the VM may be another guest. */
-  async #requireNamed(
+  /** Proxmox reuses VMIDs, so a guest with a name or UUID that NetBox never recorded for the VM may be another guest. */
+  async #requireRecorded(
     cluster: IntentCluster,
     vmid: number,
-    name: string,
-    otherNames: readonly (string | null | undefined)[],
+    { name, synced }: Pick<NetBoxVm, 'name' | 'synced'>,
+    otherNames: readonly (string | null | undefined)[] = [],
   ): Promise<void> {
-    const live = await this.#liveGuest(cluster, vmid);
-    if (live === null || [name, ...otherNames].some((one) => one != null && isNameOfGuest(one, live.name)))
-      return;
+    const live = await this.liveGuest(cluster, vmid);
+    if (live === null) return;
+    const uuid = parsePropertyString(live.values.smbios1 ?? '').pairs.get('uuid');
+    const hasOtherUuid = synced?.uuid !== undefined && synced.uuid.toLowerCase() !== uuid?.toLowerCase();
+    const names = [name, synced?.name, ...otherNames];
+    if (!hasOtherUuid && names.some((one) => one != null && isNameOfGuest(one, live.name))) return;
     throw new IntentRefusal(
       409,
       'guest_replaced',
-      `Guest ${vmid} of ${cluster.key} is now named ${live.name} and may not be ${name}. Run Full Update, then try again.`,
+      `Guest ${vmid} (${live.name}) of ${cluster.key} has another ${hasOtherUuid ? 'UUID' : 'name'} than NetBox recorded for ${name}. Run Full Update, then try again.`,
     );
   }
 
   /** Reads a guest's own configuration, because the cluster's list shows a new name up to 10 s late. `null`: no such guest. */
-  async #liveGuest(cluster: IntentCluster, vmid: number) {
+  async liveGuest(cluster: IntentCluster, vmid: number) {
     try {
       const probe = this.probe(cluster);
       const guest = (await probe.facts()).guests.get(vmid);

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { recordedOwnership } from '../../../netbox/ownership.ts';
 import { memoryOf } from '../../../netbox/present.ts';
-import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import {
   ifAvailable,
   listRows,
@@ -9,7 +9,8 @@ import {
   optionalNumber,
   optionalText,
   relationId,
-} from './netboxRows.ts';
+} from '../../netbox/listRows.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
 const vmsPath = '/virtualization/virtual-machines/';
 export const syncStatesPath = '/plugins/proxbox/sync-state/virtual-machines/';
@@ -46,6 +47,8 @@ export interface SyncedGuest {
   readonly cluster: string;
   readonly vmid: number;
   readonly name: string;
+  /** SMBIOS UUID; containers have none. */
+  readonly uuid: string | undefined;
 }
 
 /** A NetBox virtual machine, with both records of which guest it stands for. */
@@ -123,9 +126,12 @@ async function withLinks(
 
 /** Returns the guest that the sync recorded among a VM's custom fields. */
 function syncedGuestOf(customFields: unknown): SyncedGuest | null {
-  const memory = memoryOf({ kind: 'vm', id: 0, row: { custom_fields: customFields } });
+  const vm = { kind: 'vm', id: 0, row: { custom_fields: customFields } } as const;
+  const memory = memoryOf(vm);
   const [, cluster, vmid] = /^(.+)\/(\d+)$/.exec(memory?.id ?? '') ?? [];
-  return memory === null || cluster === undefined ? null : { cluster, vmid: Number(vmid), name: memory.name };
+  return memory === null || cluster === undefined
+    ? null
+    : { cluster, vmid: Number(vmid), name: memory.name, uuid: recordedOwnership(vm)?.uuid };
 }
 
 /** Returns the VMID that NetBox records for a VM. */

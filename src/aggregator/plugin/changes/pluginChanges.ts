@@ -1,21 +1,31 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/logger.ts';
+import { plainText } from '../../../base/text.ts';
 import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
-import type { ApplyRequest, IntentRun } from '../../../contract/intent/run.ts';
+import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import { toWireRun } from '../../intent/apply/runView.ts';
 import type { IntentActor } from '../../intent/intentActor.ts';
 import type { IntentCluster } from '../../intent/intentCluster.ts';
 import { IntentRefusal } from '../../intent/intentRefusal.ts';
 import type { IntentService } from '../../intent/intentService.ts';
-import { asNetBoxMeans } from '../../intent/netBoxWish.ts';
 import { blocked } from '../../intent/plan/findings.ts';
 import { diffsHash } from '../../intent/plan/planHash.ts';
-import { combinePlans, combineRuns, refusedRun, verdictOf } from './combinedReplies.ts';
+import { isNetBoxFailure } from '../../netbox/listRows.ts';
+import { type ApplyJob, readApplyJobs } from './branchChanges.ts';
+import { combinePlans, combineRuns, refusedRun, verdictForPlugin, verdictOf } from './combinedReplies.ts';
+import { type CompletedChange, completeChanges } from './completeChanges.ts';
 import { type ChangeOrigin, type GuestResolver, orRefusal, type ResolvedChange } from './guestResolver.ts';
+import { MergeWatcher, type PlannedDeletion } from './mergeWatcher.ts';
+import { linkCreatedGuest } from './newVmids.ts';
 
 export interface PluginChangesOptions {
   readonly intent: IntentService;
   readonly openResolver: () => Promise<GuestResolver>;
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 
 /** A change with its position in the request. */
@@ -25,32 +35,68 @@ type Indexed<T> = T & { readonly index: number };
 const applyWaitMs = 55 * 60_000;
 
 /** Plans and applies what NetBox's plugin sends. Each change goes to the cluster of its NetBox object. */
-export class PluginChanges {
+export class PluginChanges implements Disposable {
   readonly #options: PluginChangesOptions;
+  readonly #merges: MergeWatcher;
+  /** VMIDs of the guests that are being created, by cluster. */
+  readonly #reserved = new Map<string, Set<number>>();
 
   constructor(options: PluginChangesOptions) {
     this.#options = options;
+    this.#merges = new MergeWatcher({
+      ...options,
+      readJobs: (branchId) =>
+        this.#withResolver(
+          async (resolver) => (await readApplyJobs(await resolver.main(), 'branch_id', branchId)) ?? [],
+        ),
+    });
   }
 
   /** Plans a branch. A change that cannot be resolved gets a blocking verdict. */
   plan(diffs: readonly IntentDiff[], branchId: number | null, actor: IntentActor): Promise<PlanReply> {
     return this.#withResolver(async (resolver) => {
       const { byCluster, refused } = await resolveAll(resolver, diffs, { branchId, runUuid: null });
-      const verdicts: PlanVerdict[] = refused.map(({ diff, index, refusal }) =>
-        verdictOf(diff, index, blocked(refusal.reason, refusal.detail)),
-      );
+      const verdicts: PlanVerdict[] = [];
+      const refuse = (
+        { diff, index }: Indexed<{ readonly diff: IntentDiff }>,
+        { reason, detail }: IntentRefusal,
+      ) => verdicts.push(verdictOf(diff, index, blocked(reason, detail)));
+      for (const change of refused) refuse(change, change.refusal);
+      const deletions: PlannedDeletion[] = [];
+      const planCluster = async (cluster: IntentCluster, changes: readonly Indexed<ResolvedChange>[]) => {
+        const results = await completeChanges(changes, resolver, new Set(this.#reserved.get(cluster.key)));
+        const ready = changes.flatMap((change, position) => {
+          const result = results[position];
+          if (result instanceof IntentRefusal) refuse(change, result);
+          return result === undefined || result instanceof IntentRefusal ? [] : { ...change, ...result };
+        });
+        const plan = await this.#options.intent.plan(
+          cluster,
+          actor,
+          ready.map(({ diff }) => diff),
+        );
+        for (const [position, { diff, index, source, warnings }] of ready.entries()) {
+          const verdict = plan.verdicts[position];
+          if (verdict === undefined) continue;
+          verdicts.push(verdictForPlugin({ ...verdict, index }, cluster.key, warnings));
+          if (diff.op === 'delete' && verdict.verdict !== 'blocked' && 'vm' in source)
+            deletions.push({
+              name: source.vm.name,
+              file: (job) => this.#fileDeletion(cluster, diff, job, actor),
+            });
+        }
+        return plan;
+      };
       const plans = await Promise.all(
-        [...byCluster].map(async ([cluster, changes]) => {
-          const plan = await this.#options.intent.plan(
-            cluster,
-            actor,
-            changes.map(({ diff }) => asNetBoxMeans(diff)),
-          );
-          verdicts.push(...withIndexes(plan.verdicts, changes));
-          return plan;
-        }),
+        [...byCluster].map(([cluster, changes]) => planCluster(cluster, changes)),
       );
-      return combinePlans(plans, verdicts, actor.actor);
+      const plan = combinePlans(plans, verdicts, actor.actor);
+      if (!plan.permitted || branchId === null || deletions.length === 0) return plan;
+      const jobs = await readApplyJobs(await resolver.main(), 'branch_id', branchId).catch(() => null);
+      if (jobs !== null) this.#merges.watch(branchId, deletions, jobs);
+      const unwatched =
+        "The plugin's apply jobs cannot be read with the NetBox token, so request the deletions in the Proxbox console after the merge.";
+      return jobs === null ? { ...plan, summary: `${plan.summary} ${unwatched}` } : plan;
     });
   }
 
@@ -68,22 +114,16 @@ export class PluginChanges {
         [...byCluster].map(async ([cluster, changes]) => {
           const diffs = changes.map(({ diff }) => diff);
           // The plugin sends the changes of a branch one by one, all under the ID of its job.
-          const uuid = `${request.run_uuid}.${diffsHash(cluster.key, diffs).slice(0, 12)}`;
-          const { intent } = this.#options;
-          const started = await orRefusal(
-            intent.apply.start(cluster, actor, {
-              runUuid: uuid,
-              diffs: diffs.map(asNetBoxMeans),
-              planHash: request.plan_hash ?? null,
-            }),
-          );
-          if (started instanceof IntentRefusal && byCluster.size === 1) throw started;
-          if (waits) await intent.runs.settledWithin(uuid, applyWaitMs);
-          const run =
-            started instanceof IntentRefusal
-              ? refusedRun(uuid, diffs, started)
-              : toWireRun((await intent.store.runs.find(uuid)) ?? started);
-          return { ...run, results: withIndexes(run.results, changes) };
+          const runUuid = `${request.run_uuid}.${diffsHash(cluster.key, diffs).slice(0, 12)}`;
+          const command = { runUuid, planHash: request.plan_hash ?? null, waits };
+          const result = await orRefusal(this.#applyTo(cluster, changes, command, actor, resolver));
+          if (result instanceof IntentRefusal && byCluster.size === 1) throw result;
+          const run = result instanceof IntentRefusal ? refusedRun(runUuid, diffs, result) : result;
+          const results = run.results.map((item) => ({
+            ...item,
+            index: changes[item.index]?.index ?? item.index,
+          }));
+          return { ...run, results };
         }),
       );
       return combineRuns(request.run_uuid, runs);
@@ -98,6 +138,86 @@ export class PluginChanges {
   /** Returns the cluster of a deletion request in NetBox. @throws IntentRefusal */
   clusterOfDeletion(target: DeletionTarget, requestId: number | null): Promise<IntentCluster> {
     return this.#withResolver((resolver) => resolver.clusterOfDeletion(target, requestId));
+  }
+
+  dispose(): void {
+    this.#merges.dispose();
+  }
+
+  async #applyTo(
+    cluster: IntentCluster,
+    changes: readonly ResolvedChange[],
+    {
+      runUuid,
+      planHash,
+      waits,
+    }: { readonly runUuid: string; readonly planHash: string | null; readonly waits: boolean },
+    actor: IntentActor,
+    resolver: GuestResolver,
+  ): Promise<IntentRun> {
+    const { intent } = this.#options;
+    const reserved = this.#reserved.get(cluster.key) ?? new Set();
+    this.#reserved.set(cluster.key, reserved);
+    // A repeated request must find its run, although completing it again would choose another VMID.
+    const earlier = await intent.store.runs.find(runUuid);
+    const results =
+      earlier?.run.actor === actor.actor ? null : await completeChanges(changes, resolver, reserved);
+    const completed =
+      results?.filter((result): result is CompletedChange => !(result instanceof IntentRefusal)) ?? [];
+    try {
+      const refusal = results?.find((result) => result instanceof IntentRefusal);
+      if (refusal !== undefined) throw refusal;
+      const diffs = completed.map(({ diff }) => diff);
+      const started =
+        results === null && earlier !== null
+          ? earlier
+          : await intent.apply.start(cluster, actor, { runUuid, diffs, planHash });
+      if (waits) await intent.runs.settledWithin(runUuid, applyWaitMs);
+      const run = toWireRun((await intent.store.runs.find(runUuid)) ?? started);
+      const items: RunItem[] = [];
+      for (const item of run.results) {
+        const linking = await this.#link(item, changes[item.index], resolver);
+        const sentences = [item.message ?? [], completed[item.index]?.warnings ?? [], linking].flat();
+        items.push({ ...item, message: sentences.length === 0 ? null : sentences.join(' ') });
+      }
+      return { ...run, results: items };
+    } finally {
+      for (const { diff } of completed) if (diff.op === 'create') reserved.delete(Number(diff.payload?.vmid));
+    }
+  }
+
+  /** Records a new guest in NetBox. Returns a sentence for the result when that fails. */
+  async #link(item: RunItem, change: ResolvedChange | undefined, resolver: GuestResolver): Promise<string[]> {
+    const { op, status, outcome, vmid, kind, node } = item;
+    const exists = op === 'create' && (status === 'succeeded' || outcome === 'partly_done');
+    if (!exists || change === undefined || 'unread' in change.source || kind === 'unknown') return [];
+    try {
+      const guest = { vmid: vmid ?? 0, kind, node: node ?? '' };
+      await linkCreatedGuest(await resolver.netbox(), change.cluster.key, change.source.vm, guest);
+      return [];
+    } catch (error) {
+      if (!isNetBoxFailure(error)) throw error;
+      return [
+        `VMID ${vmid} could not be recorded in NetBox (${error.message}). Adopt the virtual machine in the next sync.`,
+      ];
+    }
+  }
+
+  /** Applying a deletion files an approval request. The run's name keeps two aggregators from filing it twice. */
+  async #fileDeletion(
+    cluster: IntentCluster,
+    diff: IntentDiff,
+    job: ApplyJob,
+    planner: IntentActor,
+  ): Promise<void> {
+    const actor = await planner.renewed();
+    if (actor === null) throw new Error("NetBox's key is no longer valid");
+    const reason = `Deleted in NetBox by merging the branch ${plainText(job.branch_name ?? String(job.branch_id), 100)}`;
+    await this.#options.intent.apply.start(cluster, actor, {
+      runUuid: `${job.run_uuid}.delete-${diff.netbox_id}`,
+      diffs: [{ ...diff, reason }],
+      planHash: null,
+    });
   }
 
   async #withResolver<T>(work: (resolver: GuestResolver) => Promise<T>): Promise<T> {
@@ -121,12 +241,4 @@ async function resolveAll(resolver: GuestResolver, diffs: readonly IntentDiff[],
       byCluster.set(result.cluster, [...(byCluster.get(result.cluster) ?? []), { ...result, index }]);
   }
   return { byCluster, refused };
-}
-
-/** Replaces positions within one cluster's changes by positions in the request. */
-function withIndexes<T extends { readonly index: number }>(
-  rows: readonly T[],
-  changes: readonly { readonly index: number }[],
-): T[] {
-  return rows.map((row) => ({ ...row, index: changes[row.index]?.index ?? row.index }));
 }

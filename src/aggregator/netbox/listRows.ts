@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { HttpFailure } from '../../../http/httpFailure.ts';
-import { type NetBoxClient, NetBoxRefusal } from '../../netbox/netboxClient.ts';
-import { queryChunks } from '../../netbox/queryChunks.ts';
+import { HttpFailure } from '../../http/httpFailure.ts';
+import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { queryChunks } from './queryChunks.ts';
 
 type Query = Parameters<NetBoxClient['list']>[1];
 

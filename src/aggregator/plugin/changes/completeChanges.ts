@@ -1,0 +1,95 @@
+import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { asNetBoxMeans } from '../../intent/netBoxWish.ts';
+import { isNetBoxFailure } from '../../netbox/listRows.ts';
+import { completeCreation } from './completeCreation.ts';
+import { completeUpdate } from './completeUpdate.ts';
+import { type ChangeSource, type GuestResolver, orRefusal, type ResolvedChange } from './guestResolver.ts';
+import { kindOf, vmidOf } from './netboxVms.ts';
+import { reserveVmid } from './newVmids.ts';
+import { payloadFor, withoutUnset } from './pluginPayload.ts';
+import { readVmParts, type VmParts } from './vmParts.ts';
+
+/** A change in the form that the planner takes. */
+export interface CompletedChange {
+  readonly diff: IntentDiff;
+  /** What will not be applied as NetBox shows it. */
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Fills in what the plugin leaves out of the changes of one cluster: everything in a plan, and the disks, interfaces and VMID of
+ * a new guest in an apply. A change that cannot be completed is replaced by its refusal.
+ *
+ * @param reserved VMIDs that are about to be used in this cluster; those chosen here are added
+ */
+export async function completeChanges(
+  changes: readonly ResolvedChange[],
+  resolver: GuestResolver,
+  reserved: Set<number>,
+): Promise<(CompletedChange | IntentRefusal)[]> {
+  const read = changes.flatMap(({ diff, source }) =>
+    'vm' in source && diff.op !== 'delete' ? { ...source, isNew: diff.op === 'create' } : [],
+  );
+  const idsOf = (sources: typeof read): number[] => sources.map(({ vm }) => vm.id);
+  let reading: ReturnType<typeof readVmParts> | undefined;
+  const partsOf = async ({ client, vm }: ChangeSource): Promise<VmParts> => {
+    reading ??= readVmParts(client, idsOf(read), idsOf(read.filter(({ isNew }) => isNew)));
+    return (await reading)(vm.id);
+  };
+  const completed: (CompletedChange | IntentRefusal)[] = [];
+  for (const change of changes)
+    completed.push(await orRefusal(complete(change, resolver, partsOf, reserved).catch(asRefusal)));
+  return completed;
+}
+
+async function complete(
+  { diff, cluster, source }: ResolvedChange,
+  resolver: GuestResolver,
+  partsOf: (source: ChangeSource) => Promise<VmParts>,
+  reserved: Set<number>,
+): Promise<CompletedChange> {
+  if ('unread' in source)
+    return {
+      diff: asNetBoxMeans(diff),
+      warnings:
+        diff.op === 'delete' || diff.payload?.disk_gb != null
+          ? []
+          : [`${source.unread}, so its virtual disks were not compared.`],
+    };
+  const { vm, changes } = source;
+  const kind = diff.kind === 'qemu' || diff.kind === 'lxc' ? diff.kind : kindOf(vm);
+  const head = { ...diff, kind, netbox_id: vm.id, name: null };
+  if (diff.op === 'delete') return { diff: { ...head, payload: { vmid: vmidOf(vm) } }, warnings: [] };
+  const parts = await partsOf(source);
+  // The plugin builds every update as if it were for a VM.
+  const given = withoutUnset(
+    diff.payload ?? payloadFor(vm, parts.intent, diff.op === 'create' ? kind : 'qemu'),
+  );
+  if (diff.op === 'create') {
+    const nodes = (await resolver.probe(cluster).facts()).nodes.map(({ name }) => name);
+    const { payload, warnings } = completeCreation(given, { vm, kind, parts }, nodes);
+    payload.vmid ??=
+      diff.desired_vmid ??
+      vm.state?.proxmox_vm_id ??
+      (await reserveVmid(cluster, reserved, await resolver.netbox()));
+    return { diff: asNetBoxMeans({ ...head, payload: withoutUnset(payload) }), warnings };
+  }
+  const vmid = vmidOf(vm) ?? 0;
+  const live = (await resolver.liveGuest(cluster, vmid))?.values ?? {};
+  const { payload, notes, warnings } = completeUpdate(given, { vm, kind, parts, changes, live });
+  const meant = asNetBoxMeans({ ...head, payload: withoutUnset({ ...payload, vmid }) });
+  return {
+    diff: notes === null ? meant : { ...meant, payload: { ...meant.payload, description: notes } },
+    warnings,
+  };
+}
+
+function asRefusal(error: unknown): never {
+  if (!isNetBoxFailure(error)) throw error;
+  throw new IntentRefusal(
+    502,
+    'not_readable',
+    `Data that this change needs cannot be read from NetBox or Proxmox: ${error.message.replace(/\.$/, '')}. Nothing was done.`,
+  );
+}

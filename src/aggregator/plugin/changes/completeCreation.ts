@@ -1,0 +1,119 @@
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { isDiskKey, isNicKey } from '../../intent/guest/deviceRules.ts';
+import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { gibOfMb } from '../../intent/netBoxWish.ts';
+import type { NetBoxVm } from './netboxVms.ts';
+import type { Payload } from './pluginPayload.ts';
+import type { NetBoxDisk, NetBoxInterface, VmParts } from './vmParts.ts';
+
+/** A payload with what was read from NetBox, and sentences about what will not be applied as NetBox shows it. */
+export interface CompletedPayload {
+  readonly payload: Payload;
+  readonly warnings: readonly string[];
+}
+
+/** The bridge that Proxmox's installer creates. */
+const defaultBridge = 'vmbr0';
+
+/**
+ * Adds the node, disks and network interfaces of a new guest from NetBox.
+ *
+ * @param nodes names of the cluster's nodes
+ * @throws IntentRefusal when NetBox does not determine the node
+ */
+export function completeCreation(
+  given: Readonly<Payload>,
+  { vm, kind, parts }: { readonly vm: NetBoxVm; readonly kind: GuestKind; readonly parts: VmParts },
+  nodes: readonly string[],
+): CompletedPayload {
+  const warnings: string[] = [];
+  const isClone = given.template_vmid !== undefined;
+  const payload: Payload = { ...given, node: given.node ?? nodeOf(vm, nodes) };
+  if (given.disk_gb === undefined) Object.assign(payload, disksOf(given, vm, kind, parts.disks, warnings));
+  if (
+    isClone &&
+    parts.interfaces.some((card) => (card.untagged_vlan ?? card.primary_mac_address ?? card.bridge) !== null)
+  )
+    warnings.push(
+      'A clone keeps the network interfaces of its template. VLANs, bridges and MAC addresses in NetBox are not applied.',
+    );
+  if (!isClone && parts.interfaces.length > 0) payload.nics = nicsOf(kind, parts.interfaces);
+  if (!isClone && parts.interfaces.length === 0)
+    warnings.push('The guest gets no network interface, because NetBox lists none.');
+  return { payload, warnings };
+}
+
+function nodeOf({ name, device }: NetBoxVm, nodes: readonly string[]): string {
+  const host = device?.name?.split('.', 1)[0]?.toLowerCase();
+  const node = nodes.length === 1 ? nodes[0] : nodes.find((one) => one.toLowerCase() === host);
+  if (node !== undefined) return node;
+  throw new IntentRefusal(
+    422,
+    'node_missing',
+    `${name} needs a node. Set the target node in its Proxmox VM intent.`,
+  );
+}
+
+/** `disk_gb` is in the plugin's unit here, which is MB. */
+function disksOf(
+  given: Readonly<Payload>,
+  vm: NetBoxVm,
+  kind: GuestKind,
+  disks: readonly NetBoxDisk[],
+  warnings: string[],
+): Payload {
+  const [first, second] = disks;
+  if (kind === 'lxc') {
+    const root = disks.find(({ name }) => name === 'rootfs') ?? first;
+    if (second !== undefined)
+      warnings.push('Only the root disk of a container is created, because NetBox has no mount paths.');
+    return given.rootfs === undefined ? { disk_gb: root?.size ?? vm.disk } : {};
+  }
+  const isClone = given.template_vmid !== undefined;
+  if (first === undefined) {
+    if (vm.disk === null && !isClone) warnings.push('The guest gets no disk, because NetBox lists none.');
+    return { disk_gb: vm.disk };
+  }
+  const unnamed = disks.filter(({ name }) => !isDiskKey(kind, name)).map(({ name }) => name);
+  if (isClone && unnamed.length > 0 && second !== undefined)
+    throw new IntentRefusal(
+      422,
+      'disk_unclear',
+      `Name the disks of ${vm.name} as its template does, for example scsi0.`,
+    );
+  if (unnamed.length > 0)
+    warnings.push(
+      `Proxmox names disks like scsi0. Rename ${unnamed.join(', ')} in NetBox so that the sync can match by name.`,
+    );
+  if (isClone && unnamed.length > 0) return { disk_gb: first.size };
+  const keys = keysFor(disks, 'scsi', (name) => isDiskKey(kind, name));
+  return { disks: disks.map(({ size }, index) => ({ key: keys[index], size_gib: gibOfMb(size) })) };
+}
+
+function nicsOf(kind: GuestKind, cards: readonly NetBoxInterface[]): Payload[] {
+  const keys = keysFor(cards, 'net', isNicKey);
+  return cards.map(({ name, enabled, bridge, untagged_vlan: vlan, primary_mac_address: mac }, index) => ({
+    key: keys[index],
+    ...(kind === 'lxc' ? { name } : {}),
+    bridge: bridge ?? defaultBridge,
+    ...(vlan === null ? {} : { tag: vlan.vid }),
+    ...(mac === null ? {} : { [kind === 'lxc' ? 'hwaddr' : 'macaddr']: mac.mac_address }),
+    ...(enabled ? {} : { link_down: true }),
+  }));
+}
+
+/** Keeps the names that are Proxmox keys, and gives the others the lowest free keys with this prefix. */
+function keysFor(
+  items: readonly { readonly name: string }[],
+  prefix: string,
+  isKey: (name: string) => boolean,
+): string[] {
+  const taken = new Set(items.map(({ name }) => name));
+  let next = 0;
+  return items.map(({ name }) => {
+    if (isKey(name)) return name;
+    while (taken.has(`${prefix}${next}`)) next += 1;
+    taken.add(`${prefix}${next}`);
+    return `${prefix}${next}`;
+  });
+}

@@ -1,0 +1,120 @@
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { notesOf, saysNoNotes, splitNotes } from '../../../netbox/notes.ts';
+import { parsePropertyString } from '../../../pve/propertyString.ts';
+import { isDiskKey } from '../../intent/guest/deviceRules.ts';
+import { gib } from '../../intent/guest/devices.ts';
+import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { gibOfMb } from '../../intent/netBoxWish.ts';
+import type { BranchChanges } from './branchChanges.ts';
+import type { CompletedPayload } from './completeCreation.ts';
+import type { NetBoxVm } from './netboxVms.ts';
+import type { Payload } from './pluginPayload.ts';
+import type { NetBoxDisk, VmParts } from './vmParts.ts';
+
+export interface UpdateContext {
+  readonly vm: NetBoxVm;
+  readonly kind: GuestKind;
+  readonly parts: VmParts;
+  /** `null` when it is not known what the branch changed. */
+  readonly changes: BranchChanges | null;
+  /** The guest's configuration. */
+  readonly live: Readonly<Record<string, string>>;
+}
+
+/** Payload fields by the field of the NetBox VM that they come from. */
+const payloadFields = {
+  name: 'name',
+  vcpus: 'cores',
+  memory: 'memory',
+  tags: 'tags',
+  description: 'description',
+  disk: 'disk_gb',
+};
+
+/**
+ * Limits an update to what the branch changed and adds the disks from NetBox. The plugin repeats every value, which would undo
+ * whatever was changed in Proxmox since the last sync.
+ *
+ * @returns also the guest's complete new notes, when they contain a metadata block
+ * @throws IntentRefusal when a changed disk cannot be matched
+ */
+export function completeUpdate(
+  given: Readonly<Payload>,
+  context: UpdateContext,
+): CompletedPayload & { readonly notes: string | null } {
+  const { vm, parts, changes, live } = context;
+  // The target node says where the guest was created; it may have migrated since.
+  const { node: _node, ...payload }: Payload = given;
+  const sent = splitNotes(typeof given.description === 'string' ? given.description : null);
+  if (changes !== null) {
+    for (const [field, name] of Object.entries(payloadFields))
+      if (!changes.isChanged('vm', vm.id, field)) delete payload[name];
+    if (changes.ofVm('intent', vm.id).length === 0) delete payload.cloud_init;
+    if (parts.disks.length === 0 && changes.isChanged('vm', vm.id, 'disk')) payload.disk_gb = vm.disk;
+  }
+  const disks = parts.disks.flatMap((disk) => changedDisk(disk, context) ?? []);
+  if (disks.length > 0) Object.assign(payload, { disks, disk_gb: null });
+  const hasBlock = (sent.metadata ?? splitNotes(live.description ?? null).metadata) !== null;
+  const title = payload.description === undefined ? '' : sent.text;
+  return {
+    payload: hasBlock ? { ...payload, description: null } : payload,
+    notes: hasBlock ? notesWith(live.description ?? null, title, sent.metadata) : null,
+    warnings: changes === null ? [] : unappliedChanges(context, changes),
+  };
+}
+
+function changedDisk(
+  { id, name, size }: NetBoxDisk,
+  { vm, kind, parts, changes, live }: UpdateContext,
+): Payload | null {
+  const liveDisks = Object.keys(live).filter(
+    (key) =>
+      isDiskKey(kind, key) &&
+      !/^(efidisk|tpmstate)/.test(key) &&
+      !/media=cdrom|cloudinit/.test(live[key] ?? ''),
+  );
+  const isOnlyDisk = parts.disks.length === 1 && liveDisks.length === 1;
+  const key = isDiskKey(kind, name) ? name : isOnlyDisk ? liveDisks[0] : undefined;
+  const liveGib = gib(parsePropertyString(live[key ?? ''] ?? '').pairs.get('size'));
+  // The sync rounds up to whole MiB.
+  if (liveGib !== null && Math.ceil(liveGib * 1024) === size) return null;
+  const isChanged =
+    changes?.isChanged('disk', id, 'size') ??
+    (liveGib !== null && size > liveGib * 1024 && liveDisks.includes(key ?? ''));
+  if (!isChanged) return null;
+  if (key === undefined)
+    throw new IntentRefusal(
+      422,
+      'disk_unclear',
+      `Disk "${name}" of ${vm.name} matches no disk in Proxmox. Give it its Proxmox name, such as ${kind === 'lxc' ? 'rootfs' : 'scsi1'}.`,
+    );
+  if (live[key] !== undefined) return { key, size_gib: gibOfMb(size) };
+  const storage = parts.intent?.target_storage ?? live[liveDisks[0] ?? '']?.split(':', 1)[0];
+  return { key, size_gib: gibOfMb(size), ...(storage === undefined ? {} : { storage }) };
+}
+
+/** Returns the notes with a new first line, where one is given, and exactly one metadata block at the end. */
+function notesWith(notes: string | null, title: string, metadata: string | null): string | null {
+  const now = splitNotes(notes);
+  const keepsTitle = title === '' || saysNoNotes(title) || title === notesOf(notes).title;
+  const block = metadata ?? now.metadata;
+  if (keepsTitle && block === now.metadata) return null;
+  const text = keepsTitle ? now.text : [title, ...now.text.split('\n').slice(1)].join('\n');
+  return `${text}\n\n\`\`\`netbox-metadata\n${block}\n\`\`\``.trimStart();
+}
+
+function unappliedChanges({ vm }: UpdateContext, changes: BranchChanges): string[] {
+  const moved = changes
+    .ofVm('intent', vm.id)
+    .some(({ id }) => changes.isChanged('intent', id, 'target_node'));
+  const findings: readonly [boolean, string][] = [
+    [
+      changes.ofVm('disk', vm.id).some(({ action }) => action === 'delete'),
+      'Disks that the branch deletes stay in Proxmox.',
+    ],
+    [changes.ofVm('interface', vm.id).length > 0, 'Changes to network interfaces are not applied.'],
+    [changes.isChanged('vm', vm.id, 'status'), 'The guest is not started or stopped to match its status.'],
+    [moved || changes.isChanged('vm', vm.id, 'device'), 'The guest is not migrated.'],
+  ];
+  return findings.flatMap(([applies, text]) => (applies ? text : []));
+}

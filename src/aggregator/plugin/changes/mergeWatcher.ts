@@ -1,0 +1,96 @@
+import * as z from 'zod';
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/logger.ts';
+import type { ApplyJob } from './branchChanges.ts';
+
+/** A deletion that was planned for a branch. */
+export interface PlannedDeletion {
+  /** Name of the VM, under which the plugin's apply job lists its result. */
+  readonly name: string;
+  /** Files the approval request. */
+  readonly file: (job: ApplyJob) => Promise<void>;
+}
+
+export interface MergeWatcherOptions {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly readJobs: (branchId: number) => Promise<readonly ApplyJob[]>;
+}
+
+interface Watch {
+  readonly deletions: readonly PlannedDeletion[];
+  /** Jobs up to this ID belong to earlier merges of the branch. */
+  readonly afterJobId: number;
+  readonly sinceMs: number;
+  timer?: Disposable;
+}
+
+const pollMs = 3_000;
+/** How long after a plan the apply job may appear. The validator plans once more when the merge starts. */
+const mergeWaitMs = 10 * 60_000;
+/** How long an apply job is waited for; the plugin ends it after one hour. */
+const jobWaitMs = 90 * 60_000;
+
+/** The result of a deletion that passed the plugin's own checks (branch intent, user's permission) and then hit its bug. */
+const lostDeletionSchema = z.object({
+  op: z.literal('delete'),
+  status: z.literal('failed'),
+  message: z.string().startsWith('Deleted VM ChangeDiff does not contain'),
+});
+
+/**
+ * Files the approval requests for VMs that a merged branch deleted. netbox-proxbox 0.0.29 cannot: it looks for the VMID in a field
+ * that NetBox does not have, and fails without calling its backend. So after a plan with deletions, this waits for the branch's
+ * apply job and takes over the deletions that failed in exactly that way.
+ */
+export class MergeWatcher implements Disposable {
+  readonly #options: MergeWatcherOptions;
+  readonly #watches = new Map<number, Watch>();
+
+  constructor(options: MergeWatcherOptions) {
+    this.#options = options;
+  }
+
+  /** Watches a branch, replacing what an earlier plan of it asked for. @param earlierJobs its apply jobs at the time of the plan */
+  watch(branchId: number, deletions: readonly PlannedDeletion[], earlierJobs: readonly ApplyJob[]): void {
+    this.#watches.get(branchId)?.timer?.dispose();
+    const afterJobId = Math.max(0, ...earlierJobs.map(({ id }) => id));
+    const watch = { deletions, afterJobId, sinceMs: this.#options.clock.monotonicMs() };
+    this.#watches.set(branchId, watch);
+    this.#schedule(branchId, watch);
+  }
+
+  dispose(): void {
+    for (const { timer } of this.#watches.values()) timer?.dispose();
+    this.#watches.clear();
+  }
+
+  #schedule(branchId: number, watch: Watch): void {
+    watch.timer = this.#options.clock.setTimeout(() => void this.#poll(branchId, watch), pollMs);
+  }
+
+  async #poll(branchId: number, watch: Watch): Promise<void> {
+    const { clock, logger, readJobs } = this.#options;
+    const jobs = await readJobs(branchId).catch(() => null);
+    if (this.#watches.get(branchId) !== watch) return;
+    const job = jobs?.find(({ id }) => id > watch.afterJobId);
+    if (job === undefined || job.state === 'queued' || job.state === 'running') {
+      const mayBeMerged = jobs === null || job !== undefined;
+      if (clock.monotonicMs() - watch.sinceMs < (mayBeMerged ? jobWaitMs : mergeWaitMs))
+        return this.#schedule(branchId, watch);
+      this.#watches.delete(branchId);
+      if (mayBeMerged)
+        logger.warn('deletions of a NetBox branch were not filed: its apply job was not seen to finish', {
+          branchId,
+        });
+      return;
+    }
+    this.#watches.delete(branchId);
+    for (const { name, file } of watch.deletions)
+      if (lostDeletionSchema.safeParse(job.per_vm_results[name]).success)
+        await file(job).catch((error: unknown) =>
+          logger.warn('a deletion from a NetBox branch was not filed', { branchId, name, error }),
+        );
+  }
+}

@@ -1,0 +1,76 @@
+import * as z from 'zod';
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import type { IntentCluster } from '../../intent/intentCluster.ts';
+import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { isNumberFree } from '../../intent/probe/guestNumber.ts';
+import { ifAvailable, listRows, relationId } from '../../netbox/listRows.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import type { ClusterLinks } from './clusterLinks.ts';
+import { type NetBoxVm, readVms, readVmsWithVmid, syncStatesPath } from './netboxVms.ts';
+
+/** VMIDs that are tried after the lowest free one. */
+const maxCandidates = 1_000;
+
+/**
+ * Returns the lowest VMID that is free in Proxmox and adds it to `reserved`. A VMID that NetBox still records for a destroyed guest
+ * is skipped, so that the old record is not linked to the new guest.
+ *
+ * @param reserved VMIDs that other changes are about to use
+ * @throws IntentRefusal, or the failure of a request
+ */
+export async function reserveVmid(
+  cluster: IntentCluster,
+  reserved: Set<number>,
+  netbox: { readonly client: NetBoxClient; readonly links: ClusterLinks },
+): Promise<number> {
+  const lowest = Number(await cluster.api.get('/cluster/nextid'));
+  for (let vmid = lowest; vmid < lowest + maxCandidates; vmid += 1) {
+    if (reserved.has(vmid) || (vmid !== lowest && !(await isNumberFree(cluster.api, vmid)))) continue;
+    const recorded = (await ifAvailable(readVmsWithVmid(netbox.client, vmid))) ?? [];
+    // Another request may have reserved it meanwhile.
+    if (reserved.has(vmid) || recorded.some((vm) => netbox.links.candidates(vm)?.includes(cluster.key)))
+      continue;
+    reserved.add(vmid);
+    return vmid;
+  }
+  throw new IntentRefusal(
+    409,
+    'vmid_taken',
+    `${cluster.key} reported no free VMID. Enter one in the VM's sync state.`,
+  );
+}
+
+/** A guest that was created for a NetBox VM. */
+export interface CreatedGuest {
+  readonly vmid: number;
+  readonly kind: GuestKind;
+  readonly node: string;
+}
+
+const nodeSchema = z.object({ id: z.number(), name: z.string(), endpoint: relationId });
+
+/** Writes the VM's sync state, by which the sync, later branches and the plugin's buttons find the new guest. */
+export async function linkCreatedGuest(
+  { client, links }: { readonly client: NetBoxClient; readonly links: ClusterLinks },
+  cluster: string,
+  { id, name }: NetBoxVm,
+  guest: CreatedGuest,
+): Promise<void> {
+  const [[vm], nodes] = await Promise.all([
+    readVms(client, [id]),
+    ifAvailable(listRows(client, '/plugins/proxbox/proxmox-nodes/', nodeSchema, [['name', guest.node]])),
+  ]);
+  const node = nodes?.find(
+    (row) =>
+      row.name === guest.node && row.endpoint !== null && links.clusterOfEndpoint(row.endpoint) === cluster,
+  );
+  const fields = {
+    proxmox_vm_id: guest.vmid,
+    proxmox_vm_type: guest.kind,
+    proxmox_vm_name: name,
+    proxmox_node_name: guest.node,
+    ...(node === undefined ? {} : { proxmox_node: node.id }),
+  };
+  if (vm?.state == null) await client.send('POST', syncStatesPath, [{ virtual_machine: id, ...fields }]);
+  else await client.send('PATCH', syncStatesPath, [{ id: vm.state.id, ...fields }]);
+}

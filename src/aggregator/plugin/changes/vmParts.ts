@@ -1,0 +1,96 @@
+import * as z from 'zod';
+import {
+  ifAvailable,
+  listRowsByIds,
+  optionalNumber,
+  optionalText,
+  relationId,
+} from '../../netbox/listRows.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+
+const diskSchema = z.object({
+  id: z.number(),
+  virtual_machine: relationId,
+  name: z.string(),
+  size: z.number(),
+});
+
+const interfaceSchema = z.object({
+  id: z.number(),
+  virtual_machine: relationId,
+  name: z.string(),
+  enabled: z.boolean().catch(true),
+  untagged_vlan: z.object({ vid: z.number() }).nullable().catch(null),
+  primary_mac_address: z.object({ mac_address: z.string() }).nullable().catch(null),
+});
+
+const bridgeSchema = z.object({
+  vm_interface: relationId,
+  proxbox_bridge: z.object({ name: z.string() }).nullable().catch(null),
+});
+
+const intentSchema = z.object({
+  virtual_machine: relationId,
+  target_node: optionalText,
+  target_storage: optionalText,
+  iso: optionalText,
+  template_vmid: optionalNumber,
+  swap: optionalNumber,
+  rootfs: optionalText,
+  ostemplate: optionalText,
+  cloud_init_user: optionalText,
+  cloud_init_ssh_keys: optionalText,
+  cloud_init_user_data: optionalText,
+  cloud_init_network: z.unknown().optional(),
+});
+
+/** A virtual disk; `size` is in MB. */
+export type NetBoxDisk = z.infer<typeof diskSchema>;
+export type NetBoxInterface = z.infer<typeof interfaceSchema> & { readonly bridge: string | null };
+/** The plugin's "Proxmox VM intent": where and how a guest is to be created. */
+export type VmIntent = z.infer<typeof intentSchema>;
+
+/** The objects that belong to a VM and that the plugin leaves out of its requests. */
+export interface VmParts {
+  readonly disks: readonly NetBoxDisk[];
+  /** Read for new VMs only. */
+  readonly interfaces: readonly NetBoxInterface[];
+  readonly intent: VmIntent | null;
+}
+
+/**
+ * Reads the parts of several VMs, with one request per kind of object.
+ *
+ * @param newIds those of the VMs that have no guest yet
+ */
+export async function readVmParts(
+  client: NetBoxClient,
+  ids: readonly number[],
+  newIds: readonly number[],
+): Promise<(vmId: number) => VmParts> {
+  const byVm = 'virtual_machine_id';
+  const [disks, interfaces, intents] = await Promise.all([
+    listRowsByIds(client, '/virtualization/virtual-disks/', diskSchema, byVm, ids),
+    listRowsByIds(client, '/virtualization/interfaces/', interfaceSchema, byVm, newIds),
+    ifAvailable(listRowsByIds(client, '/plugins/proxbox/vm-intents/', intentSchema, byVm, ids)),
+  ]);
+  const bridges = await ifAvailable(
+    listRowsByIds(
+      client,
+      '/plugins/proxbox/sync-state/vm-interfaces/',
+      bridgeSchema,
+      'vm_interface_id',
+      interfaces.map(({ id }) => id),
+    ),
+  );
+  return (vmId) => ({
+    disks: disks.filter((disk) => disk.virtual_machine === vmId),
+    interfaces: interfaces
+      .filter((card) => card.virtual_machine === vmId)
+      .map((card) => ({
+        ...card,
+        bridge: bridges?.find((row) => row.vm_interface === card.id)?.proxbox_bridge?.name ?? null,
+      })),
+    intent: intents?.find((intent) => intent.virtual_machine === vmId) ?? null,
+  });
+}

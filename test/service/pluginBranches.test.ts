@@ -1,0 +1,174 @@
+import assert from 'node:assert/strict';
+import type { Row } from '../support/netbox/netboxRow.ts';
+import { disksPath, vmsPath } from '../support/plugin/branchStandIn.ts';
+import { eventually } from './harness.ts';
+import { BranchSetting, refusalOf } from './pluginBranchHarness.ts';
+
+describe('a NetBox branch on its way to Proxmox', () => {
+  let world: BranchSetting;
+  let web: number;
+  beforeEach(async () => {
+    world = await BranchSetting.start();
+    web = await world.vm('web-1');
+  });
+  afterEach(() => world.stop());
+
+  const tables = () => world.netbox.standIn?.tables ?? assert.fail();
+  const diskOf = (vm: number): number =>
+    Number(
+      tables()
+        .all(disksPath)
+        .find((disk) => disk.virtual_machine === vm)?.id,
+    );
+  const addVm = (name: string, intent: Row, fields: Row = {}): number => {
+    const cluster = tables().get(vmsPath, web)?.cluster;
+    const id = world.branch.create(vmsPath, { name, cluster, vcpus: 2, memory: 1024, ...fields });
+    world.branch.intents.push({ id, virtual_machine: { id }, ...intent });
+    return id;
+  };
+  const requests = async (): Promise<Row[]> =>
+    ((await world.admin.call('GET', '/intent/deletion-requests')).body as { requests: Row[] }).requests;
+
+  it('is planned from the branch with nothing but NetBox IDs, across clusters, without changing anything', async () => {
+    const before = world.config('lab', 101);
+    world.branch.update(vmsPath, web, { description: 'edited' });
+    world.branch.update(vmsPath, await world.vm('camera-nvr'), { name: 'camera-2' });
+    const plan = await world.plan();
+    assert.equal(plan.permitted, true, JSON.stringify(plan));
+    assert.deepEqual(
+      plan.verdicts.map(({ vmid, node, changes }) => [vmid, node, changes.map(({ key }) => key)]),
+      [
+        [101, 'pve1', ['description']],
+        [101, 'edge-01', ['name']],
+      ],
+    );
+    assert.equal(world.netbox.standIn?.requests.findLast(({ path }) => path === vmsPath)?.branch, 'abcd1234');
+    assert.deepEqual(world.config('lab', 101), before);
+    // The plugin's plan summary page needs these keys.
+    assert.ok(plan.verdicts.every((verdict) => ['vm', 'level', 'code'].every((key) => key in verdict)));
+
+    world.branch.update(vmsPath, web, { memory: 8192 });
+    const blocked = await world.plan();
+    assert.deepEqual([blocked.permitted, blocked.verdicts[0]?.reason], [false, 'update_requires_vm_stop']);
+  });
+
+  it('grows and adds disks, and leaves alone what was changed in Proxmox since the last sync', async () => {
+    world.guests('lab').get(101)?.config.set('cores', '6');
+    world.branch.update(vmsPath, web, { comments: 'more room' });
+    world.branch.update(disksPath, diskOf(web), { size: 40_960 });
+    world.branch.create(disksPath, { virtual_machine: web, name: 'scsi5', size: 2_048 });
+    world.branch.merge();
+    const [result] = await world.apply(world.branch.diffOf('update', web));
+    assert.equal(result?.status, 'succeeded', JSON.stringify(result));
+    const { scsi0, scsi5, cores } = world.config('lab', 101);
+    assert.deepEqual(
+      [/size=(\w+)/.exec(String(scsi0))?.[1], /size=(\w+)/.exec(String(scsi5))?.[1], cores],
+      ['40G', '2G', '6'],
+    );
+  });
+
+  it('blocks a disk that shrinks or that matches none in Proxmox', async () => {
+    world.branch.update(vmsPath, web, { comments: 'less room' });
+    world.branch.update(disksPath, diskOf(web), { size: 1_024 });
+    assert.equal((await world.plan()).verdicts[0]?.reason, 'disk_cannot_shrink');
+    world.branch.create(disksPath, { virtual_machine: web, name: 'data', size: 2_048 });
+    assert.equal((await world.plan()).verdicts[0]?.reason, 'disk_unclear');
+  });
+
+  it('creates guests under free VMIDs with their disks and interfaces, once, and the sync finds them', async () => {
+    const lowest = Math.min(
+      ...Array.from({ length: 99 }, (_, n) => 100 + n).filter((vmid) => !world.guests('lab').has(vmid)),
+    );
+    const ids = ['app-1', 'app-2'].map((name) => addVm(name, { target_node: 'pve1', target_storage: 'nas' }));
+    for (const id of ids) {
+      world.branch.create(disksPath, { virtual_machine: id, name: 'scsi0', size: 16_384 });
+      world.branch.create('/virtualization/interfaces/', { virtual_machine: id, name: 'net0' });
+    }
+    // NetBox still has the record of this destroyed guest, so its VMID is not free.
+    world.guests('lab').delete(101);
+    const plan = await world.plan();
+    assert.equal(plan.permitted, true, JSON.stringify(plan));
+    const vmids = plan.verdicts.map(({ vmid }) => vmid ?? 0);
+    assert.deepEqual([vmids[0], new Set([...vmids, 101]).size], [lowest, 3]);
+
+    world.branch.merge();
+    const diffs = ids.map((id) => world.branch.diffOf('create', id));
+    const count = world.guests('lab').size;
+    for (const [index, diff] of [...diffs, ...diffs].entries())
+      assert.deepEqual(
+        (await world.apply(diff)).map(({ status, vmid }) => [status, vmid]),
+        [['succeeded', vmids[index % 2]]],
+      );
+    assert.equal(world.guests('lab').size, count + 2);
+    const { scsi0, net0 } = world.config('lab', lowest);
+    assert.match(`${scsi0} ${net0}`, /^nas:.*size=16G.* virtio=.*bridge=vmbr0/);
+    await world.sync();
+    assert.equal(((await world.netbox.named(vmsPath, 'app-1')).custom_fields as Row).proxmox_vm_id, lowest);
+  });
+
+  it('blocks a new VM that has no node, or is in no Proxmox cluster', async () => {
+    addVm('no-node', {});
+    addVm(
+      'no-cluster',
+      { target_node: 'pve1' },
+      { cluster: null, site: tables().all('/dcim/sites/')[0]?.id },
+    );
+    assert.deepEqual(
+      (await world.plan()).verdicts.map(({ reason }) => reason),
+      ['node_missing', 'cluster_unknown'],
+    );
+  });
+
+  it('keeps one metadata block and the further lines of the notes', async () => {
+    const block = (tenant: number): string => `\`\`\`netbox-metadata\n{"tenant": ${tenant}}\n\`\`\``;
+    world
+      .guests('lab')
+      .get(101)
+      ?.config.set('description', `${block(1)}\nold title\nsecond line`);
+    world.branch.update(vmsPath, web, { description: 'new title' });
+    const diff = world.branch.diffOf('update', web) as { payload: Row };
+    await world.apply({ ...diff, payload: { ...diff.payload, description: `new title\n\n${block(2)}` } });
+    assert.equal(
+      String(world.config('lab', 101).description).trim(),
+      `new title\nsecond line\n\n${block(2)}`,
+    );
+  });
+
+  it('files an approval request after the merge for a deletion that the plugin loses', async () => {
+    world.branch.delete(vmsPath, await world.vm('old-wiki'));
+    world.branch.delete(vmsPath, await world.vm('ci-runner-1'));
+    world.guests('lab').delete(110);
+    assert.equal((await world.plan()).permitted, true);
+    assert.deepEqual(await requests(), []);
+    const lost = {
+      op: 'delete',
+      status: 'failed',
+      message: 'Deleted VM ChangeDiff does not contain a Proxmox VMID.',
+    };
+    world.branch.merge({ state: 'failed', per_vm_results: { 'old-wiki': lost, 'ci-runner-1': lost } });
+    await eventually(requests, (filed) => filed.length > 0);
+    assert.deepEqual(
+      (await requests()).map(({ cluster, vmid, state }) => [cluster, vmid, state]),
+      [['lab', 105, 'pending']],
+    );
+    assert.equal(world.guests('lab').has(105), true);
+  });
+
+  it("tags a guest while NetBox's deletion request is open, and takes no other tag", async () => {
+    const target = { vmid: 105, node: 'pve2', kind: 'qemu', tag: 'proxbox-pending-deletion' };
+    const isTagged = (): boolean => String(world.config('lab', 105).tags).includes(target.tag);
+    assert.equal(
+      (await world.plugin.call('PUT', '/intent/tag-pending-deletion', { ...target, tag: 'x' })).status,
+      422,
+    );
+    const elsewhere = await world.plugin.call('PUT', '/intent/tag-pending-deletion', {
+      ...target,
+      node: 'pve1',
+    });
+    assert.deepEqual(refusalOf(elsewhere), [409, 'guest_missing']);
+    await world.plugin.call('PUT', '/intent/tag-pending-deletion', target);
+    assert.deepEqual([isTagged(), (await requests())[0]?.state], [true, 'pending']);
+    await world.plugin.call('PUT', '/intent/untag-pending-deletion', target);
+    assert.deepEqual([isTagged(), (await requests())[0]?.state], [false, 'rejected']);
+  });
+});
