@@ -2,32 +2,31 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { cacheDir, SetupError } from './base.mjs';
-import { findPackagesToInstall, unpackPackages } from './debianPackages.mjs';
+import { findPackagesToInstall, hasCommand, unpackPackages } from './debianPackages.mjs';
 import { makePartDir, putInPlace } from './partDir.mjs';
 
-/** Where set-up unpacks the server and the libraries that this machine lacks. */
-export const sshdDir = path.join(cacheDir, 'sshd');
+const sshdDir = path.join(cacheDir, 'openssh');
 
-/** Returns the path of sshd: an installed one, or the one that set-up unpacked. */
+/** libnss-wrapper gives the server a user to log in as, without creating one on this machine. */
+const packages = ['openssh-server', 'openssh-client', 'libnss-wrapper'];
+
+/** Returns the folder into which the packages were unpacked. */
 export function findSshd() {
-  return ['/usr/sbin/sshd', path.join(sshdDir, 'usr', 'sbin', 'sshd')].find((file) => existsSync(file));
+  return existsSync(path.join(sshdDir, 'usr', 'sbin', 'sshd')) ? sshdDir : undefined;
 }
 
-/** Unpacks Debian's package instead of installing it, because an installed server starts as a service on port 22. */
+/** Unpacks Debian's packages instead of installing them, because an installed server starts as a service on port 22. */
 export async function setUpSshd() {
-  if (findSshd() !== undefined) {
+  // Without apt only the tests of hardware discovery fail, not the set-up of their whole suite.
+  if (findSshd() !== undefined || !hasCommand('apt-get')) {
     return;
   }
   const partDir = makePartDir(sshdDir);
   try {
-    const libraries = (await findPackagesToInstall('openssh-server')).filter((name) =>
-      name.startsWith('lib'),
-    );
-    await unpackPackages(['openssh-server', ...libraries], partDir);
+    const missing = await findPackagesToInstall('openssh-server');
+    await unpackPackages([...packages, ...missing.filter((name) => name.startsWith('lib'))], partDir);
   } catch (error) {
-    throw new SetupError(
-      `Missing on this machine: openssh-server. Install it by hand, then run the command again. (${error.message})`,
-    );
+    throw new SetupError(`The Debian packages ${packages.join(' ')} could not be unpacked. ${error.message}`);
   }
   putInPlace(partDir, sshdDir);
 }

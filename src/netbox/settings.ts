@@ -1,4 +1,5 @@
 import type { NetBoxConfig, OverwriteFlags } from '../contract/netboxConfig.ts';
+import type { PluginFeatures } from './pluginFeatures.ts';
 
 /** What people let the plugin write of a cluster. */
 export interface PluginChoices {
@@ -25,6 +26,7 @@ export interface PluginEndpoint {
   readonly unreadSettings: string | null;
   /** Whether its jobs may mark machines whose guest is gone. */
   readonly isSweepOn: boolean;
+  readonly features?: PluginFeatures;
   /** Left out where the configuration decides. */
   readonly choices?: PluginChoices;
 }

@@ -136,6 +136,12 @@ export class WantedObjects {
     return { ref: object.key };
   }
 
+  /** Adds or replaces fields of an object that was added before. */
+  amend(key: string, fields: Readonly<Record<string, WantedField>>): void {
+    const object = this.#objects.get(key);
+    if (object !== undefined) this.#objects.set(key, { ...object, fields: { ...object.fields, ...fields } });
+  }
+
   has(key: string): boolean {
     return this.#objects.has(key);
   }

@@ -14,6 +14,7 @@ const files = [
   'identities',
   'pluginRecords',
   'pluginDefaults',
+  'pluginRules',
   'guestRecords',
   'vlans',
   'ownership',

@@ -10,6 +10,7 @@ import { wantedObjects, whyNotRead } from '../../netbox/wantedObjects.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
 import { endpointsOfClusters, readPluginEndpoints } from './pluginEndpoints.ts';
+import { applyPluginRules } from './pluginRules.ts';
 import {
   knowsGuests,
   lookUpOthers,
@@ -48,7 +49,7 @@ export interface FleetAccess {
 
 export interface ComparisonOptions {
   readonly client: NetBoxClient;
-  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsPluginChoices'> &
+  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsPluginChoices' | 'parsesMetadata'> &
     Partial<Pick<ResolvedNetBox, 'tenants' | 'vrfs' | 'mappings' | 'excludePrefixes' | 'includeTemplates'>>;
   /** Asked once NetBox turned out to be one that can be kept. */
   readonly fleet: FleetAccess;
@@ -119,12 +120,14 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     readClusters: new Set(only === null ? clusters.filter(isCompared).map(({ key }) => key) : []),
   };
   const none = { guests: new Map(), nodes: new Map(), extras: new Map(), tagColors: new Map() };
-  const readingParts = fleet
-    .readParts(records, changed === null && registered !== null && registered.length > 0)
-    .then((source) => {
-      onProgress({ step: 'netbox', done: 0, of: null });
-      return wantedObjects(source, settings);
-    });
+  const readingSource = fleet.readParts(
+    records,
+    changed === null && registered !== null && registered.length > 0,
+  );
+  const readingParts = readingSource.then((source) => {
+    onProgress({ step: 'netbox', done: 0, of: null });
+    return wantedObjects(source, settings);
+  });
   const [wanted] = await settled([
     readingParts,
     only === null
@@ -133,6 +136,8 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
           readGuests(client, objects, present, (settings.endpoints?.size ?? 0) > 0, matchOptions),
         ),
   ]);
+  const parsesMetadata = config.parsesMetadata === true;
+  await applyPluginRules(wanted, { client, source: await readingSource, settings, present, parsesMetadata });
   await lookUpOthers(client, wanted, present, matchOptions);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
     const why = whyNotRead(cluster);

@@ -1,5 +1,5 @@
 import { overwriteParameters, syncModes } from '../../contract/plugin/stageRoutes.ts';
-import { isRecord } from '../../netbox/present.ts';
+import { effectiveSetting } from '../../netbox/pluginFeatures.ts';
 import type { PluginChoices } from '../../netbox/settings.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -12,11 +12,7 @@ export const choiceFields = [...flags, ...modes];
 
 /** What holds for an endpoint: its own choices, else the general ones. */
 export function choicesOf(endpoint: Row, general: Row): PluginChoices {
-  const chosen = (name: string): unknown => {
-    const own = endpoint[name];
-    const value = own === undefined || own === null || own === '' ? general[name] : own;
-    return isRecord(value) ? value.value : value;
-  };
+  const chosen = (name: string): unknown => effectiveSetting(endpoint, general, name);
   return {
     overwrite: Object.fromEntries(
       flags.flatMap((name) =>

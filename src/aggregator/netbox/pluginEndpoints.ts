@@ -1,5 +1,6 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
+import { endpointFeatureFields, featureFields, featuresOf } from '../../netbox/pluginFeatures.ts';
 import { fieldOf, isRecord, type PresentObjects, textOf } from '../../netbox/present.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
@@ -27,12 +28,14 @@ export async function readPluginEndpoints(
   present: PresentObjects,
   withChoices: boolean,
 ): Promise<RegisteredEndpoint[] | null> {
-  const fields = [...defaultFields, ...(withChoices ? choiceFields : [])];
+  const fields = [
+    ...new Set([...defaultFields, ...endpointFeatureFields, ...(withChoices ? choiceFields : [])]),
+  ];
   const rows = await listEndpoints(client, fields);
   if (rows === null) return null;
   if (rows.length === 0 && !withChoices) return [];
   const [settings, nodes] = await settled([
-    readPluginSettings(client, [...fields, 'delete_orphans']),
+    readPluginSettings(client, [...new Set([...fields, ...featureFields, 'delete_orphans'])]),
     readRecords(client, present, 'pluginNode'),
   ]);
   const isRefused = settings instanceof NetBoxRefusal;
@@ -51,6 +54,7 @@ export async function readPluginEndpoints(
         .map((node) => [textOf(node, 'name'), rolesIn(node.row)]),
     ),
     isSweepOn: general.delete_orphans === true,
+    features: featuresOf(row, general),
     unreadSettings: isRefused ? settings.message : null,
     ...(withChoices ? { choices: choicesOf(row, general) } : {}),
   }));

@@ -18,6 +18,7 @@ import type { Plugin } from './plugin.ts';
 import type { PluginRecord } from './pluginRecord.ts';
 import { registerProxmoxReads } from './registerProxmoxReads.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';
+import { registerFullUpdate } from './stages/registerFullUpdate.ts';
 import { registerObjectSync } from './stages/registerObjectSync.ts';
 import { registerStageRoutes } from './stages/registerStageRoutes.ts';
 import { storageRows } from './storageRows.ts';
@@ -29,6 +30,7 @@ export function registerPluginRoutes(
   options: { readonly clock: Clock; readonly logger: Logger },
 ): void {
   registerStageRoutes(registrar, { ...options, plugin, runner: plugin.stages });
+  registerFullUpdate(registrar, { ...options, plugin, runner: plugin.stages });
   registerObjectSync(registrar, plugin);
   registerProxmoxReads(registrar, plugin);
   const { endpoints, netbox, settings } = plugin;

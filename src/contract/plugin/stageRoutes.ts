@@ -45,6 +45,7 @@ export const syncModes = z.object({
 export const stageQuerySchema = z.object({
   ...overwriteParameters.shape,
   ...syncModes.shape,
+  parse_description_metadata: flag,
   /** Numbers of the endpoints whose clusters are written. */
   proxmox_endpoint_ids: z.string().max(255).optional(),
   /** Numbers in NetBox of the virtual machines that are written alone, with commas. */
@@ -82,6 +83,7 @@ const onStream = {
   permission: 'netbox_plugin',
   query: stageQuerySchema,
   reply: z.unknown(),
+  mediaTypes: ['text/event-stream'],
 } as const;
 
 function stageRoute(name: StageName) {
@@ -116,3 +118,35 @@ export const vmStageRoutes = (Object.keys(partsOfVm) as (keyof typeof partsOfVm)
     params: oneVm,
   }),
 }));
+
+const fullUpdateQuerySchema = stageQuerySchema
+  .omit({ netbox_vm_ids: true, run_id: true })
+  .extend({ dry_run: z.string().max(8).optional().describe('Refused unless false.') });
+export type FullUpdateQuery = z.infer<typeof fullUpdateQuerySchema>;
+
+/** All stages in one request. The plugin's standalone scheduler calls the stream. */
+export const fullUpdateRoutes = {
+  fullUpdate: route({
+    method: 'GET',
+    path: '/full-update',
+    keyless: false,
+    permission: 'netbox_plugin',
+    summary: 'Syncs all registered clusters to NetBox; 502 when a cluster or an object could not be written',
+    params: noParams,
+    query: fullUpdateQuerySchema,
+    reply: z.object({
+      status: z.literal('completed'),
+      created: z.number(),
+      updated: z.number(),
+      deleted: z.number(),
+      warnings: z.array(z.string()),
+    }),
+  }),
+  fullUpdateStream: route({
+    ...onStream,
+    path: '/full-update/stream',
+    summary: 'Syncs all registered clusters to NetBox and reports its progress as server-sent events',
+    params: noParams,
+    query: fullUpdateQuerySchema,
+  }),
+} as const;

@@ -42,6 +42,15 @@ export const usualSettings = {
   default_role_qemu: null,
   default_role_lxc: null,
   delete_orphans: false,
+  enable_tenant_name_regex: false,
+  tenant_name_regex_rules: [],
+  enable_tenant_tag_assignment: false,
+  enable_tenant_from_cluster: false,
+  parse_description_metadata: false,
+  hardware_discovery_enabled: false,
+  hardware_discovery_sync_nic_macs: false,
+  ignore_ipv6_link_local_addresses: true,
+  bulk_batch_size: 50,
 };
 
 export const netboxFields: Readonly<Record<string, Readonly<Record<string, FieldFacts>>>> = {
@@ -94,6 +103,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
   '/dcim/devices/': {
     name: text(64),
     tenant,
+    serial: text(50),
     device_type: relation('/dcim/device-types/', true),
     role: relation('/dcim/device-roles/', true),
     site: relation('/dcim/sites/', true),
@@ -133,6 +143,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     name: text(64, true),
     type: { ...choice('virtual', 'bridge', 'lag', 'other'), isRequired: true },
     enabled: flag,
+    primary_mac_address: relation('/dcim/mac-addresses/'),
     ...inVlan,
     ...described,
   },
@@ -225,8 +236,24 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
     default_role_qemu: relation('/dcim/device-roles/'),
     default_role_lxc: relation('/dcim/device-roles/'),
   };
+  const tenantRules = {
+    enable_tenant_name_regex: flag,
+    tenant_name_regex_rules: json,
+    enable_tenant_tag_assignment: flag,
+    enable_tenant_from_cluster: flag,
+  };
   const own = {
-    '/settings/': { node_device_name_template: text(128), ...roles, delete_orphans: flag },
+    '/settings/': {
+      node_device_name_template: text(128),
+      ...roles,
+      ...tenantRules,
+      delete_orphans: flag,
+      parse_description_metadata: flag,
+      hardware_discovery_enabled: flag,
+      hardware_discovery_sync_nic_macs: flag,
+      ignore_ipv6_link_local_addresses: flag,
+      bulk_batch_size: number,
+    },
     '/endpoints/proxmox/': {
       name: text(255),
       domain: text(),
@@ -237,6 +264,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       node_device_name_template: text(128),
       overwrite_vm_description: flag,
       allow_writes: flag,
+      ...tenantRules,
       ...roles,
       mode: choice('undefined', 'standalone', 'cluster'),
     },
@@ -269,6 +297,15 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldFacts>>> {
       proxmox_node: node,
       proxmox_node_name: text(255),
       proxmox_cluster_name: text(255),
+      hardware_chassis_serial: text(255),
+      hardware_chassis_manufacturer: text(255),
+      hardware_chassis_product: text(255),
+    },
+    '/sync-state/interfaces/': {
+      interface: relation('/dcim/interfaces/', true),
+      nic_speed_gbps: number,
+      nic_duplex: text(64),
+      nic_link: flag,
     },
     '/storage/': {
       cluster: relation('/virtualization/clusters/', true),

@@ -131,6 +131,14 @@ export class PluginCalls {
     };
   }
 
+  /** Runs a full update as the standalone scheduler does, for which the first terminal event decides. */
+  async schedulerResult(): Promise<string | undefined> {
+    const response = await fetch(`${this.#url}/full-update/stream`, {
+      headers: { 'X-Proxbox-API-Key': this.key },
+    });
+    return /^event: (completed?|done|finished|error|failed|cancell?ed)$/m.exec(await response.text())?.[1];
+  }
+
   /** What happens when somebody saves the backend with a key, and at the start of every job. */
   async checkKey(): Promise<'accepted' | 'registered' | string> {
     const bootstrap = await this.call('GET', '/auth/bootstrap-status', undefined, true);

@@ -1,13 +1,13 @@
 import type { NetBoxPlan } from '../../../netbox/plan.ts';
+import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import { confirmGone } from '../../netbox/goneGuests.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
 import { UnreadChoices } from '../../netbox/pluginEndpoints.ts';
 import type { GoneOfCluster } from './goneNotices.ts';
-import type { JobScope } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
-import type { StageRequest } from './stageRequest.ts';
+import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOf } from './stageScope.ts';
 
 /** The difference of all that a job of the plugin is about. */
@@ -19,6 +19,7 @@ export interface ComparedJob {
   readonly part: NetBoxPlan;
   /** By cluster. */
   readonly gone: ReadonlyMap<string, GoneOfCluster>;
+  readonly endpoints: ReadonlyMap<string, PluginEndpoint>;
 }
 
 export interface JobComparison {
@@ -67,6 +68,7 @@ export async function compareJob(options: JobComparison): Promise<ComparedJob | 
     scope: { clusters, stages },
     plan,
     part,
+    endpoints,
     gone: new Map(clusters.map((key) => [key, goneOf(key)])),
   };
 }

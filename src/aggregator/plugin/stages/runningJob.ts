@@ -1,15 +1,8 @@
 import * as z from 'zod';
-import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type NetBoxClient, NetBoxRefusal } from '../../netbox/netboxClient.ts';
-import type { StageRequest } from './stageRequest.ts';
+import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOrder } from './stageScope.ts';
-
-/** What a job of the plugin is going to ask for, in the order of the stages. */
-export interface JobScope {
-  readonly clusters: readonly string[];
-  readonly stages: readonly StageName[];
-}
 
 /** The scope of a job that leaves nothing out. */
 export function fullUpdateOf({ registered }: Pick<StageRequest, 'registered'>): JobScope {

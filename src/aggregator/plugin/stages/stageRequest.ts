@@ -12,7 +12,15 @@ export interface StageChoice {
   isWanted(change: Change, ids: ReadonlyMap<string, number>): boolean;
 }
 
+/** What a job of the plugin is going to ask for, in the order of the stages. */
+export interface JobScope {
+  readonly clusters: readonly string[];
+  readonly stages: readonly StageName[];
+}
+
 export interface StageRequest {
+  /** What the whole job is about, where the caller knows; `null` has it written stage by stage. Left out: NetBox is asked. */
+  readonly scope?: JobScope | null;
   readonly stage: StageName;
   /** Key of the cluster. */
   readonly cluster: string;

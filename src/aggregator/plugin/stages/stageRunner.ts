@@ -5,6 +5,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { sweepPlan } from '../../../netbox/gone.ts';
 import type { NetBoxPlan } from '../../../netbox/plan.ts';
+import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import { confirmGone } from '../../netbox/goneGuests.ts';
@@ -13,12 +14,13 @@ import type { RunFleet } from '../../netbox/netboxRun.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { type WriteOutcome, writePlan } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
+import { discoverHardware } from '../hardware/discoverHardware.ts';
 import { type ComparedJob, compareJob } from './comparedJob.ts';
 import { GoneNotices, type GoneOfCluster, markedText, unmarkedOf } from './goneNotices.ts';
 import { type HeldNetBox, JobHold } from './jobHold.ts';
-import { fullUpdateOf, type JobScope, readRunningJob } from './runningJob.ts';
+import { fullUpdateOf, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
-import { ClusterFailure, type StageRequest } from './stageRequest.ts';
+import { ClusterFailure, type JobScope, type StageRequest } from './stageRequest.ts';
 import { resultOf, sumOf, warningsOf, whyMissing } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { WrittenJob } from './writtenJob.ts';
@@ -49,6 +51,8 @@ interface JobMemory {
   readonly comparisons: Map<string, Comparison>;
   /** By cluster, as its last comparison has found. */
   readonly gone: Map<string, GoneOfCluster>;
+  /** The plugin's endpoint of each cluster that was compared. */
+  readonly endpoints: Map<string, PluginEndpoint>;
   /** Keys of the clusters whose last stage has ended. */
   readonly ended: Set<string>;
 }
@@ -78,7 +82,13 @@ export class StageRunner implements Disposable {
     this.#options = options;
     this.#hold = new JobHold<JobMemory>({
       ...options,
-      newMemory: () => ({ written: null, comparisons: new Map(), gone: new Map(), ended: new Set() }),
+      newMemory: () => ({
+        written: null,
+        comparisons: new Map(),
+        gone: new Map(),
+        endpoints: new Map(),
+        ended: new Set(),
+      }),
     });
   }
 
@@ -113,12 +123,14 @@ export class StageRunner implements Disposable {
       const result =
         (choice === null ? await this.#shareOfJob(turn) : null) ?? (await this.#writeStage(turn));
       const ofGone = stage === 'virtual-machines' && choice === null ? [await this.#seeToGone(turn)] : [];
+      const ofHardware =
+        stage === 'network-interfaces' && choice === null ? await this.#discover(turn, signal) : [];
       const { scope, ended } = held.memory;
       if (stage === (scope?.stages ?? stageOrder).at(-1)) ended.add(cluster);
       const isOver = (scope?.clusters ?? [...registered.keys()]).every((key) => ended.has(key));
       if (isOver) this.#fullUpdateBeganWith = held.memory.fullUpdateBeganWith ?? this.#fullUpdateBeganWith;
       mayGoOn = !isOver && (choice?.object ?? null) === null;
-      return sumOf([result, ...ofGone]);
+      return sumOf([result, ...ofGone, ...ofHardware]);
     } catch (error) {
       mayGoOn = error instanceof ClusterFailure && held.memory.written !== null;
       throw error;
@@ -147,16 +159,22 @@ export class StageRunner implements Disposable {
     const { client, memory, request, onProgress } = turn;
     const compare = (scope: JobScope): Promise<ComparedJob | null> =>
       compareJob({ ...turn, scope, fleet: this.#options.openFleet(scope.clusters, onProgress) });
-    const isRepeated = request.cluster === this.#fullUpdateBeganWith && request.stage === stageOrder[0];
+    const isRepeated =
+      request.scope === undefined &&
+      request.cluster === this.#fullUpdateBeganWith &&
+      request.stage === stageOrder[0];
     if (isRepeated) this.#fullUpdateBeganWith = null;
     const full = fullUpdateOf(request);
     const expected = isRepeated ? await compare(full) : null;
-    const scope = expected?.part.changes.length === 0 ? full : await readRunningJob(client, request);
+    const isAsExpected = expected?.part.changes.length === 0;
+    const known = request.scope !== undefined ? request.scope : isAsExpected ? full : undefined;
+    const scope = known === undefined ? await readRunningJob(client, request) : known;
     memory.scope = scope;
     if (scope === null) return;
     const job = isRepeated && isDeepStrictEqual(scope, full) ? expected : await compare(scope);
     if (job === null) return;
     for (const [cluster, gone] of job.gone) memory.gone.set(cluster, gone);
+    for (const [cluster, endpoint] of job.endpoints) memory.endpoints.set(cluster, endpoint);
     memory.written = new WrittenJob(job.scope, job.plan, await this.#write(turn, job.part, newRun()));
     if (isDeepStrictEqual(scope, full)) memory.fullUpdateBeganWith = request.cluster;
   }
@@ -184,6 +202,18 @@ export class StageRunner implements Disposable {
     return object === null || outcome.ids.has(object)
       ? result
       : { ...result, failed: [...result.failed, whyMissing(object, plan)] };
+  }
+
+  /** Runs hardware discovery where the plugin's settings turn it on. It follows the stage that writes the nodes' interfaces. */
+  async #discover({ client, memory, request }: Turn, signal: AbortSignal): Promise<StageResult[]> {
+    const endpoint = memory.endpoints.get(request.cluster);
+    const isOff = [...request.off, ...(endpoint?.choices?.off ?? [])].some((mode) =>
+      /_(node|cluster)$/.test(mode),
+    );
+    if (endpoint?.features?.discoversHardware !== true || isOff) return [];
+    const message = `Proxbox hardware discovery, started in NetBox by ${request.startedBy}`;
+    const writesMacs = endpoint.features.discoversMacs;
+    return [await discoverHardware({ client, endpointId: endpoint.id, writesMacs, message, signal })];
   }
 
   /** Names the guests that are gone, or marks them. */
@@ -220,6 +250,7 @@ export class StageRunner implements Disposable {
     });
     const [missing] = unread;
     if (missing !== undefined) throw new ClusterFailure(`${missing.cluster} ${missing.why}`);
+    for (const [key, endpoint] of endpoints) memory.endpoints.set(key, endpoint);
     if (choice === null)
       memory.gone.set(cluster, {
         gone: await confirmGone(plan.gone, fleet.paths),

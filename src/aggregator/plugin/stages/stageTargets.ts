@@ -45,6 +45,7 @@ export async function stageTargets(
       ...netbox,
       // They come with the request.
       readsPluginChoices: false,
+      parsesMetadata: query.parse_description_metadata === 'true',
       overwrite: overwritesOf(netbox.overwrite, query),
       sites,
     },

@@ -2,7 +2,7 @@ import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import type { Change, NetBoxPlan } from '../../../netbox/plan.ts';
 import type { WriteOutcome } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
-import type { JobScope } from './runningJob.ts';
+import type { JobScope } from './stageRequest.ts';
 import { resultOf, warningsOf } from './stageResult.ts';
 import { stageOf } from './stageScope.ts';
 

@@ -30,10 +30,13 @@ export class StageStream implements Disposable {
   readonly #reply: ServerResponse;
   readonly #stage: string;
   readonly #clock: Clock;
+  readonly #warningEvent: string;
   #timer: Disposable | null = null;
   #lastMessage = '';
 
-  constructor(reply: ServerResponse, stage: string, clock: Clock) {
+  /** @param warningEvent name of the events that carry warnings */
+  constructor(reply: ServerResponse, stage: string, clock: Clock, warningEvent: 'error' | 'step' = 'error') {
+    this.#warningEvent = warningEvent;
     this.#reply = reply;
     this.#stage = stage;
     this.#clock = clock;
@@ -65,7 +68,7 @@ export class StageStream implements Disposable {
     const all = [...leftOut, ...failed, ...warnings];
     // The job's log takes every event of this name, and of others one in 1.5 s. How the stage ended is told by `complete` alone.
     for (const message of all.slice(0, maxDetails))
-      this.#send('error', { step: this.#stage, status: 'warning', message });
+      this.#send(this.#warningEvent, { step: this.#stage, status: 'warning', message });
     const counts = {
       created,
       updated,

@@ -25,6 +25,8 @@ describe('what the stand-in knows of NetBox', () => {
     assert.deepEqual(
       Object.keys(netboxFields)
         .filter((path) => !/\/(endpoints|tenants|regions|settings|services|journal-entries)\//.test(path))
+        // Hardware discovery writes these outside the sync's plan.
+        .filter((path) => !path.endsWith('/sync-state/interfaces/'))
         .sort(),
       Object.values(kindFacts)
         .map(({ path }) => path)

@@ -1,0 +1,62 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { createContext, Script } from 'node:vm';
+
+/** Timeout of one attempt; a name may use half of it as CPU time. After a few slow names the rest get less, so that a bad pattern cannot stall the server. */
+const firstBudgetMs = 200;
+const laterBudgetMs = 20;
+const slowNamesAtFirstBudget = 3;
+
+const script = new Script('run()');
+
+/**
+ * Compiles a pattern in Python's syntax, which the plugin uses.
+ *
+ * @throws SyntaxError for an invalid pattern, and for verbose mode, atomic groups and possessive quantifiers
+ */
+export function compilePythonPattern(pattern: string): RegExp {
+  const [prefix = '', flags = ''] = /^\(\?([aimsu]+)\)/.exec(pattern) ?? [];
+  const source = pattern.slice(prefix.length).replace(
+    // Other escapes and character classes are matched so that their content is left alone.
+    /\\.|\[\^?\]?(?:\\.|[^\\\]])*\]|\(\?P<|\(\?P=(\w+)\)|\(\?#[^)]*\)|\{,(\d+)\}/g,
+    (token, group: string | undefined, most: string | undefined) => {
+      if (group !== undefined) return `\\k<${group}>`;
+      if (most !== undefined) return `{0,${most}}`;
+      if (token.startsWith('(?#')) return '';
+      return (
+        { '\\A': '^', '\\Z': '$', '\\z': '$', '(?P<': '(?<' }[token] ?? token.replace(/^(\[\^?)\]/, '$1\\]')
+      );
+    },
+  );
+  return new RegExp(source, [...new Set(flags.replace(/[au]/g, ''))].join(''));
+}
+
+/** Tests each name against a pattern that may backtrack without end. `null` stands for a name that took too long. */
+export async function testNames(pattern: RegExp, names: readonly string[]): Promise<(boolean | null)[]> {
+  const results: (boolean | null)[] = [];
+  // Only a script with a timeout can interrupt a running match.
+  const context = createContext({
+    run: (): void => {
+      while (results.length < names.length) results.push(pattern.test(names[results.length] ?? ''));
+    },
+  });
+  let spentMs = 0;
+  for (let slow = 0; results.length < names.length; ) {
+    const before = results.length;
+    const budgetMs = slow < slowNamesAtFirstBudget ? firstBudgetMs : laterBudgetMs;
+    const started = process.cpuUsage();
+    try {
+      script.runInContext(context, { timeout: budgetMs });
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+      // The timeout is wall time. A name counts as slow by the CPU time that it alone used, so a busy machine changes no result.
+      spentMs = results.length === before ? spentMs + process.cpuUsage(started).user / 1000 : 0;
+      if (spentMs >= budgetMs / 2) {
+        results.push(null);
+        slow += 1;
+        spentMs = 0;
+      }
+      await nextTurn();
+    }
+  }
+  return results;
+}

@@ -1,0 +1,116 @@
+import * as z from 'zod';
+import { plainText } from '../../base/text.ts';
+import type { OverwriteFlags } from '../../contract/netboxConfig.ts';
+import { parseDescriptionMetadata } from '../../netbox/descriptionMetadata.ts';
+import { fieldOf, memoryOf, type PresentObject, type PresentObjects } from '../../netbox/present.ts';
+import type { NetBoxSettings } from '../../netbox/settings.ts';
+import type { FleetSource } from '../../netbox/source.ts';
+import type { WantedObjects } from '../../netbox/wanted.ts';
+import { ifAvailable, listRowsByIds } from './listRows.ts';
+import type { NetBoxClient } from './netboxClient.ts';
+import { assignTenants, type WantedGuest } from './tenantRules.ts';
+
+export interface PluginRuleOptions {
+  readonly client: NetBoxClient;
+  readonly source: FleetSource;
+  readonly settings: NetBoxSettings;
+  /** What has been read of NetBox, including the clusters' devices and VMs. */
+  readonly present: PresentObjects;
+  /** True when the plugin's request turns on description metadata, whatever its settings show. */
+  readonly parsesMetadata: boolean;
+}
+
+/** Fields that description metadata can set, with the route of their objects and the overwrite flag that guards them. */
+const metadataFields: ReadonlyMap<string, { readonly path: string; readonly flag?: keyof OverwriteFlags }> =
+  new Map([
+    ['tenant', { path: '/tenancy/tenants/' }],
+    ['role', { path: '/dcim/device-roles/', flag: 'vm_role' }],
+    ['platform', { path: '/dcim/platforms/', flag: 'vm_platform' }],
+    ['virtual_machine_type', { path: '/virtualization/virtual-machine-types/', flag: 'vm_type' }],
+  ]);
+
+/** The plugin embeds these as well. They always follow the node that runs the guest. */
+const placementFields: readonly string[] = ['cluster', 'device', 'site'];
+
+/** Amends the wanted VMs by the plugin's tenant rules and description metadata, and reports its unsupported settings. */
+export async function applyPluginRules(wanted: WantedObjects, options: PluginRuleOptions): Promise<void> {
+  const { client, source, settings, present } = options;
+  const endpoints = [...(settings.endpoints?.values() ?? [])];
+  for (const text of new Set(endpoints.flatMap(({ features }) => features?.unsupported ?? [])))
+    wanted.remark(null, 'Plugin setting', text);
+  const synced = new Map<string, PresentObject>();
+  for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => present.all(kind)))
+    synced.set(`${object.kind}:${memoryOf(object)?.id}`, object);
+  const idIn = (key: string, field: string): number | null => {
+    const object = synced.get(key);
+    const id = object === undefined ? null : fieldOf(object, field);
+    return typeof id === 'number' ? id : null;
+  };
+  for (const { key } of source.records.clusters) {
+    const features = settings.endpoints?.get(key)?.features;
+    const guests = source.records.guests.flatMap((guest): WantedGuest[] => {
+      const vm = guest.cluster === key ? wanted.get(`vm:${key}/${guest.vmid}`) : undefined;
+      return vm === undefined ? [] : [{ guest, vm }];
+    });
+    if (features !== undefined)
+      await assignTenants(
+        guests.filter(({ vm }) => idIn(vm.key, 'tenant') === null),
+        { client, wanted, features, clusterTenant: idIn(`cluster:${key}`, 'tenant') },
+      );
+    if (options.parsesMetadata || features?.parsesMetadata === true)
+      await applyMetadata(guests, wanted, options, idIn);
+  }
+}
+
+async function applyMetadata(
+  guests: readonly WantedGuest[],
+  wanted: WantedObjects,
+  { client, source, settings }: PluginRuleOptions,
+  idIn: (key: string, field: string) => number | null,
+): Promise<void> {
+  const blocks = guests.map(({ guest, vm }) => {
+    const parts = source.guests.get(guest.id);
+    return {
+      guest,
+      vm,
+      ...parseDescriptionMetadata(parts === undefined || 'unread' in parts ? null : parts.notes),
+    };
+  });
+  // An ID that NetBox does not have would make it refuse the whole VM.
+  const existing = new Set<string>();
+  for (const [field, { path }] of metadataFields) {
+    const ids = [...new Set(blocks.flatMap((block) => block.ids.get(field) ?? []))];
+    const rows = await ifAvailable(listRowsByIds(client, path, z.object({ id: z.number() }), 'id', ids));
+    for (const { id } of rows ?? []) existing.add(`${field}:${id}`);
+  }
+  for (const { guest, vm, ids, errors } of blocks) {
+    const overwrite = {
+      ...settings.overwrite,
+      ...settings.endpoints?.get(guest.cluster)?.choices?.overwrite,
+    };
+    const invalid = [...errors];
+    for (const [field, id] of ids) {
+      const target = metadataFields.get(field);
+      if (placementFields.includes(field)) {
+        const actual = idIn(`device:${guest.cluster}/${guest.node}`, field === 'device' ? 'id' : field);
+        if (actual !== null && actual !== id)
+          wanted.remark(
+            guest.cluster,
+            vm.label,
+            `"${field}" in its netbox-metadata block is ignored, because it follows the guest's node`,
+          );
+      } else if (target === undefined) invalid.push(`"${field.slice(0, 40)}" is not a supported key`);
+      else if (!existing.has(`${field}:${id}`)) invalid.push(`NetBox shows no ${field} with the ID ${id}`);
+      else {
+        const upkeep = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
+        wanted.amend(vm.key, { [field]: { value: id, upkeep, isFact: true } });
+      }
+    }
+    if (invalid.length > 0)
+      wanted.problem(
+        guest.cluster,
+        vm.label,
+        `the netbox-metadata block in its notes is invalid: ${plainText(invalid.join('; '), 300)}. Correct the notes in Proxmox`,
+      );
+  }
+}

@@ -1,0 +1,98 @@
+import * as z from 'zod';
+import { plainText } from '../../base/text.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { PluginFeatures } from '../../netbox/pluginFeatures.ts';
+import { slugOf } from '../../netbox/slug.ts';
+import { type WantedObject, type WantedObjects, whereEmpty } from '../../netbox/wanted.ts';
+import { ifAvailable, listRows } from './listRows.ts';
+import { compilePythonPattern, testNames } from './namePatterns.ts';
+import type { NetBoxClient } from './netboxClient.ts';
+import { queryChunks } from './queryChunks.ts';
+
+/** A guest with the virtual machine that is wanted for it. */
+export interface WantedGuest {
+  readonly guest: Guest;
+  readonly vm: WantedObject;
+}
+
+export interface TenantRuleOptions {
+  readonly client: NetBoxClient;
+  readonly wanted: WantedObjects;
+  readonly features: PluginFeatures;
+  /** ID of the tenant of the guests' cluster in NetBox. */
+  readonly clusterTenant: number | null;
+}
+
+const customerTag = 'cloud-customer';
+const tenantTagPrefix = 'tenant-';
+const tenantSchema = z.object({ id: z.number(), slug: z.string() });
+
+/**
+ * Fills the empty tenant of one cluster's VMs in the plugin's order: the first matching name pattern, then the tags, then the
+ * cluster's tenant. A VM whose rule cannot be decided or followed gets no tenant from a later one, since a tenant is never corrected.
+ */
+export async function assignTenants(
+  guests: readonly WantedGuest[],
+  options: TenantRuleOptions,
+): Promise<void> {
+  const { client, wanted, features, clusterTenant } = options;
+  const slugs = new Map<WantedObject, string>();
+  const report = ({ cluster, label }: WantedObject, why: string): void =>
+    wanted.problem(cluster, label, `no tenant was assigned by rule: ${why}`);
+  let open = guests;
+  for (const { pattern, tenantSlug } of open.length === 0 ? [] : features.tenantRules) {
+    const shown = `"${plainText(pattern, 80)}"`;
+    const compiled = compiledOrNull(pattern);
+    if (compiled === null) {
+      const text = `the pattern ${shown} is invalid or uses unsupported syntax, and was skipped. Correct it in the plugin's settings`;
+      wanted.problem(guests[0]?.guest.cluster ?? null, 'Tenant rules', text);
+      continue;
+    }
+    const results = await testNames(
+      compiled,
+      open.map(({ vm }) => vm.label),
+    );
+    for (const [index, { vm }] of open.entries()) {
+      if (results[index] === true) slugs.set(vm, tenantSlug);
+      if (results[index] === null)
+        report(vm, `the pattern ${shown} takes too long for this name. Simplify it`);
+    }
+    open = open.filter((_guest, index) => results[index] === false);
+  }
+  for (const { guest, vm } of open) {
+    const [slug, other] = features.assignsTenantByTag ? taggedTenants(guest) : [];
+    if (other !== undefined) report(vm, `the guest has several ${tenantTagPrefix} tags. Keep one`);
+    else if (slug !== undefined) slugs.set(vm, slug);
+    else if (features.assignsTenantOfCluster && clusterTenant !== null)
+      wanted.amend(vm.key, { tenant: whereEmpty(clusterTenant) });
+  }
+  const lists = await ifAvailable(
+    Promise.all(
+      queryChunks('slug', [...new Set(slugs.values())]).map((query) =>
+        listRows(client, '/tenancy/tenants/', tenantSchema, query),
+      ),
+    ),
+  );
+  const ids = new Map(lists?.flat().map(({ slug, id }) => [slug, id]));
+  for (const [vm, slug] of slugs) {
+    const id = ids.get(slug);
+    if (id !== undefined) wanted.amend(vm.key, { tenant: whereEmpty(id) });
+    else if (lists === null) report(vm, 'the NetBox token may not view tenants. Give it that permission');
+    else report(vm, `NetBox has no tenant with the slug "${plainText(slug, 100)}". Create it`);
+  }
+}
+
+function compiledOrNull(pattern: string): RegExp | null {
+  try {
+    return compilePythonPattern(pattern);
+  } catch {
+    return null;
+  }
+}
+
+function taggedTenants({ tags }: Guest): string[] {
+  const slugs = tags.map(slugOf);
+  return slugs.includes(customerTag)
+    ? slugs.flatMap((slug) => (slug.startsWith(tenantTagPrefix) ? slug.slice(tenantTagPrefix.length) : []))
+    : [];
+}

@@ -1,0 +1,103 @@
+import { isNetBoxFailure } from '../../netbox/listRows.ts';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import type { StageResult } from '../../serve/stream/stageStream.ts';
+import { type NodeRecord, readCredential, readNodeRecords } from './nodeRecords.ts';
+import { readHardware } from './readHardware.ts';
+import { SshFailure, withSshSession } from './sshSession.ts';
+import { HardwareWriter } from './writeHardware.ts';
+
+export interface DiscoveryOptions {
+  readonly client: NetBoxClient;
+  /** NetBox's ID of the Proxmox endpoint whose nodes are discovered. */
+  readonly endpointId: number;
+  readonly writesMacs: boolean;
+  /** For NetBox's change log. */
+  readonly message: string;
+  readonly signal: AbortSignal;
+}
+
+const nodeDeadlineMs = 60_000;
+const nodesAtOnce = 4;
+
+/**
+ * Reads the hardware of an endpoint's nodes over SSH and writes it to NetBox. Only nodes that have an SSH credential in the plugin
+ * are contacted. Every failure becomes a warning and affects only its node.
+ */
+export async function discoverHardware(options: DiscoveryOptions): Promise<StageResult> {
+  const result = {
+    created: 0,
+    updated: 0,
+    deleted: 0,
+    failed: [],
+    hasFailed: false,
+    warnings: [] as string[],
+  };
+  const { warnings } = result;
+  try {
+    const { nodes, skipped } = await readNodeRecords(options.client, options.endpointId);
+    if (skipped.length > 0)
+      warnings.push(
+        `Hardware discovery skipped ${skipped.join(', ')}. A node needs a device and an SSH credential in NetBox.`,
+      );
+    const queue = [...nodes];
+    const work = async (): Promise<void> => {
+      for (let node = queue.shift(); node !== undefined; node = queue.shift()) {
+        const writer = new HardwareWriter(options.client, options.message);
+        const errors = await discoverNode(node, writer, options);
+        for (const error of errors) warnings.push(`Hardware discovery of ${node.name}: ${error}.`);
+        for (const value of writer.kept)
+          warnings.push(
+            `Hardware discovery of ${node.name} kept ${value}. Clear it in NetBox to take the discovered one.`,
+          );
+        result.created += writer.created;
+        result.updated += writer.updated;
+      }
+    };
+    await Promise.all(Array.from({ length: nodesAtOnce }, work));
+  } catch (error) {
+    if (!isNetBoxFailure(error)) throw error;
+    warnings.push(
+      `Hardware discovery cannot read the nodes and their SSH credentials from NetBox: ${error.message}`,
+    );
+  }
+  return result;
+}
+
+/** Returns what failed. */
+async function discoverNode(
+  node: NodeRecord,
+  writer: HardwareWriter,
+  options: DiscoveryOptions,
+): Promise<readonly string[]> {
+  const { host } = node;
+  if (host === null) return ['the device has no primary IP address'];
+  try {
+    const credential = await readCredential(options.client, node);
+    if (credential === null)
+      return [
+        'the plugin does not return its SSH credential. It refuses a node whose ID is also the device ID of another node',
+      ];
+    const {
+      username,
+      port,
+      password,
+      private_key: privateKey,
+      known_host_fingerprint: fingerprint,
+    } = credential;
+    const facts = await withSshSession(
+      { host, port, username, fingerprint, privateKey, password },
+      AbortSignal.any([options.signal, AbortSignal.timeout(nodeDeadlineMs)]),
+      (run) =>
+        readHardware(run, {
+          usesSudo: credential.sudo_required,
+          nicNames: node.interfaces.map(({ name }) => name),
+        }),
+    );
+    await writer.write(node, facts, options.writesMacs);
+    return facts.errors;
+  } catch (error) {
+    if (error instanceof SshFailure) return [`SSH to ${host} failed: ${error.message}`];
+    if (isNetBoxFailure(error)) return [`a request to NetBox failed: ${error.message.replace(/\.$/, '')}`];
+    throw error;
+  }
+}

@@ -1,0 +1,96 @@
+import { redactText } from '../../../base/redact.ts';
+import { plainText } from '../../../base/text.ts';
+import type { RunCommand } from './sshSession.ts';
+
+/** A physical network interface. `null`: not reported. */
+export interface NicFacts {
+  readonly name: string;
+  readonly mac: string;
+  /** `null` when ethtool could not be run. */
+  readonly link: {
+    /** Whole Gbit/s, rounded down. */
+    readonly speedGbps: number | null;
+    readonly duplex: string | null;
+    readonly isUp: boolean | null;
+  } | null;
+}
+
+/** What a node reports of its hardware. `null`: not reported. */
+export interface HardwareFacts {
+  readonly serial: string | null;
+  readonly manufacturer: string | null;
+  readonly product: string | null;
+  readonly nics: readonly NicFacts[];
+  /** One sentence for each command that failed. */
+  readonly errors: readonly string[];
+}
+
+/** What firmware reports in fields that the vendor left empty. */
+const placeholder =
+  /^(not specified|not applicable|none|n\/a|default string|to be filled by o\.e\.m\.|system (serial number|manufacturer|product name)|chassis serial number|0+|0123456789)$/i;
+
+/** Interface names become part of a command line, so only these characters are accepted. */
+const linkLine = /^\d+: ([A-Za-z0-9][\w.-]{0,14}): .*\blink\/ether ((?:[\da-f]{2}:){5}[\da-f]{2})/;
+
+/**
+ * Reads a node's hardware with `dmidecode -t 1`, `dmidecode -t 3`, `ip -o link show` and `ethtool NAME`, which all only read.
+ *
+ * @param nicNames the interfaces to look at
+ */
+export async function readHardware(
+  run: RunCommand,
+  { usesSudo, nicNames }: { readonly usesSudo: boolean; readonly nicNames: readonly string[] },
+): Promise<HardwareFacts> {
+  const errors = new Map<string, string>();
+  // The plugin's forced command accepts only the plain form. Other accounts need sudo, or lack /usr/sbin in their path.
+  const output = async (command: string, prefix: string): Promise<string | null> => {
+    const plain = await run(command);
+    const result = plain.isSuccess ? plain : await run(`${prefix}${command}`);
+    if (result.isSuccess) return result.stdout;
+    const reason = plainText(redactText(result.stderr.trim() || plain.stderr.trim()), 150);
+    errors.set(command.split(' ', 1)[0] ?? '', `"${command}" failed${reason === '' ? '' : `: ${reason}`}`);
+    return null;
+  };
+  const asRoot = usesSudo ? 'sudo -n ' : '/usr/sbin/';
+  const system = await output('dmidecode -t 1', asRoot);
+  const chassis = await output('dmidecode -t 3', asRoot);
+  const nics: NicFacts[] = [];
+  for (const line of ((await output('ip -o link show', '/usr/sbin/')) ?? '').split('\n')) {
+    const [, name, current] = linkLine.exec(line.slice(0, 1_000)) ?? [];
+    if (
+      name === undefined ||
+      current === undefined ||
+      !nicNames.includes(name) ||
+      nics.some((nic) => nic.name === name)
+    )
+      continue;
+    // A member of a bond carries the bond's address and reports its own as `permaddr`.
+    const mac = /\bpermaddr ((?:[\da-f]{2}:){5}[\da-f]{2})/.exec(line)?.[1] ?? current;
+    const settings = await output(`ethtool ${name}`, '/usr/sbin/');
+    nics.push({ name, mac: mac.toUpperCase(), link: settings === null ? null : linkOf(settings) });
+  }
+  return {
+    serial: fieldIn(chassis, 'Serial Number') ?? fieldIn(system, 'Serial Number'),
+    manufacturer: fieldIn(system, 'Manufacturer'),
+    product: fieldIn(system, 'Product Name'),
+    nics,
+    errors: [...errors.values()],
+  };
+}
+
+function linkOf(ethtool: string): NicFacts['link'] {
+  const megabits = /^(\d{1,7})Mb\/s$/.exec(fieldIn(ethtool, 'Speed') ?? '')?.[1];
+  const detected = fieldIn(ethtool, 'Link detected');
+  return {
+    speedGbps: megabits === undefined ? null : Math.floor(Number(megabits) / 1000),
+    duplex: /^(full|half)$/.exec(fieldIn(ethtool, 'Duplex')?.toLowerCase() ?? '')?.[0] ?? null,
+    isUp: detected === null ? null : detected.startsWith('yes'),
+  };
+}
+
+/** Returns the value of the first `Name: value` line. */
+function fieldIn(output: string | null, name: string): string | null {
+  const line = output?.split('\n').find((one) => one.trimStart().startsWith(`${name}:`));
+  const value = plainText(line?.slice(line.indexOf(':') + 1).trim() ?? '', 250);
+  return value === '' || placeholder.test(value) ? null : value;
+}

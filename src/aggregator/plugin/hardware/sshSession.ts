@@ -1,0 +1,149 @@
+import { createHash } from 'node:crypto';
+import type { Client, ServerHostKeyAlgorithm } from 'ssh2';
+
+/** Where and how to log in. */
+export interface SshTarget {
+  readonly host: string;
+  readonly port: number;
+  readonly username: string;
+  /** The host key that the server must present, as `SHA256:…`. */
+  readonly fingerprint: string;
+  readonly privateKey: string | null;
+  readonly password: string | null;
+}
+
+export interface CommandResult {
+  readonly isSuccess: boolean;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export type RunCommand = (command: string) => Promise<CommandResult>;
+
+/** A failed SSH session. The message says why and contains no secret. */
+export class SshFailure extends Error {
+  readonly code: 'hostKey' | 'login' | 'connection' | 'output';
+
+  constructor(code: SshFailure['code'], message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+const connectTimeoutMs = 10_000;
+const maxOutputBytes = 1024 * 1024;
+
+/** A server has one host key per family and presents only the negotiated one, so each family is tried for the pinned key. */
+const hostKeyFamilies: readonly ServerHostKeyAlgorithm[][] = [
+  ['ssh-ed25519'],
+  ['ecdsa-sha2-nistp256', 'ecdsa-sha2-nistp384', 'ecdsa-sha2-nistp521'],
+  ['rsa-sha2-512', 'rsa-sha2-256'],
+];
+
+/**
+ * Logs in, runs `work` and closes the connection. Credentials are sent only after the server has presented the pinned host key.
+ *
+ * @param signal ends the session; it must carry a deadline
+ * @throws SshFailure
+ */
+export async function withSshSession<T>(
+  target: SshTarget,
+  signal: AbortSignal,
+  work: (run: RunCommand) => Promise<T>,
+): Promise<T> {
+  const presented: string[] = [];
+  for (const algorithms of hostKeyFamilies) {
+    // Loaded on demand: most aggregators never open an SSH connection.
+    const client = new (await import('ssh2')).default.Client();
+    let onAbort = (): void => undefined;
+    const ended = new Promise<never>((_resolve, reject) => {
+      onAbort = () => reject(new SshFailure('connection', 'the host did not answer in time'));
+      client.on('error', (error) => reject(toFailure(error)));
+      client.on('close', () => reject(new SshFailure('connection', 'the host closed the connection')));
+    });
+    signal.addEventListener('abort', onAbort);
+    try {
+      if (signal.aborted) onAbort();
+      await Promise.race([ended, connect(client, target, algorithms, presented)]);
+      return await Promise.race([ended, work((command) => exec(client, command))]);
+    } catch (error) {
+      if (!(error instanceof SshFailure) || error.code !== 'hostKey') throw error;
+    } finally {
+      signal.removeEventListener('abort', onAbort);
+      client.destroy();
+    }
+  }
+  throw new SshFailure(
+    'hostKey',
+    `its host key (${presented[0] ?? 'none of a supported type'}) is not the pinned one. Verify the key on the node before you update the SSH credential`,
+  );
+}
+
+function connect(
+  client: Client,
+  target: SshTarget,
+  serverHostKey: ServerHostKeyAlgorithm[],
+  presented: string[],
+): Promise<void> {
+  const { host, port, username, privateKey, password } = target;
+  const pinned = target.fingerprint
+    .trim()
+    .replace(/^sha256:/i, '')
+    .replace(/=+$/, '');
+  return new Promise((resolve, reject) => {
+    client.once('ready', resolve);
+    try {
+      client.connect({
+        host,
+        port,
+        username,
+        ...(privateKey === null ? {} : { privateKey }),
+        ...(password === null ? {} : { password }),
+        readyTimeout: connectTimeoutMs,
+        algorithms: { serverHostKey },
+        hostVerifier: (key: Buffer): boolean => {
+          const digest = createHash('sha256').update(key).digest('base64').replace(/=+$/, '');
+          presented.push(`SHA256:${digest}`);
+          return digest === pinned;
+        },
+      });
+    } catch {
+      reject(new SshFailure('login', 'the private key cannot be read. Store one without a passphrase'));
+    }
+  });
+}
+
+function toFailure({ message, level }: Error & { readonly level?: string }): SshFailure {
+  if (/host denied|no matching host key/i.test(message)) return new SshFailure('hostKey', message);
+  if (level === 'client-authentication')
+    return new SshFailure(
+      'login',
+      'the login was refused. Check the user and the key or password of the SSH credential',
+    );
+  return new SshFailure('connection', `${message}. Check the address, the port and the firewall`);
+}
+
+function exec(client: Client, command: string): Promise<CommandResult> {
+  return new Promise((resolve, reject) => {
+    client.exec(command, (error, channel) => {
+      if (error !== undefined)
+        return reject(new SshFailure('connection', `the host refused to run a command: ${error.message}`));
+      const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
+      let bytes = 0;
+      const collect = (chunks: Buffer[]) => (chunk: Buffer) => {
+        bytes += chunk.length;
+        if (bytes <= maxOutputBytes) chunks.push(chunk);
+        else reject(new SshFailure('output', `"${command}" printed more than 1 MiB`));
+      };
+      channel.on('data', collect(output.stdout));
+      channel.stderr.on('data', collect(output.stderr));
+      channel.on('close', (code: unknown) =>
+        resolve({
+          isSuccess: code === 0,
+          stdout: Buffer.concat(output.stdout).toString(),
+          stderr: Buffer.concat(output.stderr).toString(),
+        }),
+      );
+    });
+  });
+}

@@ -1,0 +1,96 @@
+import * as z from 'zod';
+import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { hardwarePaths, type NodeRecord } from './nodeRecords.ts';
+import type { HardwareFacts } from './readHardware.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Longest serial number of a NetBox device. */
+const maxSerialLength = 50;
+
+/** Writes one node's discovered hardware to NetBox, only where it differs, and counts the writes. */
+export class HardwareWriter {
+  created = 0;
+  updated = 0;
+  /** Values that a user entered and that differ from the discovered ones. */
+  readonly kept: string[] = [];
+  readonly #client: NetBoxClient;
+  readonly #message: string;
+
+  /** @param message for NetBox's change log */
+  constructor(client: NetBoxClient, message: string) {
+    this.#client = client;
+    this.#message = message;
+  }
+
+  /** What the node did not report stays as it is. */
+  async write(
+    { device, state, interfaces }: NodeRecord,
+    facts: HardwareFacts,
+    writesMacs: boolean,
+  ): Promise<void> {
+    const { serial, manufacturer, product } = facts;
+    if (serial !== null && serial.length <= maxSerialLength && device.serial !== serial) {
+      // The sync state has the serial number of the last discovery, which tells ours from a user's.
+      if (device.serial === null || device.serial === state?.hardware_chassis_serial)
+        await this.#send('PATCH', hardwarePaths.device, { id: device.id, serial });
+      else this.kept.push(`the serial number ${device.serial} (discovered: ${serial})`);
+    }
+    const chassis = {
+      hardware_chassis_serial: serial,
+      hardware_chassis_manufacturer: manufacturer,
+      hardware_chassis_product: product,
+    };
+    const reported = Object.fromEntries(Object.entries(chassis).filter(([, value]) => value !== null));
+    await this.#upsert(hardwarePaths.deviceState, state, { device: device.id }, reported);
+    for (const { name, mac, link } of facts.nics) {
+      const card = interfaces.find((one) => one.name === name);
+      if (card === undefined) continue;
+      if (link !== null)
+        await this.#upsert(
+          hardwarePaths.interfaceState,
+          card.state,
+          { interface: card.id },
+          {
+            nic_speed_gbps: link.speedGbps,
+            nic_duplex: link.duplex ?? '',
+            nic_link: link.isUp,
+          },
+        );
+      if (writesMacs) await this.#writeMac(card, mac);
+    }
+  }
+
+  async #writeMac(card: NodeRecord['interfaces'][number], mac: string): Promise<void> {
+    const primary = card.primary_mac_address?.mac_address.toUpperCase() ?? null;
+    if (primary !== null) {
+      if (primary !== mac) this.kept.push(`the MAC address ${primary} of ${card.name} (discovered: ${mac})`);
+      return;
+    }
+    const fields = { mac_address: mac, assigned_object_type: 'dcim.interface', assigned_object_id: card.id };
+    const id =
+      card.mac_addresses.find((one) => one.mac_address.toUpperCase() === mac)?.id ??
+      (await this.#send('POST', hardwarePaths.mac, fields));
+    if (id !== null)
+      await this.#send('PATCH', hardwarePaths.interface, { id: card.id, primary_mac_address: id });
+  }
+
+  async #upsert(
+    path: string,
+    row: (Fields & { readonly id: number }) | null,
+    owner: Fields,
+    values: Fields,
+  ): Promise<void> {
+    if (Object.entries(values).every(([name, value]) => (row?.[name] ?? '') === (value ?? ''))) return;
+    if (row === null) await this.#send('POST', path, { ...owner, ...values });
+    else await this.#send('PATCH', path, { id: row.id, ...values });
+  }
+
+  /** Returns the ID of the object. */
+  async #send(method: 'POST' | 'PATCH', path: string, fields: Fields): Promise<number | null> {
+    const reply = await this.#client.send(method, path, [{ ...fields, changelog_message: this.#message }]);
+    if (method === 'POST') this.created += 1;
+    else this.updated += 1;
+    return z.array(z.object({ id: z.number() })).safeParse(reply).data?.[0]?.id ?? null;
+  }
+}

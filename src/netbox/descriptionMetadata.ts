@@ -1,0 +1,33 @@
+import { splitNotes } from './notes.ts';
+import { isRecord } from './present.ts';
+
+/** The `netbox-metadata` block of a guest's notes. */
+export interface DescriptionMetadata {
+  /** NetBox IDs by field of the virtual machine. */
+  readonly ids: ReadonlyMap<string, number>;
+  /** What is wrong with the block. Entries that are valid still count. */
+  readonly errors: readonly string[];
+}
+
+/** Parses the last `netbox-metadata` block of a guest's notes: a JSON object whose values are NetBox IDs. */
+export function parseDescriptionMetadata(notes: string | null): DescriptionMetadata {
+  const { metadata, isUnclosed } = splitNotes(notes);
+  const ids = new Map<string, number>();
+  const errors = isUnclosed ? ['it is not closed by a line with three backticks'] : [];
+  if (metadata === null) return { ids, errors };
+  const block = parseJson(metadata);
+  if (!isRecord(block)) return { ids, errors: [...errors, 'it is not a JSON object'] };
+  for (const [key, value] of Object.entries(block)) {
+    if (typeof value === 'number' && Number.isSafeInteger(value) && value > 0) ids.set(key, value);
+    else errors.push(`"${key.slice(0, 40)}" is not a positive integer`);
+  }
+  return { ids, errors };
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}

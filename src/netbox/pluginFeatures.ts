@@ -1,0 +1,137 @@
+import { syncModes } from '../contract/plugin/stageRoutes.ts';
+import { isRecord } from './present.ts';
+
+type Row = Readonly<Record<string, unknown>>;
+
+/** Assigns a tenant to the VMs whose names match. `pattern` is a Python regular expression. */
+export interface TenantRule {
+  readonly pattern: string;
+  readonly tenantSlug: string;
+}
+
+/** The plugin's optional features, as they are set for one Proxmox endpoint. */
+export interface PluginFeatures {
+  /** In order of precedence; empty when the feature is off. */
+  readonly tenantRules: readonly TenantRule[];
+  readonly assignsTenantByTag: boolean;
+  readonly assignsTenantOfCluster: boolean;
+  readonly parsesMetadata: boolean;
+  readonly discoversHardware: boolean;
+  readonly discoversMacs: boolean;
+  /** One sentence for each setting that is set and has no effect here. */
+  readonly unsupported: readonly string[];
+}
+
+/** Settings that the aggregator does not follow: the value that matches its behavior, and that behavior. */
+const fixedSettings: Readonly<Record<string, readonly [value: unknown, behavior: string]>> = {
+  vm_interface_sync_strategy: ['guest_os_model', 'Interfaces keep their Proxmox names.'],
+  ignore_ipv6_link_local_addresses: [true, 'Link-local addresses are left out.'],
+  primary_ip_preference: ['ipv4', "Both primary addresses are set, and NetBox's PREFER_IPV4 chooses."],
+  ensure_netbox_objects: [true, 'Missing roles, types, tags and custom fields are created.'],
+  sync_mode_sdn: ['disabled', 'SDN is not synced.'],
+  sync_mode_sdn_bgp: ['disabled', 'SDN is not synced.'],
+  overwrite_device_custom_fields: [true, 'The sync state of devices is kept up to date.'],
+  overwrite_cluster_custom_fields: [true, 'The sync state of clusters is kept up to date.'],
+  overwrite_node_interface_custom_fields: [true, 'Hardware discovery updates the sync state of interfaces.'],
+  allow_private_ips: [true, "Use a firewall to limit the aggregator's connections."],
+  explicitly_blocked_ip_ranges: ['', "Use a firewall to limit the aggregator's connections."],
+  cloud_network_lock_enabled: [false, 'Cloud provisioning is not available.'],
+};
+
+/** Settings that tune proxbox-api, with their defaults. */
+const tuningDefaults: Row = {
+  proxbox_fetch_max_concurrency: 8,
+  proxmox_fetch_concurrency: 8,
+  proxmox_timeout: 5,
+  proxmox_max_retries: 0,
+  proxmox_retry_backoff: 0.5,
+  netbox_max_concurrent: 1,
+  netbox_write_concurrency: 8,
+  netbox_timeout: 120,
+  netbox_max_retries: 5,
+  netbox_retry_delay: 2,
+  netbox_get_cache_ttl: 60,
+  netbox_get_cache_max_entries: 4096,
+  netbox_get_cache_max_bytes: 52_428_800,
+  netbox_openapi_persist: true,
+  bulk_batch_size: 50,
+  bulk_batch_delay_ms: 500,
+  backup_batch_size: 5,
+  backup_batch_delay_ms: 200,
+  interface_batch_size: 5,
+  interface_batch_delay_ms: 100,
+  vm_sync_max_concurrency: 4,
+  custom_fields_request_delay: 0,
+  reconciliation_engine: 'python',
+  reconciliation_compare_strict: false,
+  backend_log_file_path: '/var/log/proxbox.log',
+  debug_cache: false,
+  expose_internal_errors: false,
+  ceph_task_timeout: 300,
+  ceph_task_poll_interval: 1,
+  ceph_run_lease_seconds: 360,
+};
+
+const modes = Object.keys(syncModes.shape);
+
+/** Fields of the plugin's settings that an endpoint can override. */
+export const endpointFeatureFields: readonly string[] = [
+  'enable_tenant_name_regex',
+  'tenant_name_regex_rules',
+  'enable_tenant_tag_assignment',
+  'enable_tenant_from_cluster',
+  ...modes,
+  ...Object.keys(fixedSettings).filter((name) => /^(sync_mode|overwrite)_/.test(name)),
+];
+
+/** Fields of the plugin's settings that {@link featuresOf} reads. */
+export const featureFields: readonly string[] = [
+  ...endpointFeatureFields,
+  'parse_description_metadata',
+  'hardware_discovery_enabled',
+  'hardware_discovery_sync_nic_macs',
+  ...Object.keys(fixedSettings),
+  ...Object.keys(tuningDefaults),
+];
+
+/** Returns the value that applies to an endpoint: its own where it has one, else that of the plugin's settings. */
+export function effectiveSetting(endpoint: Row, general: Row, name: string): unknown {
+  const own = endpoint[name];
+  const value = own === undefined || own === null || own === '' ? general[name] : own;
+  return isRecord(value) ? value.value : value;
+}
+
+/** Returns the features of an endpoint. Its own list of tenant rules replaces the general one, even when it is empty. */
+export function featuresOf(endpoint: Row, general: Row): PluginFeatures {
+  const setting = (name: string): unknown => effectiveSetting(endpoint, general, name);
+  const differs = (name: string, usual: unknown): boolean => {
+    const value = setting(name) ?? usual;
+    // NetBox sends decimals as text.
+    return (typeof usual === 'number' ? Number(value) : value) !== usual;
+  };
+  const rules = setting('enable_tenant_name_regex') === true ? setting('tenant_name_regex_rules') : null;
+  const tuned = Object.keys(tuningDefaults).filter((name) => differs(name, tuningDefaults[name]));
+  return {
+    tenantRules: (Array.isArray(rules) ? rules : [])
+      .filter(isRecord)
+      .flatMap(({ pattern, tenant_slug: tenantSlug }) =>
+        typeof pattern === 'string' && typeof tenantSlug === 'string' ? { pattern, tenantSlug } : [],
+      ),
+    assignsTenantByTag: setting('enable_tenant_tag_assignment') === true,
+    assignsTenantOfCluster: setting('enable_tenant_from_cluster') === true,
+    parsesMetadata: setting('parse_description_metadata') === true,
+    discoversHardware: setting('hardware_discovery_enabled') === true,
+    discoversMacs: setting('hardware_discovery_sync_nic_macs') === true,
+    unsupported: [
+      ...Object.entries(fixedSettings).flatMap(([name, [usual, behavior]]) =>
+        differs(name, usual) ? `${name} is not supported. ${behavior}` : [],
+      ),
+      ...modes
+        .filter((name) => setting(name) === 'bootstrap_only')
+        .map((name) => `${name} is bootstrap_only, which is not supported. These objects are always synced.`),
+      ...tuned.map(
+        (name) => `${name} is not supported. It tunes proxbox-api and has no effect on the aggregator.`,
+      ),
+    ],
+  };
+}

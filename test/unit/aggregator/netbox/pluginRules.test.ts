@@ -1,0 +1,130 @@
+import assert from 'node:assert/strict';
+import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
+import { settingsPath } from '../../../support/netbox/netboxFields.ts';
+import { update } from '../../../support/netbox/netboxFleet.ts';
+import type { Row } from '../../../support/netbox/netboxRow.ts';
+import { type NetBoxUnderTest, placesWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
+
+const vms = '/virtualization/virtual-machines/';
+const rule = (pattern: string, slug: string): Row => ({ pattern, tenant_slug: slug });
+const block = (json: string): string => `\`\`\`netbox-metadata\n${json}\n\`\`\``;
+
+for (const [place, start] of placesWithPlugin())
+  describe(`the plugin's tenant rules and description metadata in ${place}`, function () {
+    this.timeout(place.includes('real') ? 300_000 : 30_000);
+    let netbox: NetBoxUnderTest;
+    let endpoint: number;
+    let acme: number;
+    let other: number;
+
+    beforeEach(async () => {
+      netbox = await start();
+      if (netbox.standIn === null) await netbox.empty();
+      endpoint = await registerEndpoint(netbox);
+      acme = await netbox.put('/tenancy/tenants/', { name: 'acme', slug: 'acme' });
+      other = await netbox.put('/tenancy/tenants/', { name: 'other', slug: 'other' });
+    });
+    afterEach(() => netbox.stop());
+
+    const set = async (fields: Row): Promise<void> =>
+      netbox.change(settingsPath, Number((await netbox.all(settingsPath))[0]?.id), fields);
+    const column = async (field: string): Promise<unknown[]> =>
+      (await netbox.all(vms)).map((vm) => (vm[field] as Row | null)?.name ?? null);
+
+    it('fill empty tenants by the first matching pattern, then by tags, and a bad rule affects only its VMs', async () => {
+      const slow = `${'a'.repeat(60)}-x`;
+      const fleet = registeredFleet({
+        101: { name: 'Cust-acme-1' },
+        102: { name: 'cust-2' },
+        103: { name: slow },
+        104: { name: 'gone-1' },
+        105: { name: 'tagged', tags: ['cloud-customer', 'tenant-acme'] },
+        106: { name: 'cust-entered' },
+      });
+      await set({
+        enable_tenant_tag_assignment: true,
+        tenant_name_regex_rules: [
+          rule('(', 'acme'),
+          rule('(?i)\\Acust-(?P<n>acme)', 'acme'),
+          rule('^(a+)+$', 'acme'),
+          rule('^gone', 'gone'),
+          rule('-', 'other'),
+        ],
+      });
+      await update(netbox, fleet);
+      assert.deepEqual(await column('tenant'), [null, null, null, null, 'acme', null]);
+      await netbox.change(vms, Number((await netbox.named(vms, 'cust-entered')).id), { tenant: acme });
+      await set({ enable_tenant_name_regex: true });
+      const { plan } = await update(netbox, fleet);
+      assert.deepEqual(await column('tenant'), ['acme', 'other', null, null, 'acme', 'acme']);
+      assert.deepEqual(plan.problems.map(({ label }) => label).sort(), ['Tenant rules', slow, 'gone-1']);
+      assert.equal((await update(netbox, fleet)).sent.writes, 0);
+    });
+
+    it("take the endpoint's rules in place of the general ones, and the cluster's tenant last", async () => {
+      const fleet = registeredFleet({ 101: { name: 'web' }, 102: { name: 'db' } });
+      await set({ enable_tenant_name_regex: true, tenant_name_regex_rules: [rule('.', 'other')] });
+      await netbox.change('/plugins/proxbox/endpoints/proxmox/', endpoint, {
+        tenant_name_regex_rules: [rule('^web', 'acme')],
+      });
+      await update(netbox, fleet);
+      assert.deepEqual(await column('tenant'), ['acme', null]);
+      const clusters = '/virtualization/clusters/';
+      await netbox.change(clusters, Number((await netbox.named(clusters, 'prod')).id), { tenant: other });
+      await set({ enable_tenant_from_cluster: true });
+      await update(netbox, fleet);
+      assert.deepEqual(await column('tenant'), ['acme', 'other']);
+    });
+
+    it('apply metadata only when turned on, keep it out of descriptions, and name each bad block', async () => {
+      const role = await netbox.put('/dcim/device-roles/', { name: 'web', slug: 'web', vm_role: true });
+      const fleetWith = (tenant: number) =>
+        registeredFleet({
+          101: { name: 'good', parts: { notes: `${block(`{"tenant": ${tenant}, "role": ${role}}`)}\nShop` } },
+          102: { name: 'broken', parts: { notes: `Wiki\n${block('{"tenant": ')}` } },
+          103: {
+            name: 'partly',
+            parts: { notes: block(`{"tenant": ${tenant}, "role": 999999, "memory": 1, "site": true}`) },
+          },
+        });
+      assert.deepEqual((await update(netbox, fleetWith(acme))).plan.problems, []);
+      assert.deepEqual(await column('tenant'), [null, null, null]);
+      assert.deepEqual(
+        (await netbox.all(vms)).slice(0, 2).map(({ description, comments }) => [description, comments]),
+        [
+          ['Shop', ''],
+          ['Wiki', ''],
+        ],
+      );
+
+      await set({ parse_description_metadata: true });
+      const { plan, outcome } = await update(netbox, fleetWith(acme));
+      assert.deepEqual(
+        [plan.problems.map(({ label }) => label), outcome?.failed],
+        [['broken', 'partly'], []],
+      );
+      assert.deepEqual(
+        [await column('tenant'), await column('role')],
+        [
+          ['acme', null, 'acme'],
+          ['web', null, null],
+        ],
+      );
+
+      const entered = await netbox.put('/tenancy/tenants/', { name: 'entered', slug: 'entered' });
+      await netbox.change(vms, Number((await netbox.named(vms, 'partly')).id), { tenant: entered });
+      await update(netbox, fleetWith(other));
+      assert.deepEqual(await column('tenant'), ['other', null, 'entered']);
+      assert.equal((await update(netbox, fleetWith(other))).sent.writes, 0);
+    });
+
+    it('report unsupported settings only once they are changed', async () => {
+      const reported = async (): Promise<unknown[]> =>
+        (await update(netbox, registeredFleet({}), { isDryRun: true })).plan.remarks.map(
+          ({ text }) => text.split(' ', 1)[0],
+        );
+      assert.deepEqual(await reported(), []);
+      await set({ ignore_ipv6_link_local_addresses: false, bulk_batch_size: 10 });
+      assert.deepEqual(await reported(), ['ignore_ipv6_link_local_addresses', 'bulk_batch_size']);
+    });
+  });
