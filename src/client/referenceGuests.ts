@@ -1,7 +1,7 @@
 import type { Guest } from '../contract/model/guest.ts';
 import type { HaResource } from '../contract/model/placement.ts';
 import type { ClusterResource } from '../contract/wire/cluster.ts';
-import type { FleetStore } from './fleetStore.ts';
+import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { type ReferenceParts, rowsIn } from './referenceParts.ts';
 
 /**

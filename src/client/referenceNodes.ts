@@ -1,7 +1,7 @@
 import type { ClusterNode, Lrm } from '../contract/model/node.ts';
 import type { HaStatusItem } from '../contract/wire/ha.ts';
 import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
-import type { FleetStore } from './fleetStore.ts';
+import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { type ReferenceParts, rowsIn } from './referenceParts.ts';
 
 /** Words by which Proxmox marks the report of a master or LRM that cannot be trusted in time. */

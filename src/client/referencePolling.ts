@@ -6,8 +6,8 @@ import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import { routes } from '../contract/routes.ts';
 import { looksLikeHtml } from '../http/html.ts';
 import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
-import type { ServerCapabilities } from './connection.ts';
-import type { FleetStore } from './fleetStore.ts';
+import type { ServerCapabilities } from '../domain/store/fleetSource.ts';
+import type { FleetStore } from '../domain/store/fleetStore.ts';
 import type { HttpClient } from './httpClient.ts';
 import {
   type Answer,

@@ -3,7 +3,7 @@ import type { FleetError } from '../contract/model/fleetError.ts';
 import type { MemberListName } from '../contract/model/fleetLists.ts';
 import { rightShownMissing } from '../contract/model/missingRight.ts';
 import { fleetSchemaVersion } from '../contract/version.ts';
-import type { FleetStore } from './fleetStore.ts';
+import type { FleetStore } from '../domain/store/fleetStore.ts';
 import type { ReferenceAnswers } from './referenceAnswers.ts';
 import { toCluster } from './referenceCluster.ts';
 import type { LostEndpoint } from './referenceEndpoints.ts';

@@ -1,4 +1,4 @@
-import type { FleetModel } from './model/fleetModel.ts';
+import type { FleetModel } from '../domain/fleet/fleetModel.ts';
 
 /** Address of an object in Proxmox's own interface; `null` when the server reports no endpoint of its cluster. */
 export function proxmoxUrl(model: FleetModel, id: string): string | null {

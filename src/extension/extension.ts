@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
-import { everyCluster } from '../console/model/clusterNames.ts';
+import { everyCluster } from '../domain/fleet/clusterNames.ts';
 import { registerCommands } from './commands/registerCommands.ts';
 import { restoreGuestGrouping } from './commands/view/groupGuests.ts';
 import { modelConnections } from './connections/modelConnections.ts';

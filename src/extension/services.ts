@@ -3,7 +3,7 @@ import { systemClock } from '../base/clock.ts';
 import { Emitter } from '../base/event.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
-import { FleetModel } from '../console/model/fleetModel.ts';
+import { FleetModel } from '../domain/fleet/fleetModel.ts';
 import { createFleetTree } from '../console/tree/fleetTree.ts';
 import type { FleetTree } from '../console/tree/treeRow.ts';
 import { ConnectionRegistry } from './connections/connectionRegistry.ts';

@@ -5,7 +5,7 @@ import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
-import { FleetModel } from '../../src/console/model/fleetModel.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { summarizeQuorum } from '../../src/console/quorum/quorumSummary.ts';
 import { startSimulator } from '../../src/simulator/simulator.ts';
 import { incidents, readableStatus } from '../e2e/support/incidents.ts';

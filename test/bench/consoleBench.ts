@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
-import { everyCluster } from '../../src/console/model/clusterNames.ts';
-import { FleetModel } from '../../src/console/model/fleetModel.ts';
+import { everyCluster } from '../../src/domain/fleet/clusterNames.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { summarizeQuorum } from '../../src/console/quorum/quorumSummary.ts';
 import { searchFleet } from '../../src/console/search/search.ts';
 import { createFleetTree } from '../../src/console/tree/fleetTree.ts';

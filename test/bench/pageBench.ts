@@ -1,5 +1,5 @@
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { FleetModel } from '../../src/console/model/fleetModel.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import type { ToPage } from '../../src/contract/page.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {

@@ -5,9 +5,9 @@ import { nullLogger } from '../../src/base/logger.ts';
 import { createFleetConnection } from '../../src/client/fleetConnection.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { createIntentClient } from '../../src/client/intentClient.ts';
-import type { Alarm } from '../../src/console/alarms/alarm.ts';
-import { toSharedAlarm } from '../../src/console/alarms/sharedAcknowledgements.ts';
-import { FleetModel } from '../../src/console/model/fleetModel.ts';
+import type { Alarm } from '../../src/domain/alarms/alarm.ts';
+import { toSharedAlarm } from '../../src/domain/alarms/sharedAcknowledgements.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { type IntentService, type Person, people, startIntentService } from './intentHarness.ts';
 
 const waitMs = 30_000;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../src/base/clock.ts';
-import { SurvivalWatch } from '../../src/console/foresight/survivalWatch.ts';
-import { FleetModel } from '../../src/console/model/fleetModel.ts';
+import { SurvivalWatch } from '../../src/domain/prediction/survivalWatch.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { summarizeQuorum } from '../../src/console/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../src/console/tree/fleetTree.ts';
 import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';

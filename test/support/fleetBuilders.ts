@@ -1,8 +1,9 @@
 import type * as z from 'zod';
 import { Emitter } from '../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../src/base/lifecycle.ts';
-import type { ConnectionState, FleetConnection, ServerCapabilities } from '../../src/client/connection.ts';
-import { FleetStore } from '../../src/client/fleetStore.ts';
+import type { FleetConnection } from '../../src/client/connection.ts';
+import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';
+import { FleetStore } from '../../src/domain/store/fleetStore.ts';
 import type { EventsQuery } from '../../src/client/timelineClient.ts';
 import type {
   Cluster,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type HaStatusHeader, haStatusHeader } from '../../src/console/haStatus/haStatusHeader.ts';
 import { openHaStatusPage } from '../../src/console/haStatus/haStatusPage.ts';
 import type { HaRecordTableId } from '../../src/console/haStatus/haTableIds.ts';
-import type { FleetModel } from '../../src/console/model/fleetModel.ts';
+import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import type { ConsolePage } from '../../src/console/pages/consolePage.ts';
 import { PageChanges } from '../../src/console/pages/pageChanges.ts';
 import type { ToPage } from '../../src/contract/page.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { findDuplicates, markedCluster } from '../../src/aggregator/model/duplicates.ts';
-import { isSameCluster } from '../../src/console/notices/sameCluster.ts';
+import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
 import { createFleetTree } from '../../src/console/tree/fleetTree.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';

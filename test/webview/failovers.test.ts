@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { FleetModel } from '../../src/console/model/fleetModel.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,

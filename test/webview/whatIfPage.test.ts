@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { failureAnswer } from '../../src/console/foresight/failureAnswer.ts';
 import { foresightContent } from '../../src/console/foresight/foresightPage.ts';
 import { maintenanceAnswer } from '../../src/console/foresight/maintenanceAnswer.ts';
-import { stateView } from '../../src/console/states/states.ts';
+import { stateView } from '../../src/domain/states/states.ts';
 import { guest, pictureWith, rule, service } from '../unit/ha/pictureBuilders.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';

@@ -5,10 +5,10 @@ import type { MissingRight } from '../../contract/model/missingRight.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { isOnObject, missingRightWords } from '../../ha/findings/hiddenParts.ts';
-import type { ClusterEntry } from '../model/fleetModel.ts';
-import { explainFleetError } from '../text/errorText.ts';
-import { nameText } from '../tree/rowWords.ts';
-import { banner, connectionButton, refreshButton } from './bannerParts.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { banner, connectionButton, refreshButton } from '../../domain/alarms/bannerParts.ts';
 
 /** Addresses of a cluster that do not answer, or whose transport is not safe. */
 export function transportBanners(entry: ClusterEntry): Banner[] {

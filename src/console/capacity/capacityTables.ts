@@ -1,12 +1,12 @@
 import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { missingRightFor, missingRightWords, whyHidden } from '../../ha/findings/hiddenParts.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { freeText } from '../states/storageStates.ts';
+import { freeText } from '../../domain/states/storageStates.ts';
 import { ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
-import { nameText } from '../tree/rowWords.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { clusterCapacity, cpuText, ratioOf, roomText, type Share } from './clusterCapacity.ts';
 
 /** What clusters have left, the one with the least memory first. */

@@ -1,8 +1,8 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { missingRightFor } from '../../ha/findings/hiddenParts.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isNodeLost } from '../../domain/states/nodeStates.ts';
 
 /** Something that a cluster has so much of. */
 export interface Share {

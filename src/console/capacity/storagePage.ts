@@ -1,3 +1,4 @@
+import { serverOf } from '../serverOf.ts';
 import { formatBytes, formatPercent, plural } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
@@ -5,17 +6,17 @@ import type { StorageDetail } from '../../contract/model/storageDetail.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { routes } from '../../contract/routes.ts';
-import { alarmBanners } from '../alarms/alarmBanners.ts';
+import { alarmBanners } from '../banners/alarmBanners.ts';
 import { ofProxmox } from '../guest/guestDetailParts.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { ClusterEntry } from '../model/fleetModel.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { PageReading } from '../pages/pageReading.ts';
-import { notReportedState, stateView } from '../states/states.ts';
-import { explainFleetError } from '../text/errorText.ts';
-import { guestLabel, nameText, storageLabel } from '../tree/rowWords.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
+import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
 import { growthText } from './growth.ts';
 
 /** How often it is read while the page is seen; sooner while guests are still being read, milliseconds. */
@@ -104,7 +105,7 @@ class StoragePage extends BasePage implements ConsolePage {
     if (storage === undefined || entry === undefined) throw new Error('The cluster reports no such storage.');
     const query = { timeframe: this.#timeframe, ...(storage.node === null ? {} : { node: storage.node }) };
     const params = { cluster: entry.record.key, storage: storage.name };
-    return entry.connection.connection.read(routes.storageDetail, params, query);
+    return serverOf(entry.connection).read(routes.storageDetail, params, query);
   }
 
   #facts(detail: StorageDetail | null): Fact[] {

@@ -1,6 +1,6 @@
 import type { Finding, FindingCode, FindingSeverity } from '../../ha/findings/finding.ts';
-import { type Alarm, type AlarmKind, isStanding } from '../alarms/alarm.ts';
-import { steadyNews } from '../alarms/alarmText.ts';
+import { type Alarm, type AlarmKind, isStanding } from '../../domain/alarms/alarm.ts';
+import { steadyNews } from '../../domain/alarms/alarmText.ts';
 import type { Anchor, HaDocument } from './haDocument.ts';
 
 /** A place on one line, counted from 0. */

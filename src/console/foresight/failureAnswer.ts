@@ -5,7 +5,7 @@ import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
 import { sidOf } from '../../ha/foresight/guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/foresight/loadAfter.ts';
 import { whatIf } from '../../ha/foresight/whatIf.ts';
-import { stateView } from '../states/states.ts';
+import { stateView } from '../../domain/states/states.ts';
 import { fateCounts } from './fateCounts.ts';
 import type { ForesightAnswer, GuestFate, NodeColumn } from './foresightAnswer.ts';
 import {

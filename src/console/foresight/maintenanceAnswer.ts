@@ -4,8 +4,8 @@ import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/m
 import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
 import { maintenanceReadiness } from '../../ha/foresight/maintenance.ts';
-import { marginText } from '../states/quorumStates.ts';
-import { stateView } from '../states/states.ts';
+import { marginText } from '../../domain/states/quorumStates.ts';
+import { stateView } from '../../domain/states/states.ts';
 import { drainSentence } from './drainWords.ts';
 import { fateCounts } from './fateCounts.ts';
 import type { ForesightAnswer, GuestFate, NodeColumn } from './foresightAnswer.ts';

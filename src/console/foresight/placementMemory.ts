@@ -1,6 +1,6 @@
-import type { FleetModel, ModelChange } from '../model/fleetModel.ts';
-import { decidingFields } from './decidingRecords.ts';
-import { pictureNow } from './pictureOf.ts';
+import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { decidingFields } from '../../domain/prediction/decidingRecords.ts';
+import { pictureNow } from '../../domain/prediction/pictureOf.ts';
 import { placementPart } from './placementPart.ts';
 import type { PlacementPart } from './placementWords.ts';
 

@@ -9,7 +9,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
 import { explainPlacement } from '../../ha/foresight/explainPlacement.ts';
 import { schedulerWords } from '../haStatus/haCards.ts';
-import { notReportedState, stateView } from '../states/states.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { PlacementPart } from './placementWords.ts';
 
 /** Why an HA resource is where it is, in words. */

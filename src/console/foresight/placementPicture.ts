@@ -4,7 +4,7 @@ import type { FatedResource, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/foresight/loadAfter.ts';
-import { notReportedState, stateView } from '../states/states.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { GuestCell, GuestFate, NodeColumn } from './foresightAnswer.ts';
 
 /** Cells drawn per node, those first of which something becomes; the rest is counted. */

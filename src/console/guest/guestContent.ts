@@ -6,7 +6,7 @@ import type { ActionButton, Card } from '../../contract/panels.ts';
 import { placementBlock } from '../foresight/placementBlock.ts';
 import { buttons, ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/consolePage.ts';
-import { stateView } from '../states/states.ts';
+import { stateView } from '../../domain/states/states.ts';
 import type { GuestPageModel } from './guestModel.ts';
 
 /**

@@ -4,9 +4,9 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { notReportedState, stateView } from '../states/states.ts';
-import { explainFleetError } from '../text/errorText.ts';
-import { nameText } from '../tree/rowWords.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { ofProxmox } from './guestDetailParts.ts';
 
 /** Something that was read beside the rest of a guest, or why not. */

@@ -1,3 +1,4 @@
+import { serverOf } from '../serverOf.ts';
 import type * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import type { GuestBackups, GuestFacts } from '../../contract/model/guestFacts.ts';
@@ -7,7 +8,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import { consoleRefusal, consoleSubject } from '../consoles/consoleSubject.ts';
 import type { WriteDesk } from '../intent/writeDesk.ts';
-import type { ModelConnection } from '../model/fleetModel.ts';
+import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { menuWords } from '../operate/unfitVerbs.ts';
 import { guestButton, guestButtons, guestHaButtons } from '../operate/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -139,7 +140,7 @@ class GuestPage extends BasePage implements ConsolePage {
     const { address } = this.#view;
     const entry = this.#connection;
     if (address === null || entry === undefined) throw new Error('The connection of this guest is gone.');
-    return { ...address, connection: entry.connection };
+    return { ...address, connection: serverOf(entry) };
   }
 
   /** Reads what waits for the next start anew once a run moved on: it may just have been reverted. */

@@ -2,7 +2,7 @@ import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { stateView } from '../states/states.ts';
+import { stateView } from '../../domain/states/states.ts';
 import type { GuestTaskRow } from './guestModel.ts';
 
 /** Task types of Proxmox in words; others keep their own name. */

@@ -1,6 +1,6 @@
 import type { Cell } from '../../contract/panels.ts';
 import { whyHidden } from '../../ha/findings/hiddenParts.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** How many guests are on a node, as far as the token may see them. */
 export function guestCountCell(model: FleetModel, clusterId: string, node: string): Cell {

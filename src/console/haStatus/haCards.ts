@@ -1,21 +1,22 @@
 import { plural } from '../../base/format.ts';
 import type { Card, Fact } from '../../contract/panels.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
-import { newsText } from '../alarms/alarmText.ts';
+import { newsText } from '../../domain/alarms/alarmText.ts';
 import { clusterCapacity, cpuText, roomText } from '../capacity/clusterCapacity.ts';
-import { type Survival, unknownSurvivalBadge } from '../foresight/survival.ts';
+import { type Survival, unknownSurvivalBadge } from '../../domain/states/survival.ts';
 import { netboxFacts } from '../inventory/netboxFacts.ts';
-import type { ClusterContext } from '../model/clusterContext.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
-import type { MemberKind, Tally } from '../model/judgement.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { MemberKind, Tally } from '../../domain/model/judgement.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
-import { tlsState } from '../states/freshnessStates.ts';
-import { schedulerText } from '../states/haStackStates.ts';
-import { modeBadge, voteFigures } from '../states/quorumStates.ts';
-import { notReportedState, stateView } from '../states/states.ts';
-import { nameText, toneIcons } from '../tree/rowWords.ts';
+import { tlsState } from '../../domain/states/freshnessStates.ts';
+import { schedulerText } from '../../domain/states/haStackStates.ts';
+import { modeBadge, voteFigures } from '../../domain/states/quorumStates.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { toneIcons } from '../tree/rowWords.ts';
+import { nameText } from '../../domain/text/labels.ts';
 
 /** A card with a headline. */
 export interface ClusterCard extends Card {

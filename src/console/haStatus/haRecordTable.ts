@@ -1,8 +1,8 @@
 import { compareNatural } from '../../base/text.ts';
 import type { TableModel, TablePatch, TableRow } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { emptySentence, tableNotice } from './haTableNotices.ts';

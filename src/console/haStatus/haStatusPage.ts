@@ -1,8 +1,8 @@
 import type { PageBlock, PageInput, SectionBlock } from '../../contract/page.ts';
 import { FindingsTable } from '../findings/findingsTable.ts';
 import type { WriteDesk } from '../intent/writeDesk.ts';
-import { everyCluster, shownClusters } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel, ModelChange } from '../model/fleetModel.ts';
+import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { menuWords } from '../operate/unfitVerbs.ts';
 import { haStackButtons } from '../operate/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';

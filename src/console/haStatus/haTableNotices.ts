@@ -1,9 +1,9 @@
 import { plural } from '../../base/format.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
-import { sectionStateView } from '../states/freshnessStates.ts';
-import { explainFleetError } from '../text/errorText.ts';
-import { nameText } from '../tree/rowWords.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { sectionStateView } from '../../domain/states/freshnessStates.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { tableTitles } from './haTables.ts';
 

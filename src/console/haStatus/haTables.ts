@@ -1,9 +1,9 @@
 import type { Column, TableRow } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
-import type { MemberKind } from '../model/judgement.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { MemberKind } from '../../domain/model/judgement.ts';
 import { menuWords } from '../operate/unfitVerbs.ts';
-import { nameText } from '../tree/rowWords.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { cellsOf } from './haTableCells.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 

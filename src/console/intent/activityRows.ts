@@ -3,13 +3,14 @@ import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import { itemLabel, operateTitle, opWord } from '../operate/operateWords.ts';
-import { stateView } from '../states/states.ts';
-import { nameOf } from './actorName.ts';
+import { stateView } from '../../domain/states/states.ts';
+import { nameOf } from '../../domain/text/actorName.ts';
 import { itemStanding } from './itemStanding.ts';
 import { journalDeed, journalState, taskOfEntry } from './journalStates.ts';
 import { type ListRow, wordRow } from './listRow.ts';
 import { runState } from './runStates.ts';
-import { type TaskAddress, taskOfRequest, taskOfRun } from './taskLogText.ts';
+import { taskOfRequest, taskOfRun } from './taskLogText.ts';
+import { type TaskAddress } from '../../domain/model/taskAddress.ts';
 import type { DeskPicture } from './writeDesk.ts';
 
 /**

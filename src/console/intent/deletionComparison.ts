@@ -3,7 +3,7 @@ import type { DeletionComparison, DeletionRequest } from '../../contract/intent/
 import type { Block, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { explained, section, text } from '../pages/blocks.ts';
-import { notReportedState, stateView } from '../states/states.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { guestLabel } from './guestLabel.ts';
 
 /** Comparison with the live guest, as far as it got. */

@@ -1,7 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import { capitalized, plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import { nameOf } from './actorName.ts';
+import { nameOf } from '../../domain/text/actorName.ts';
 import type { Confirmation } from './applyConfirmation.ts';
 import { guestLabel } from './guestLabel.ts';
 import { toSnapshot, wordsOf } from './requestWords.ts';

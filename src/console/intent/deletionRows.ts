@@ -1,8 +1,8 @@
 import { formatAge, roughDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import { stateView } from '../states/states.ts';
-import { nameOf } from './actorName.ts';
+import { stateView } from '../../domain/states/states.ts';
+import { nameOf } from '../../domain/text/actorName.ts';
 import { allowanceOf, deletionState, needsMyDecision } from './deletionStates.ts';
 import { type ListRow, wordRow } from './listRow.ts';
 import { toSnapshot, wordsOf } from './requestWords.ts';

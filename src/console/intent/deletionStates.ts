@@ -1,8 +1,8 @@
 import { plainText } from '../../base/text.ts';
 import type { Allowance, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { notReportedState, stateView } from '../states/states.ts';
-import { nameOf } from './actorName.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { nameOf } from '../../domain/text/actorName.ts';
 import { guestLabel } from './guestLabel.ts';
 import { wordsOf } from './requestWords.ts';
 

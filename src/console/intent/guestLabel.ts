@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import { clusterNameByKey } from '../model/clusterNames.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** "prod/vm 105 db-01". */
 export function guestLabel(request: DeletionRequest): string {

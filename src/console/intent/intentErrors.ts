@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import { RefusedByServer } from '../../client/contractCalls.ts';
-import { errorSentence } from '../text/errorText.ts';
+import { errorSentence } from '../../domain/text/errorText.ts';
 
 /** A failure of the write side as one sentence for an operator: who, what, why and what next. */
 export function intentSentence(error: unknown, connectionName: string): string {

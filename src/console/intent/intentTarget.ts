@@ -1,4 +1,4 @@
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { IntentPort } from './intentPort.ts';
 import { NotDone } from './notDone.ts';
 import type { IntentFinding, ReadIntent } from './readIntent.ts';

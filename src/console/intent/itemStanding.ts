@@ -1,6 +1,6 @@
 import type { RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { lastKnownState } from '../states/states.ts';
+import { lastKnownState } from '../../domain/states/states.ts';
 import { deletionState } from './deletionStates.ts';
 import { runItemState } from './runStates.ts';
 import type { DeskPicture } from './writeDesk.ts';

@@ -3,10 +3,11 @@ import { plainText } from '../../base/text.ts';
 import { type AuditEntry, auditedChangeSchema } from '../../contract/intent/audit.ts';
 import { requestActions } from '../../contract/intent/deletionRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { notReportedState, stateView } from '../states/states.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { toSnapshot, wordsOf } from './requestWords.ts';
 import { outcomeState } from './runStates.ts';
-import { type TaskAddress, taskOfRequest } from './taskLogText.ts';
+import { taskOfRequest } from './taskLogText.ts';
+import { type TaskAddress } from '../../domain/model/taskAddress.ts';
 
 const requestDetails = z.object({
   action: z.enum(requestActions),

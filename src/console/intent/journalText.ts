@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
-import { nameOf } from './actorName.ts';
+import { nameOf } from '../../domain/text/actorName.ts';
 import { journalDeed, journalState } from './journalStates.ts';
 
 /** What a journal document shows. */

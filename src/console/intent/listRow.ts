@@ -1,5 +1,5 @@
 import type { StateView } from '../../contract/stateView.ts';
-import type { TaskAddress } from './taskLogText.ts';
+import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 
 /** A row of a view of its own, finished words only. */
 export interface ListRow {

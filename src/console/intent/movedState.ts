@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** What the console sees of the guests of a plan, by VMID; `null` for a guest that is not there. */
 export type SeenGuests = ReadonlyMap<number, SeenGuest | null>;

@@ -1,7 +1,7 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import type { ClusterEntry } from '../model/fleetModel.ts';
+import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 
 /** What the first guest of a new document is filled with, so that its first plan can go. */
 export interface NewIntentPlace {

@@ -1,8 +1,8 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import type { LastKnownReason } from '../model/clusterContext.ts';
-import { voteFigures } from '../states/quorumStates.ts';
+import type { LastKnownReason } from '../../domain/model/clusterContext.ts';
+import { voteFigures } from '../../domain/states/quorumStates.ts';
 import type { PlanStanding } from './planStates.ts';
 import { changesOf, countsOf } from './planWords.ts';
 

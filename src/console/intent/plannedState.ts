@@ -1,6 +1,6 @@
 import type { IntentDocument } from '../../contract/intent/intentDocument.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { movedSince, type SeenGuests, seenGuests } from './movedState.ts';
 import { sameData } from './planFindings.ts';
 import type { PlanStanding } from './planStates.ts';

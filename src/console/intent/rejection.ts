@@ -1,7 +1,7 @@
 import { plural } from '../../base/format.ts';
 import { capitalized } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import { nameOf } from './actorName.ts';
+import { nameOf } from '../../domain/text/actorName.ts';
 import { guestLabel } from './guestLabel.ts';
 import { wordsOf } from './requestWords.ts';
 

@@ -1,9 +1,9 @@
 import { plural } from '../../base/format.ts';
 import { capitalized, plainText } from '../../base/text.ts';
 import type { DeletionRequest, DeletionState } from '../../contract/intent/deletionRequest.ts';
-import type { Notice, NoticeSettings } from '../notices/noticeKinds.ts';
-import { linkFree } from '../notices/noticeWords.ts';
-import { nameOf } from './actorName.ts';
+import type { Notice, NoticeSettings } from '../../domain/notifications/noticeKinds.ts';
+import { linkFree } from '../../domain/notifications/noticeWords.ts';
+import { nameOf } from '../../domain/text/actorName.ts';
 import { needsMyDecision } from './deletionStates.ts';
 import { guestLabel } from './guestLabel.ts';
 import { toSnapshot, wordsOf } from './requestWords.ts';

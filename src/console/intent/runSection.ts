@@ -3,7 +3,7 @@ import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { lastKnownState, notReportedState, stateText } from '../states/states.ts';
+import { lastKnownState, notReportedState, stateText } from '../../domain/states/states.ts';
 import { itemStanding, type KnownRequests } from './itemStanding.ts';
 import { opState, verdictState } from './planStates.ts';
 import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { notReportedState, stateView } from '../states/states.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { changeLabel } from './planWords.ts';
 
 /** Result of an item as the console words it. `sinceMs` is the console clock. */

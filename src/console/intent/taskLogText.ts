@@ -1,34 +1,18 @@
+import { type TaskAddress } from '../../domain/model/taskAddress.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
-import { parseConsoleId } from '../model/fleetIds.ts';
 import { opWord } from '../operate/operateWords.ts';
 import { guestLabel } from './guestLabel.ts';
 import { changeLabel } from './planWords.ts';
 import { wordsOf } from './requestWords.ts';
 import { isItemGood } from './runStates.ts';
 
-/** A task of Proxmox, and the connection through which it is read. */
-export interface TaskAddress {
-  readonly connectionId: string;
-  /** Key of its cluster. */
-  readonly cluster: string;
-  readonly upid: string;
-}
-
 /** A task that the console knows of, to pick from. */
 export interface KnownTask {
   readonly label: string;
   readonly address: TaskAddress;
-}
-
-/** A task of a cluster, by the console id of that cluster; `null` when the id is none. */
-export function taskAt(clusterId: string, upid: string): TaskAddress | null {
-  const { connectionId, kind, recordId } = parseConsoleId(clusterId) ?? {};
-  return connectionId === undefined || kind !== 'cluster' || recordId === undefined
-    ? null
-    : { connectionId, cluster: recordId.slice('cluster:'.length), upid };
 }
 
 /** The task that a request or another thing of a cluster names; `null` when it has none that is known. */

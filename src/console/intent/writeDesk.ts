@@ -4,7 +4,7 @@ import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
-import { type DeskServer, ServerDesk } from '../model/serverDesk.ts';
+import { type DeskServer, ServerDesk } from '../polling/serverDesk.ts';
 import { intentSentence } from './intentErrors.ts';
 
 /** A connection that may have a write side. */

@@ -3,7 +3,7 @@ import type { NetBoxObject } from '../../contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { NetBoxState, NetBoxUpdate } from '../../contract/netboxRoutes.ts';
 import { intentSentence } from '../intent/intentErrors.ts';
-import { type DeskServer, ServerDesk } from '../model/serverDesk.ts';
+import { type DeskServer, ServerDesk } from '../polling/serverDesk.ts';
 
 /** A connection whose server may keep a NetBox. */
 export interface NetBoxConnection extends DeskServer {

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { Fact } from '../../contract/panels.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** What NetBox says of a cluster, node or guest, for its page; nothing where no server keeps a NetBox. */
 export function netboxFacts(model: FleetModel, id: string): Fact[] {

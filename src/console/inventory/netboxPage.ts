@@ -8,7 +8,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { lines, ownButton, section, text } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { hasInterface } from '../proxmoxUrl.ts';
-import { notReportedState } from '../states/states.ts';
+import { notReportedState } from '../../domain/states/states.ts';
 import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from './clusterDrift.ts';
 import type { NetBoxDesk } from './netboxDesk.ts';
 import { hostOf, netboxStatus } from './netboxRows.ts';

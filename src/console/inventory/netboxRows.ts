@@ -3,7 +3,7 @@ import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { type ListRow, wordRow } from '../intent/listRow.ts';
-import { stateView } from '../states/states.ts';
+import { stateView } from '../../domain/states/states.ts';
 import { type ClusterDrift, driftByCluster, driftCount } from './clusterDrift.ts';
 import type { NetBoxPicture } from './netboxDesk.ts';
 

@@ -1,4 +1,4 @@
-import { toConsoleId } from '../model/fleetIds.ts';
+import { toConsoleId } from '../../domain/model/fleetIds.ts';
 
 /** Kinds of fleet records that NetBox has an object for, by the word that a report names them with. */
 const recordKinds: Readonly<Record<string, string>> = { cluster: 'cluster', device: 'node', vm: 'guest' };

@@ -1,6 +1,6 @@
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
-import { guestLabel, nameText } from '../tree/rowWords.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 
 /** What people call a cluster, node or guest that a report names: "105 web-1". */

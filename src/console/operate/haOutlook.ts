@@ -4,9 +4,9 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import { afterChange, type ChangeOutlook, type ForeseenMove } from '../../ha/findings/afterChange.ts';
 import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
 import { findingState } from '../findings/findingWords.ts';
-import { pictureOf } from '../foresight/pictureOf.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
-import { nameText, resourceLabel } from '../tree/rowWords.ts';
+import { pictureOf } from '../../domain/prediction/pictureOf.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 
 /** Lines of each kind that are said one by one. */
 const listed = 6;

@@ -2,10 +2,10 @@ import { plural } from '../../base/format.ts';
 import type { NodeVerb } from '../../contract/operate/nodeVerbs.ts';
 import { quorumAfter } from '../../ha/foresight/quorumAfter.ts';
 import { quorumLoss } from '../../ha/foresight/withoutQuorum.ts';
-import { pictureOf } from '../foresight/pictureOf.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
-import { wantedWord } from '../states/haResourceStates.ts';
-import { nameText } from '../tree/rowWords.ts';
+import { pictureOf } from '../../domain/prediction/pictureOf.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { wantedWord } from '../../domain/states/haResourceStates.ts';
+import { nameText } from '../../domain/text/labels.ts';
 
 /** How long a node waits for a guest without HA to shut down, unless the guest's `startup` option sets another timeout. */
 const shutdownTimeoutS = 180;

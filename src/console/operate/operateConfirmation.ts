@@ -4,7 +4,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { Confirmation, ProtectionLevel } from '../intent/applyConfirmation.ts';
 import { changeLabel } from '../intent/planWords.ts';
 import type { GuestRowVerb } from './operateGate.ts';
-import { verbWords } from './verbWords.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 
 const listed = 12;
 

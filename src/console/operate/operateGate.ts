@@ -7,7 +7,7 @@ import { type HaResourceVerb, haResourceVerbNames } from '../../contract/operate
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { VerbName } from '../../contract/operate/verbs.ts';
-import type { Rights } from './rights.ts';
+import type { Rights } from '../../domain/model/rights.ts';
 
 /** Why something cannot be done now. `unfit`: it makes no sense for what it would be done to, and waiting does not help. */
 export type OffReason =

@@ -4,7 +4,7 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import { isVerb } from '../../contract/operate/verbs.ts';
 import { changeLabel } from '../intent/planWords.ts';
 import { isItemEnded, isItemGood, runItemState } from '../intent/runStates.ts';
-import { verbWords } from './verbWords.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 
 /** "Shut Down vm 105 db-01", "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
 export function operateTitle({ results }: Pick<IntentRun, 'results'>): string | null {

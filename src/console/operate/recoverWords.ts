@@ -4,7 +4,7 @@ import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
-import { nameText, resourceLabel } from '../tree/rowWords.ts';
+import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 
 /** Lines of a log that say why a task failed; more are a click away. */
 const linesShown = 5;

@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 import { changeLabel } from '../intent/planWords.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 const listed = 10;
 

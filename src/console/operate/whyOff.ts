@@ -2,8 +2,8 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { isGuestVerb } from '../../contract/operate/guest/guestVerbs.ts';
 import type { VerbName } from '../../contract/operate/verbs.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
-import { isNodeLost } from '../states/nodeStates.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isNodeLost } from '../../domain/states/nodeStates.ts';
 import { missingGuest } from './missingGuest.ts';
 import {
   guestHindrance,
@@ -15,7 +15,7 @@ import {
   privilegeRefusal,
   refusal,
 } from './operateGate.ts';
-import type { Rights } from './rights.ts';
+import type { Rights } from '../../domain/model/rights.ts';
 
 /** Everything that is ordered from rows, pages, the palette and alarms. */
 export type Order = VerbName | 'drain' | 'recover';

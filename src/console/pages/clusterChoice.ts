@@ -1,6 +1,6 @@
 import type { ChoicesBlock } from '../../contract/page.ts';
-import { clusterDisplayName, everyCluster } from '../model/clusterNames.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { listChoice } from './blocks.ts';
 
 /** Lets somebody choose one cluster or all of them. @param chosen console id of the cluster, or {@link everyCluster}. */

@@ -4,7 +4,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { PageBlock, PageHead, PageInput } from '../../contract/page.ts';
 import type { Banner, TableModel, TablePatch } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** A table that knows what the page has of it, so that a change costs as much as it changes. */
 export interface TableSource {

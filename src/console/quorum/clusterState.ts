@@ -1,10 +1,10 @@
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { steadyNews } from '../alarms/alarmText.ts';
-import type { ClusterContext } from '../model/clusterContext.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
-import { unreadParts } from '../model/unreadParts.ts';
-import { isProblemTone, worstState } from '../states/states.ts';
+import { steadyNews } from '../../domain/alarms/alarmText.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { unreadParts } from '../../domain/model/unreadParts.ts';
+import { isProblemTone, worstState } from '../../domain/states/states.ts';
 import { rollUpIcon } from '../tree/rowWords.ts';
 
 /** One tone and icon for the whole cluster: that of its loudest alarm, else how it is by itself. */

@@ -1,5 +1,5 @@
-import type { FleetModel } from '../model/fleetModel.ts';
-import { Tally } from '../model/judgement.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { Tally } from '../../domain/model/judgement.ts';
 
 /**
  * The nodes of a cluster that answers without quorum, counted as the answering one sees them now: unlike its other rows they are no

@@ -1,17 +1,17 @@
 import { formatAge, plural } from '../../base/format.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import { type Alarm, type AlarmKind, isStanding } from '../alarms/alarm.ts';
-import { joinedNews, newsText, steadyNews, tickOf } from '../alarms/alarmText.ts';
-import { nameIn } from '../alarms/guestNames.ts';
-import { placedNews } from '../alarms/placedNews.ts';
-import type { ClusterContext } from '../model/clusterContext.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
-import { marginText, voteFigures } from '../states/quorumStates.ts';
-import { stateText } from '../states/states.ts';
+import { type Alarm, type AlarmKind, isStanding } from '../../domain/alarms/alarm.ts';
+import { joinedNews, newsText, steadyNews, tickOf } from '../../domain/alarms/alarmText.ts';
+import { nameIn } from '../../domain/alarms/guestNames.ts';
+import { placedNews } from '../../domain/notifications/placedNews.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { marginText, voteFigures } from '../../domain/states/quorumStates.ts';
+import { stateText } from '../../domain/states/states.ts';
 
 import { type CommandLink, editorCommandLink, iconFreeText, markdownText } from '../text/markdown.ts';
-import { nameText } from '../tree/rowWords.ts';
+import { nameText } from '../../domain/text/labels.ts';
 
 /** What the status bar item shows. */
 export interface QuorumSummary {

@@ -1,13 +1,13 @@
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { sidOf } from '../../ha/foresight/guestIds.ts';
-import type { AlarmKind } from '../alarms/alarm.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
-import { type MemberKind, memberKinds } from '../model/judgement.ts';
+import type { AlarmKind } from '../../domain/alarms/alarm.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
 import type { OperateRefusal } from '../operate/operateGate.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { iconFreeText } from '../text/markdown.ts';
-import { guestLabel, nameText, resourceLabel, storageLabel } from '../tree/rowWords.ts';
+import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { haystackOf } from '../tree/treeFilter.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
 

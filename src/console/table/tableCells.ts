@@ -1,8 +1,8 @@
 import { formatPercent } from '../../base/format.ts';
 import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { exhaustedRatio } from '../states/nodeStates.ts';
-import { nameText } from '../tree/rowWords.ts';
+import { exhaustedRatio } from '../../domain/states/nodeStates.ts';
+import { nameText } from '../../domain/text/labels.ts';
 
 /** A state as a cell: words first, icon and tone beside them. Sorted by severity. */
 export function stateCell(state: StateView): Cell {

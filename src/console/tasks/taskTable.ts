@@ -5,13 +5,13 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { TableModel, TableRow } from '../../contract/panels.ts';
 import { whyHidden } from '../../ha/findings/hiddenParts.ts';
 import { taskState, taskWord } from '../guest/guestTasks.ts';
-import { clusterDisplayName, everyCluster } from '../model/clusterNames.ts';
-import { toConsoleId } from '../model/fleetIds.ts';
-import type { ClusterEntry, FleetModel, ModelConnection } from '../model/fleetModel.ts';
+import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { toConsoleId } from '../../domain/model/fleetIds.ts';
+import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { stateCell } from '../table/tableCells.ts';
-import { explainFleetError } from '../text/errorText.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
 import { momentText } from '../timeline/timeText.ts';
-import { guestLabel, nameText } from '../tree/rowWords.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
 
 /** What one server said, or why it did not. */
 export interface ServerTasks {

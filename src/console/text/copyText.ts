@@ -1,15 +1,15 @@
 import { clockTextWithSeconds } from '../../base/clockText.ts';
 import { redactData } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
-import { newsText } from '../alarms/alarmText.ts';
+import { newsText } from '../../domain/alarms/alarmText.ts';
 import { nodesText, tallyText } from '../haStatus/haCards.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import { recordIdOfRow } from '../model/fleetIds.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { voteFigures } from '../states/quorumStates.ts';
-import { stateText } from '../states/states.ts';
-import { guestLabel, nameText, resourceLabel } from '../tree/rowWords.ts';
+import { voteFigures } from '../../domain/states/quorumStates.ts';
+import { stateText } from '../../domain/states/states.ts';
+import { guestLabel, nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { ticketText } from './markdown.ts';
 
 /** Id of the object a row shows, as people write it: "prod/vm:105", "prod/pve4"; `null` for rows without a record. */

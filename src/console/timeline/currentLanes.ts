@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { LaneState } from './laneStates.ts';
 
 /** What the live picture says of a subject; `null` where it cannot be judged now. */

@@ -4,7 +4,7 @@ import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent
 import type { PageAction, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { taskState, taskWord } from '../guest/guestTasks.ts';
-import { isProblemTone, notReportedState, stateView } from '../states/states.ts';
+import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
 import { laneState } from './laneStates.ts';
 import { momentText } from './timeText.ts';
 

@@ -1,8 +1,8 @@
 import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { Column, PageAction, TableModel } from '../../contract/panels.ts';
 import { missingRightFor } from '../../ha/findings/hiddenParts.ts';
-import { clusterDisplayName, everyCluster } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
+import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { menuWords } from '../operate/unfitVerbs.ts';
 import { askedStops } from './askedStops.ts';
 import { recordOfEvent } from './eventRecord.ts';

@@ -1,6 +1,7 @@
+import { serverOf } from '../serverOf.ts';
 import type { EventsFilter } from '../../client/timelineClient.ts';
-import { everyCluster } from '../model/clusterNames.ts';
-import type { FleetModel, ModelConnection } from '../model/fleetModel.ts';
+import { everyCluster } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
 import type { FeedSource } from './timelineFeed.ts';
 
@@ -11,7 +12,7 @@ export function feedSources(model: FleetModel, choice: TimelineChoice): FeedSour
     return {
       connectionId: connection.id,
       queries: queriesOf(cluster, choice.guest),
-      read: (query) => connection.connection.events(query),
+      read: (query) => serverOf(connection).events(query),
       toConsoleTime: (serverMs) => serverMs + offsetMs(),
       toServerTime: (consoleMs) => consoleMs - offsetMs(),
     };

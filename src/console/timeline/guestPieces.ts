@@ -1,4 +1,4 @@
-import { startedButOff } from '../states/haResourceStates.ts';
+import { startedButOff } from '../../domain/states/haResourceStates.ts';
 import type { Piece } from './strips.ts';
 
 /** States of HA in which it says nothing of whether the guest runs. */

@@ -2,10 +2,10 @@ import { plainText } from '../../base/text.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import { lrmSchema } from '../../contract/model/node.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { guestState } from '../states/guestStates.ts';
-import { resourceWordState } from '../states/haResourceStates.ts';
-import { fencingState, lrmState, maintenancePoweredOff } from '../states/haStackStates.ts';
-import { stateView, unlistedState } from '../states/states.ts';
+import { guestState } from '../../domain/states/guestStates.ts';
+import { resourceWordState } from '../../domain/states/haResourceStates.ts';
+import { fencingState, lrmState, maintenancePoweredOff } from '../../domain/states/haStackStates.ts';
+import { stateView, unlistedState } from '../../domain/states/states.ts';
 
 /** What an event is about, without its time. */
 export type LaneState = Pick<FleetEvent, 'kind' | 'subject'> & {

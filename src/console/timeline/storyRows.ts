@@ -2,7 +2,7 @@ import { formatDuration, plural } from '../../base/format.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { isProblemTone } from '../states/states.ts';
+import { isProblemTone } from '../../domain/states/states.ts';
 import { eventRow, type RowContext, stateAfter, stateBefore, tellingRow } from './eventRows.ts';
 import { isState, type Story } from './stories.ts';
 import type { FeedEvent } from './timelineFeed.ts';

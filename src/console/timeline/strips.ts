@@ -1,7 +1,7 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { StripSegment } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { stateView } from '../states/states.ts';
+import { stateView } from '../../domain/states/states.ts';
 import { type LaneState, laneState } from './laneStates.ts';
 import { momentText } from './timeText.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
-import { everyCluster } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
+import { everyCluster } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** How far back a page looks. */
 export const timelineRanges = ['tenMinutes', 'hour', 'sixHours', 'day', 'week', 'month'] as const;

@@ -1,7 +1,7 @@
-import { type Alarm, isStanding } from '../alarms/alarm.ts';
-import { leadingAlarms, steadyNews } from '../alarms/alarmText.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
-import { failoverFacts, failoverOf } from '../quorum/failover.ts';
+import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
+import { leadingAlarms, steadyNews } from '../../domain/alarms/alarmText.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { failoverFacts, failoverOf } from '../../domain/alarms/failover.ts';
 import { recordsInRow, rowOf } from './guestPairs.ts';
 import { type MemberPlace, memberRow } from './memberRows.ts';
 import { edgeLetter, spoken, threeFacts, toneWords } from './rowWords.ts';

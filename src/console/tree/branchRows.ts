@@ -1,10 +1,10 @@
 import { plural } from '../../base/format.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { missingRightFor } from '../../ha/findings/hiddenParts.ts';
-import type { ClusterIndex, IndexLink } from '../model/clusterIndex.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../model/fleetModel.ts';
-import { type MemberKind, Tally } from '../model/judgement.ts';
+import type { ClusterIndex, IndexLink } from '../../domain/model/clusterIndex.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { type MemberKind, Tally } from '../../domain/model/judgement.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { categoryRow } from '../table/plainRows.ts';
 import { guestGroupLabel } from './guestGrouping.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { FleetModel, ModelChange } from '../model/fleetModel.ts';
+import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { partnersOf, rowOf } from './guestPairs.ts';
 import { categoryNames } from './treeCategories.ts';

@@ -1,9 +1,8 @@
+import { guestGroupKinds, type GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { compareNatural } from '../../base/text.ts';
-import { nameText } from './rowWords.ts';
+import { nameText } from '../../domain/text/labels.ts';
 
-/** What guests can be grouped by. */
-export const guestGroupKinds = ['node', 'state', 'pool'] as const;
-export type GuestGroupKind = (typeof guestGroupKinds)[number];
+
 
 /** What the reader chose for the guests in the tree; `automatic` lists those with HA apart, and groups many others by node. */
 export const guestGroupings = ['automatic', ...guestGroupKinds, 'none'] as const;

@@ -1,11 +1,7 @@
-import type { FleetModel } from '../model/fleetModel.ts';
-import { inOrder } from '../model/memberOrder.ts';
-import {
-  compareGroupKeys,
-  effectiveGroupKind,
-  type GuestGrouping,
-  type GuestGroupKind,
-} from './guestGrouping.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { inOrder } from '../../domain/model/memberOrder.ts';
+import { compareGroupKeys, effectiveGroupKind, type GuestGrouping } from './guestGrouping.ts';
+import { type GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { guestGroupId } from './treeIds.ts';
 
 /** What the groups are made over. */

@@ -1,5 +1,5 @@
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /*
  * A guest and its HA resource are two records and one row, which has the id of the resource wherever it stands.

@@ -1,19 +1,20 @@
 import { formatPercent, plural } from '../../base/format.ts';
 import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { offTags } from '../operate/offWords.ts';
 import { unfitForGuest, unfitForResource, unfitTags } from '../operate/unfitVerbs.ts';
-import { failoverFacts, failoverOf, isCounting } from '../quorum/failover.ts';
-import { haManagedState } from '../states/guestStates.ts';
-import { differsFromWanted, wantedWord } from '../states/haResourceStates.ts';
-import { lrmState } from '../states/haStackStates.ts';
-import { bareNodeWord, isNodeLost } from '../states/nodeStates.ts';
-import { groupWords, ruleWords } from '../states/placementStates.ts';
-import { stateText } from '../states/states.ts';
-import { freeText } from '../states/storageStates.ts';
+import { failoverFacts, failoverOf, isCounting } from '../../domain/alarms/failover.ts';
+import { haManagedState } from '../../domain/states/guestStates.ts';
+import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
+import { lrmState } from '../../domain/states/haStackStates.ts';
+import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
+import { groupWords, ruleWords } from '../../domain/states/placementStates.ts';
+import { stateText } from '../../domain/states/states.ts';
+import { freeText } from '../../domain/states/storageStates.ts';
 import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
-import { guestKindWord, guestLabel, nameText, resourceLabel, storageLabel } from './rowWords.ts';
+import { guestKindWord } from './rowWords.ts';
+import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 
 /** Where a member row stands: in its list, or as a link under "Needs attention". */

@@ -1,35 +1,5 @@
-import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import type { HaResource } from '../../contract/model/placement.ts';
-import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { Tone } from '../../contract/stateView.ts';
-
-/** Longest name on a row. */
-const nameLength = 60;
-
-/** A name from outside, as shown on one line. */
-export function nameText(name: string): string {
-  return plainText(name, nameLength);
-}
-
-/** "vm:105 db-01". */
-export function resourceLabel(resource: HaResource): string {
-  return withName(resource.sid, resource.name);
-}
-
-/** "105 db-01". */
-export function guestLabel(guest: Guest): string {
-  return withName(String(guest.vmid), guest.name);
-}
-
-/** "local-lvm on pve1", or the name alone of one that nodes share. */
-export function storageLabel({ name, node }: Pick<ClusterStorage, 'name' | 'node'>): string {
-  return node === null ? nameText(name) : `${nameText(name)} on ${nameText(node)}`;
-}
-
-function withName(id: string, name: string | null): string {
-  return name === null || name === '' ? nameText(id) : `${nameText(id)} ${nameText(name)}`;
-}
 
 /** "VM", "container" or "guest" where the kind is not reported. */
 export function guestKindWord(kind: Guest['kind']): string {

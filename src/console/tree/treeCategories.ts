@@ -3,8 +3,8 @@ import { plural } from '../../base/format.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { MissingRight } from '../../contract/model/missingRight.ts';
 import { missingRightFor, missingRightWords } from '../../ha/findings/hiddenParts.ts';
-import type { ClusterIndex } from '../model/clusterIndex.ts';
-import type { MemberKind } from '../model/judgement.ts';
+import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
+import type { MemberKind } from '../../domain/model/judgement.ts';
 import { noteRow } from '../table/plainRows.ts';
 import type { TreeRow } from './treeRow.ts';
 

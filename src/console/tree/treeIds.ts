@@ -1,5 +1,5 @@
-import { parseConsoleId, toConsoleId } from '../model/fleetIds.ts';
-import { type GuestGroupKind, guestGroupKinds } from './guestGrouping.ts';
+import { parseConsoleId, toConsoleId } from '../../domain/model/fleetIds.ts';
+import { type GuestGroupKind, guestGroupKinds } from '../../domain/model/guestGroupKinds.ts';
 import { type CategoryName, categoryNames, type NoteKind } from './treeCategories.ts';
 
 /*

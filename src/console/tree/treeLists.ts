@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { compareNatural } from '../../base/text.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import type { ClusterEntry, FleetModel, ModelConnection } from '../model/fleetModel.ts';
-import { memberKinds } from '../model/judgement.ts';
+import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import { memberKinds } from '../../domain/model/judgement.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { guestInRow } from './guestPairs.ts';
 import {

@@ -1,5 +1,5 @@
-import type { FleetModel } from '../model/fleetModel.ts';
-import { memberKinds } from '../model/judgement.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { memberKinds } from '../../domain/model/judgement.ts';
 import { partnersOf, rowOf } from './guestPairs.ts';
 import { emptyFilter, filterWordList, isFiltering, matchesFilter } from './treeFilter.ts';
 import type { TreeFilter } from './treeRow.ts';

@@ -1,7 +1,7 @@
-import { type AlarmKind, isRisk, isStanding } from '../alarms/alarm.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
-import { type MemberKind, memberKinds } from '../model/judgement.ts';
-import { inOrder } from '../model/memberOrder.ts';
+import { type AlarmKind, isRisk, isStanding } from '../../domain/alarms/alarm.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
+import { inOrder } from '../../domain/model/memberOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 import { GuestGroups } from './guestGroups.ts';
 import { guestInRow, partnersOf, rowOf } from './guestPairs.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
-import { clusterDisplayName } from '../model/clusterNames.ts';
-import type { FleetModel } from '../model/fleetModel.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { noteRow } from '../table/plainRows.ts';
 import { attentionRow } from './attentionRows.ts';
 import { branchRow } from './branchRows.ts';

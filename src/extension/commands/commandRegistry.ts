@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { redactText } from '../../base/redact.ts';
-import { verbWords } from '../../console/operate/verbWords.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 import { showError } from '../messages.ts';
 
 /** Every command of the manifest; a unit test compares the two. */

@@ -1,4 +1,4 @@
-import { type FleetModel, recordIdOfRow } from '../../console/model/fleetModel.ts';
+import { type FleetModel, recordIdOfRow } from '../../domain/fleet/fleetModel.ts';
 import { rowIdOf } from './commandRegistry.ts';
 
 /** Console id of the record that a command was called on, when it is known. */

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
-import { taskAt } from '../../console/intent/taskLogText.ts';
-import { verbWords } from '../../console/operate/verbWords.ts';
+import { taskAt } from '../../domain/model/taskAddress.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
 import { withoutHttps, withoutVerify } from '../connections/tlsChoices.ts';

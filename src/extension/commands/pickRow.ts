@@ -1,5 +1,5 @@
-import { clusterDisplayName } from '../../console/model/clusterNames.ts';
-import type { FleetModel } from '../../console/model/fleetModel.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { iconFreeText } from '../../console/text/markdown.ts';
 import { chooseOne } from '../pick.ts';
 import { knownRecordId } from './knownRecord.ts';

@@ -1,6 +1,6 @@
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import { everyCluster } from '../../console/model/clusterNames.ts';
-import { verbWords } from '../../console/operate/verbWords.ts';
+import { everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 import { type GuestGrouping, parseGuestGrouping } from '../../console/tree/guestGrouping.ts';
 import { emptyFilter } from '../../console/tree/treeFilter.ts';
 import type { WriteFeature } from '../deletion/writeFeature.ts';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import type { FleetModel } from '../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { OperateRefusal } from '../../console/operate/operateGate.ts';
 import { gateOf, type Order } from '../../console/operate/whyOff.ts';
 import { AddressSearch } from '../../console/search/addressSearch.ts';

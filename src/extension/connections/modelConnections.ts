@@ -1,4 +1,4 @@
-import type { ModelConnection } from '../../console/model/fleetModel.ts';
+import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ConnectionSetting } from '../settings/connectionSettings.ts';
 import type { ConnectionRegistry } from './connectionRegistry.ts';
 

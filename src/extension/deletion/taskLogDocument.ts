@@ -1,8 +1,9 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
 import { intentSentence } from '../../console/intent/intentErrors.ts';
-import { type TaskAddress, taskLogText, taskTitle } from '../../console/intent/taskLogText.ts';
-import { clusterNameByKey } from '../../console/model/clusterNames.ts';
+import { taskLogText, taskTitle } from '../../console/intent/taskLogText.ts';
+import { type TaskAddress } from '../../domain/model/taskAddress.ts';
+import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { taskLogScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 

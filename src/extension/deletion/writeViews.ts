@@ -6,7 +6,7 @@ import { activityRows } from '../../console/intent/activityRows.ts';
 import { badgeText, decisionsWaiting, deletionRows } from '../../console/intent/deletionRows.ts';
 import { RequestNews } from '../../console/intent/requestNews.ts';
 import { WriteDesk } from '../../console/intent/writeDesk.ts';
-import { clusterNameByKey } from '../../console/model/clusterNames.ts';
+import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { noticeSettings } from '../notices/noticeSettings.ts';
 import { showNotice } from '../notices/showNotice.ts';
 import type { Services } from '../services.ts';

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import type { Alarm } from '../../console/alarms/alarm.ts';
-import { FindingsWatch } from '../../console/findings/findingsWatch.ts';
+import type { Alarm } from '../../domain/alarms/alarm.ts';
+import { FindingsWatch } from '../../domain/prediction/findingsWatch.ts';
 import { type HaDocument, haDocument } from '../../console/findings/haDocument.ts';
 import {
   alarmProblems,
@@ -10,8 +10,8 @@ import {
   type ProblemRange,
   problemsOf,
 } from '../../console/findings/problems.ts';
-import { pictureOf } from '../../console/foresight/pictureOf.ts';
-import { clusterDisplayName } from '../../console/model/clusterNames.ts';
+import { pictureOf } from '../../domain/prediction/pictureOf.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { disarmedLimitMs, disarmedSetting } from '../settings/disarmedSetting.ts';

@@ -25,7 +25,7 @@ export class SurvivalFeature implements Disposable {
   }
 
   async #watch(): Promise<void> {
-    const { SurvivalWatch } = await import('../../console/foresight/survivalWatch.ts');
+    const { SurvivalWatch } = await import('../../domain/prediction/survivalWatch.ts');
     this.#owned.add(new SurvivalWatch(this.#services.model, systemClock));
   }
 }

@@ -3,7 +3,7 @@ import { type Disposable, DisposableStore, toDisposable } from '../../base/lifec
 import { completionsAt, hoverAt, type IntentFacts } from '../../console/intent/assist.ts';
 import type { SchemaNode } from '../../console/intent/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../console/intent/intentFile.ts';
-import type { FleetModel } from '../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { OpenIntent } from './openIntent.ts';
 import type { OpenIntents } from './openIntents.ts';
 

@@ -8,7 +8,7 @@ import {
   watchLimitMs,
   watchLong,
 } from '../../console/intent/longWatch.ts';
-import type { TaskAddress } from '../../console/intent/taskLogText.ts';
+import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { showWarning, withNotice } from '../messages.ts';
 
 export interface WatchedWork {

@@ -1,6 +1,6 @@
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import type { Notice } from '../../console/notices/noticeKinds.ts';
+import type { Notice } from '../../domain/notifications/noticeKinds.ts';
 import type { Services } from '../services.ts';
 import { showNotice } from './showNotice.ts';
 
@@ -32,8 +32,8 @@ export class NoticeFeature implements Disposable {
 
   async #watch(isWatched: (clusterId: string) => boolean): Promise<void> {
     const [{ NoticeWatch }, { tellAtStart }, { noticeSettings }] = await Promise.all([
-      import('../../console/notices/noticeWatch.ts'),
-      import('../../console/notices/startSummary.ts'),
+      import('../../domain/notifications/noticeWatch.ts'),
+      import('../../domain/notifications/startSummary.ts'),
       import('./noticeSettings.ts'),
     ]);
     const options = {

@@ -1,4 +1,4 @@
-import type { NoticeSettings } from '../../console/notices/noticeKinds.ts';
+import type { NoticeSettings } from '../../domain/notifications/noticeKinds.ts';
 import { disarmedLimitMs } from '../settings/disarmedSetting.ts';
 import { userValue } from '../settings/userValue.ts';
 

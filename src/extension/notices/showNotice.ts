@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { noticeEnd } from '../../console/notices/noticeEnd.ts';
-import type { Notice } from '../../console/notices/noticeKinds.ts';
+import { noticeEnd } from '../../domain/notifications/noticeEnd.ts';
+import type { Notice } from '../../domain/notifications/noticeKinds.ts';
 import { editorCommandLink } from '../../console/text/markdown.ts';
 import { showUntil } from '../messages.ts';
 

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import { type ComparedSide, sideName, sideText } from '../../console/guest/snapshotComparison.ts';
-import { errorSentence } from '../../console/text/errorText.ts';
+import { errorSentence } from '../../domain/text/errorText.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ActiveConnection } from '../connections/connectionRegistry.ts';
 import { snapshotScheme } from '../documentSchemes.ts';

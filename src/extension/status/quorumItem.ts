@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { DataNeed } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import type { FleetModel } from '../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type QuorumSummary, summarizeQuorum } from '../../console/quorum/quorumSummary.ts';
 import { userValue } from '../settings/userValue.ts';
 

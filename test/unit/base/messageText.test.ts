@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { messageText } from '../../../src/base/messageText.ts';
-import { errorSentence } from '../../../src/console/text/errorText.ts';
+import { errorSentence } from '../../../src/domain/text/errorText.ts';
 import { buildError } from '../../support/fleetBuilders.ts';
 
 /** What the editor turns into a link or an icon: a bracket that a parenthesis follows at once, and `$(name)`. */

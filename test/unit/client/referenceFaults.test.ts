@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ruleState } from '../../../src/console/states/placementStates.ts';
+import { ruleState } from '../../../src/domain/states/placementStates.ts';
 import { settle } from '../../support/fakeClock.ts';
 import {
   clusterRow,

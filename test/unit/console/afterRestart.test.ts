@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { nodeState } from '../../../src/console/states/nodeStates.ts';
-import { stateText } from '../../../src/console/states/states.ts';
+import { nodeState } from '../../../src/domain/states/nodeStates.ts';
+import { stateText } from '../../../src/domain/states/states.ts';
 import {
   buildFleet,
   buildLostNode,

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { describe, it } from 'mocha';
 import { toneIcons } from '../../../src/console/tree/rowWords.ts';
 
-const sources = new URL('../../../src/console/', import.meta.url);
+const sources = new URL('../../../src/', import.meta.url);
 const mapping = createRequire(import.meta.url)('@vscode/codicons/src/template/mapping.json') as Record<
   string,
   string[]
@@ -22,7 +22,7 @@ describe('icons', () => {
     const known = new Set(Object.values(mapping).flat());
     const used = new Set(
       readdirSync(sources, { recursive: true, encoding: 'utf8' })
-        .filter((name) => name.endsWith('.ts'))
+        .filter((name) => /^(?:domain|console)\b.*\.ts$/.test(name))
         .flatMap((name) => iconsIn(readFileSync(new URL(name, sources), 'utf8'))),
     );
     for (const icon of Object.values(toneIcons)) used.add(icon);

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { Clock } from '../../../src/base/clock.ts';
-import { DecidingRecords } from '../../../src/console/foresight/decidingRecords.ts';
+import { DecidingRecords } from '../../../src/domain/prediction/decidingRecords.ts';
 import { failureAnswer } from '../../../src/console/foresight/failureAnswer.ts';
-import { pictureNow } from '../../../src/console/foresight/pictureOf.ts';
-import { nodesToLose, survivalState } from '../../../src/console/foresight/survival.ts';
-import { SurvivalWatch } from '../../../src/console/foresight/survivalWatch.ts';
-import { FleetModel } from '../../../src/console/model/fleetModel.ts';
+import { pictureNow } from '../../../src/domain/prediction/pictureOf.ts';
+import { nodesToLose, survivalState } from '../../../src/domain/states/survival.ts';
+import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
+import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
 import type { ClusterPicture } from '../../../src/ha/foresight/clusterPicture.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { summarizeQuorum } from '../../../src/console/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../../src/console/tree/fleetTree.ts';
 import { buildError, buildLostNode, builtAtMs, type ClusterOverrides } from '../../support/fleetBuilders.ts';
-import { openNotices } from './notices/support.ts';
+import { openNotices } from '../domain/notifications/support.ts';
 
 /** What an operator reads while a node dies with nine HA guests. */
 async function watchLoss(sections: NonNullable<ClusterOverrides['sections']>) {

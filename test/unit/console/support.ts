@@ -1,4 +1,4 @@
-import { FleetModel, type ModelConnection } from '../../../src/console/model/fleetModel.ts';
+import { FleetModel, type ModelConnection } from '../../../src/domain/fleet/fleetModel.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import type { FleetEvent } from '../../../src/contract/model/fleetEvent.ts';
 import { FakeClock } from '../../support/fakeClock.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
 import type { EventsQuery } from '../../../src/client/timelineClient.ts';
-import { everyCluster } from '../../../src/console/model/clusterNames.ts';
+import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
 import { ListedTable } from '../../../src/console/table/listedTable.ts';
 import { changeText, eventRow, subjectText } from '../../../src/console/timeline/eventRows.ts';
 import { eventTable, type TimelineFacts } from '../../../src/console/timeline/eventTable.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { withVerbMenus } from '../../../scripts/lib/verbMenus.ts';
 import { menuWords, unfitOnPage } from '../../../src/console/operate/unfitVerbs.ts';
-import { verbWords } from '../../../src/console/operate/verbWords.ts';
+import { verbWords } from '../../../src/domain/text/verbWords.ts';
 import { createFleetTree } from '../../../src/console/tree/fleetTree.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestVerbNames } from '../../../src/contract/operate/guest/guestVerbs.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
-import { noticeKinds } from '../../../src/console/notices/noticeKinds.ts';
-import { verbWords } from '../../../src/console/operate/verbWords.ts';
+import { noticeKinds } from '../../../src/domain/notifications/noticeKinds.ts';
+import { verbWords } from '../../../src/domain/text/verbWords.ts';
 import { guestGroupingLabels, guestGroupings } from '../../../src/console/tree/guestGrouping.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
 import {

@@ -1,4 +1,4 @@
-import { parseConsoleId } from '../../../console/model/fleetModel.ts';
+import { parseConsoleId } from '../../../domain/fleet/fleetModel.ts';
 import type { ConnectionRegistry } from '../../connections/connectionRegistry.ts';
 import { chooseOne } from '../../pick.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';

@@ -1,4 +1,4 @@
-import { clusterNameByKey } from '../../../console/model/clusterNames.ts';
+import { clusterNameByKey } from '../../../domain/fleet/clusterNames.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 

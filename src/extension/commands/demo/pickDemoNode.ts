@@ -1,5 +1,5 @@
 import { compareNatural } from '../../../base/text.ts';
-import { parseConsoleId } from '../../../console/model/fleetModel.ts';
+import { parseConsoleId } from '../../../domain/fleet/fleetModel.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';

@@ -1,5 +1,5 @@
 import { aboutForesight } from '../../../console/foresight/foresightPage.ts';
-import type { FleetModel } from '../../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { chooseSome } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';

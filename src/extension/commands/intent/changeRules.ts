@@ -1,6 +1,6 @@
 import { plural } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
-import { nameOf } from '../../../console/intent/actorName.ts';
+import { nameOf } from '../../../domain/text/actorName.ts';
 import {
   approvalRuleRows,
   type RuleRow,

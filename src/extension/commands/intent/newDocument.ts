@@ -1,3 +1,4 @@
+import { serverOf } from '../../../console/serverOf.ts';
 import * as vscode from 'vscode';
 import { changeGuestText, newIntentPlace, newIntentText } from '../../../console/intent/newIntent.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
@@ -22,10 +23,11 @@ export async function changeGuest(
 ): Promise<void> {
   const guest = model.guest(guestId);
   if (guest === undefined) return;
-  const { connection, id } = model.entryOf(guestId)?.connection ?? {};
+  const entry = model.entryOf(guestId)?.connection;
+  const connection = entry === undefined ? undefined : serverOf(entry);
   // Without an answer the document has examples instead.
   const detail = await connection?.guestDetail(guest.cluster, guest.vmid, 'hour').catch(() => null);
-  await documents.openNew(await freeUri(documents), changeGuestText(guest, detail?.config ?? null), id);
+  await documents.openNew(await freeUri(documents), changeGuestText(guest, detail?.config ?? null), entry?.id);
 }
 
 /** Address of a document that is not saved yet, in the first folder where there is one. */

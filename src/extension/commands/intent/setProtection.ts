@@ -1,5 +1,5 @@
 import { type ProtectionLevel, protectionLevels } from '../../../console/intent/applyConfirmation.ts';
-import { clusterDisplayName } from '../../../console/model/clusterNames.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { protectionOf, setProtection } from '../../settings/protectionSetting.ts';

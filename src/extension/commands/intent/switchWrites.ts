@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { writesConfirmation, writesPhrase } from '../../../console/intent/applyConfirmation.ts';
 import { intentSentence } from '../../../console/intent/intentErrors.ts';
-import { clusterDisplayName } from '../../../console/model/clusterNames.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { askModal, showInfo } from '../../messages.ts';

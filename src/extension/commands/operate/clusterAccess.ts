@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import { clusterDisplayName } from '../../../console/model/clusterNames.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { haRefusal, type OperateRefusal, operateRefusal } from '../../../console/operate/operateGate.ts';
 import type { Permission } from '../../../contract/intent/permissions.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';

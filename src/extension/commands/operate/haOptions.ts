@@ -1,10 +1,10 @@
 import type * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
-import type { FleetModel } from '../../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { resourceFor, wishWords } from '../../../console/operate/haMeaning.ts';
-import { verbWords } from '../../../console/operate/verbWords.ts';
-import { groupWords } from '../../../console/states/placementStates.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
+import { groupWords } from '../../../domain/states/placementStates.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import type { HaResourceVerb } from '../../../contract/operate/haVerbNames.ts';

@@ -1,7 +1,7 @@
 import { compareNatural, plainText } from '../../../base/text.ts';
-import type { FleetModel } from '../../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { nodesText, parseNodes } from '../../../console/operate/haSections.ts';
-import { resourceLabel } from '../../../console/tree/rowWords.ts';
+import { resourceLabel } from '../../../domain/text/labels.ts';
 import type { HaGroupOptions } from '../../../contract/operate/haConfigVerbs.ts';
 import { haSectionName } from '../../../contract/operate/haVerbs.ts';
 import { askLine } from '../../messages.ts';

@@ -1,13 +1,13 @@
 import { systemClock } from '../../../base/clock.ts';
 import { intentSentence } from '../../../console/intent/intentErrors.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
-import { clusterDisplayName } from '../../../console/model/clusterNames.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { haMeaning, moveStops } from '../../../console/operate/haMeaning.ts';
 import { missingGuest } from '../../../console/operate/missingGuest.ts';
 import { operateConfirmation } from '../../../console/operate/operateConfirmation.ts';
 import { type GuestRowVerb, guestRefusal, isHaVerb } from '../../../console/operate/operateGate.ts';
 import { inRunOrder } from '../../../console/operate/runOrder.ts';
-import { verbWords } from '../../../console/operate/verbWords.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';

@@ -1,6 +1,6 @@
 import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
-import { clusterDisplayName } from '../../../console/model/clusterNames.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { type HaChange, outlookOf } from '../../../console/operate/haOutlook.ts';
 import {
   draftOfGroup,
@@ -14,8 +14,8 @@ import {
   ruleOfDraft,
   ruleOptions,
 } from '../../../console/operate/haSections.ts';
-import { verbWords } from '../../../console/operate/verbWords.ts';
-import { groupWords, ruleWords } from '../../../console/states/placementStates.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
+import { groupWords, ruleWords } from '../../../domain/states/placementStates.ts';
 import type { HaGroup, HaRule } from '../../../contract/model/placement.ts';
 import type { HaGroupVerb, HaRuleVerb } from '../../../contract/operate/haConfigVerbs.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';

@@ -1,7 +1,7 @@
 import { plainText } from '../../../base/text.ts';
-import { clusterDisplayName } from '../../../console/model/clusterNames.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { disarmLines, disarmModes } from '../../../console/operate/haMeaning.ts';
-import { verbWords } from '../../../console/operate/verbWords.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
 import type { HaStackVerb } from '../../../contract/operate/haVerbs.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { chooseOne } from '../../pick.ts';

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { intentSentence } from '../../../console/intent/intentErrors.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
-import type { FleetModel } from '../../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import {
   drainLines,
   drainSteps,
@@ -10,7 +10,7 @@ import {
   undecidedSteps,
 } from '../../../console/operate/drainWords.ts';
 import { nodeOffLines } from '../../../console/operate/nodeOffWords.ts';
-import { verbWords } from '../../../console/operate/verbWords.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { NodeVerb } from '../../../contract/operate/nodeVerbs.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';

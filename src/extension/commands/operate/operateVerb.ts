@@ -1,7 +1,7 @@
 import { formatBytes } from '../../../base/format.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
 import { isHaVerb } from '../../../console/operate/operateGate.ts';
-import { verbWords } from '../../../console/operate/verbWords.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
 import { declarationOf, type GuestVerb, isGuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
 import { haGroupVerbs, haRuleVerbs } from '../../../contract/operate/haConfigVerbs.ts';
 import { haStackVerbs } from '../../../contract/operate/haVerbs.ts';

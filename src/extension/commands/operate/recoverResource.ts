@@ -2,9 +2,9 @@ import * as vscode from 'vscode';
 import { forEachBounded } from '../../../base/boundedWork.ts';
 import { intentSentence } from '../../../console/intent/intentErrors.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
-import { taskAt } from '../../../console/intent/taskLogText.ts';
-import { clusterDisplayName } from '../../../console/model/clusterNames.ts';
-import type { FleetModel } from '../../../console/model/fleetModel.ts';
+import { taskAt } from '../../../domain/model/taskAddress.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { operateConfirmation } from '../../../console/operate/operateConfirmation.ts';
 import {
   type FailedResource,

@@ -1,5 +1,5 @@
 import { intentSentence } from '../../../console/intent/intentErrors.ts';
-import type { FleetModel } from '../../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { type KnownGuests, returnSteps } from '../../../console/operate/returnSteps.ts';
 import {
   haFollowers,

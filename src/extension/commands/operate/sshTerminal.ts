@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import type { FleetModel } from '../../../console/model/fleetModel.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { sshCommand } from '../../../console/operate/sshCommand.ts';
 import { OperatorError } from '../commandRegistry.ts';
 

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { sideName } from '../../../console/guest/snapshotComparison.ts';
 import { changeLabel } from '../../../console/intent/planWords.ts';
 import { snapshotChoices } from '../../../console/intent/snapshotChoices.ts';
-import { parseConsoleId } from '../../../console/model/fleetIds.ts';
+import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';

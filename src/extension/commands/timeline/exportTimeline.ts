@@ -1,8 +1,9 @@
+import { serverOf } from '../../../console/serverOf.ts';
 import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import { toFleetError } from '../../../client/clientError.ts';
 import type { EventsFilter } from '../../../client/timelineClient.ts';
-import { errorSentence } from '../../../console/text/errorText.ts';
+import { errorSentence } from '../../../domain/text/errorText.ts';
 import { chosenConnections } from '../../../console/timeline/feedSources.ts';
 import {
   rangeMs,
@@ -46,7 +47,7 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
     title: `Export Timeline of ${owner}`,
     fileName: `${cluster ?? connection.id}-timeline.csv`,
     read: (format) =>
-      readOrExplain(connection.name, () => connection.connection.exportEvents(filterOf(), format)),
+      readOrExplain(connection.name, () => serverOf(connection).exportEvents(filterOf(), format)),
   });
 
   function filterOf(): EventsFilter {

@@ -1,8 +1,8 @@
 import { systemClock } from '../../../base/clock.ts';
 import { isNotOffered } from '../../../client/contractCalls.ts';
-import type { Alarm } from '../../../console/alarms/alarm.ts';
-import { toSharedAlarm } from '../../../console/alarms/sharedAcknowledgements.ts';
-import { nameOf } from '../../../console/intent/actorName.ts';
+import type { Alarm } from '../../../domain/alarms/alarm.ts';
+import { toSharedAlarm } from '../../../domain/alarms/sharedAcknowledgements.ts';
+import { nameOf } from '../../../domain/text/actorName.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';
 import { showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';

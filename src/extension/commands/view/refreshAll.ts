@@ -1,6 +1,7 @@
+import { serverOf } from '../../../console/serverOf.ts';
 import * as vscode from 'vscode';
 import { toFleetError } from '../../../client/clientError.ts';
-import { explainFleetError } from '../../../console/text/errorText.ts';
+import { explainFleetError } from '../../../domain/text/errorText.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 
@@ -10,7 +11,7 @@ export async function refreshAll(services: Services): Promise<void> {
     Promise.all(
       services.model.connections.map(async (entry) => {
         try {
-          await entry.connection.refresh();
+          await serverOf(entry).refresh();
           return null;
         } catch (error) {
           const text = explainFleetError(toFleetError(error), { connectionName: entry.name });

@@ -4,7 +4,7 @@ import type { GuestPageModel } from '../../../../src/console/guest/guestModel.ts
 import type { GuestReading } from '../../../../src/console/guest/guestPageFacts.ts';
 import { taskState } from '../../../../src/console/guest/guestTasks.ts';
 import { GuestView } from '../../../../src/console/guest/guestView.ts';
-import type { ModelChange } from '../../../../src/console/model/fleetModel.ts';
+import type { ModelChange } from '../../../../src/domain/fleet/fleetModel.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
 import {

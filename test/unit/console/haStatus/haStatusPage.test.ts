@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import { everyCluster } from '../../../../src/console/model/clusterNames.ts';
-import type { ModelConnection } from '../../../../src/console/model/fleetModel.ts';
-import { isRefusal } from '../../../../src/console/states/freshnessStates.ts';
-import { stateView } from '../../../../src/console/states/states.ts';
+import { everyCluster } from '../../../../src/domain/fleet/clusterNames.ts';
+import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
+import { isRefusal } from '../../../../src/domain/states/freshnessStates.ts';
+import { stateView } from '../../../../src/domain/states/states.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
 import type { Banner, Cell, TableRow } from '../../../../src/contract/panels.ts';

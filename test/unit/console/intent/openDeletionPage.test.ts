@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
 import { aboutDeletion, openDeletionPage } from '../../../../src/console/intent/deletionPage.ts';
 import { WriteDesk } from '../../../../src/console/intent/writeDesk.ts';
-import { FleetModel } from '../../../../src/console/model/fleetModel.ts';
+import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import type { ConsolePage } from '../../../../src/console/pages/consolePage.ts';
 import { pageText } from '../../../../src/console/pages/pageText.ts';
 import {

@@ -3,7 +3,7 @@ import { deletionState, endSentence } from '../../../../src/console/intent/delet
 import { journalState } from '../../../../src/console/intent/journalStates.ts';
 import { runSentence } from '../../../../src/console/intent/runSection.ts';
 import { runItemState, runState } from '../../../../src/console/intent/runStates.ts';
-import { stateText } from '../../../../src/console/states/states.ts';
+import { stateText } from '../../../../src/domain/states/states.ts';
 import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
 import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';

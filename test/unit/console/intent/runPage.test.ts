@@ -3,7 +3,7 @@ import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
 import { aboutRun, openPlanPage } from '../../../../src/console/intent/planPage.ts';
 import type { DeskPicture } from '../../../../src/console/intent/writeDesk.ts';
-import { FleetModel } from '../../../../src/console/model/fleetModel.ts';
+import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import type { ConsolePage } from '../../../../src/console/pages/consolePage.ts';
 import { pageText } from '../../../../src/console/pages/pageText.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';

@@ -1,6 +1,6 @@
 import type { ApplyOrder, IntentPort, RunHandlers } from '../../../../src/console/intent/intentPort.ts';
 import { IntentSession } from '../../../../src/console/intent/intentSession.ts';
-import { FleetModel } from '../../../../src/console/model/fleetModel.ts';
+import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import type { IntentOp } from '../../../../src/contract/intent/diff.ts';
 import { type PlanReply, planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { type IntentRun, runSchema } from '../../../../src/contract/intent/run.ts';

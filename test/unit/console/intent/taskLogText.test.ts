@@ -1,11 +1,6 @@
 import assert from 'node:assert/strict';
-import {
-  knownTasks,
-  taskAt,
-  taskLogText,
-  taskOfRun,
-  taskTitle,
-} from '../../../../src/console/intent/taskLogText.ts';
+import { knownTasks, taskLogText, taskOfRun, taskTitle } from '../../../../src/console/intent/taskLogText.ts';
+import { taskAt } from '../../../../src/domain/model/taskAddress.ts';
 import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { taskLogSchema, upidSchema } from '../../../../src/contract/intent/taskLog.ts';

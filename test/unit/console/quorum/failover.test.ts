@@ -4,7 +4,7 @@ import {
   failoverFacts,
   failoverMarks,
   failoverOf,
-} from '../../../../src/console/quorum/failover.ts';
+} from '../../../../src/domain/alarms/failover.ts';
 import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
 import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import type { ConnectionState } from '../../../../src/client/connection.ts';
+import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
 import { summarizeQuorum } from '../../../../src/console/quorum/quorumSummary.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {

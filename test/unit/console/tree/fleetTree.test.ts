@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import type { ModelConnection } from '../../../../src/console/model/fleetModel.ts';
-import { stateView } from '../../../../src/console/states/states.ts';
+import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
+import { stateView } from '../../../../src/domain/states/states.ts';
 import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/console/tree/treeFilter.ts';
 import type { FleetTree, TreeRow } from '../../../../src/console/tree/treeRow.ts';

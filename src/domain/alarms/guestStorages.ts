@@ -1,0 +1,48 @@
+import { firstNames } from '../../base/format.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import { type Tone, toneRank } from '../../contract/stateView.ts';
+import { storageLabel } from '../text/labels.ts';
+import type { ClusterScene } from './clusterScene.ts';
+
+/** Names of the storages that hold the disks of a guest; none while its configuration was not read. */
+export function diskStorages({ ties }: Guest): string[] {
+  return (ties?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name);
+}
+
+/**
+ * "ceph-vm (100 % full), nas (41 % used)": where the disks of these guests lie, the worst storage first. Proxmox does not report
+ * which disk failed. `null` when none is known.
+ *
+ * @param tone only storages in such a state, which their own alarms say: these are only named
+ */
+export function storagesText(
+  { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
+  guestIds: readonly string[],
+  tone?: Tone,
+): string | null {
+  const guests = guestIds.flatMap((id) => source.guest(id) ?? []);
+  const places = new Set(
+    guests.flatMap((guest) => diskStorages(guest).map((name) => `${name}@${guest.node}`)),
+  );
+  const used = [...source.index(entry.id).ids.storage].flatMap((id) => {
+    const storage = source.storage(id);
+    const state = source.judgement(id)?.state;
+    return state !== undefined &&
+      state.tone === (tone ?? state.tone) &&
+      storage?.nodes.some((node) => places.has(`${storage.name}@${node}`))
+      ? [
+          {
+            rank: toneRank[state.tone],
+            text: `${storageLabel(storage)}${tone === undefined ? ` (${state.label})` : ''}`,
+          },
+        ]
+      : [];
+  });
+  used.sort((a, b) => b.rank - a.rank);
+  return used.length === 0
+    ? null
+    : firstNames(
+        used.map(({ text }) => text),
+        3,
+      );
+}

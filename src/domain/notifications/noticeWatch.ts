@@ -1,0 +1,225 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import { PassedTime } from '../../base/passedTime.ts';
+import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
+import { ClusterEdges, type DueEdge } from './clusterEdges.ts';
+import {
+  type EdgeName,
+  edgeNames,
+  edgeRules,
+  type Notice,
+  type NoticeSettings,
+  quietMs,
+} from './noticeKinds.ts';
+import { signsOf } from './noticeSigns.ts';
+import { type NoticeSubject, noticeButtons, noticeText } from './noticeWords.ts';
+import { isSameCluster } from './sameCluster.ts';
+
+export interface NoticeWatchOptions {
+  readonly model: FleetModel;
+  readonly clock: Clock;
+  readonly settings: NoticeSettings;
+  /** Whether somebody looks at this cluster's own page now, which speaks for itself. */
+  readonly isWatched: (clusterId: string) => boolean;
+  readonly tell: (notice: Notice) => void;
+}
+
+/** Something that was reported, so that the same cluster over another connection does not report it again. */
+interface Reported {
+  readonly edge: EdgeName;
+  readonly clusterId: string;
+  /** What it was about, without the connection. */
+  readonly subject: string;
+  /** By the watch's {@link PassedTime}, as for all that stands or is quiet for a while. */
+  readonly atMs: number;
+}
+
+/**
+ * Tells changes for the worse, and quorum's return, over all clusters of a model. It reads nothing by itself: what nobody
+ * needs read is not watched either.
+ */
+export class NoticeWatch implements Disposable {
+  readonly #options: NoticeWatchOptions;
+  readonly #clusters = new Map<string, ClusterEdges>();
+  readonly #subscription: Disposable;
+  readonly #passed: PassedTime;
+  #reported: Reported[] = [];
+  #timer: Disposable | null = null;
+
+  constructor(options: NoticeWatchOptions) {
+    this.#options = options;
+    this.#passed = new PassedTime(options.clock);
+    this.#subscription = options.model.onDidChange((change) => this.#modelChanged(change));
+    this.#observe(options.model.clusters().map(({ id }) => id));
+    this.#flush();
+  }
+
+  /** Whether something of this cluster was reported lately, so that a summary need not tell it again. */
+  hasReported(clusterId: string): boolean {
+    return this.#reported.some((reported) => reported.clusterId === clusterId);
+  }
+
+  dispose(): void {
+    this.#subscription.dispose();
+    this.#timer?.dispose();
+  }
+
+  #modelChanged(change: ModelChange): void {
+    const { model } = this.#options;
+    const known = model.clusters().map(({ id }) => id);
+    const present = new Set(known);
+    for (const id of this.#clusters.keys()) if (!present.has(id)) this.#clusters.delete(id);
+    const touched = new Set(
+      [...change.changed, ...change.removed, ...change.contexts].flatMap((id) => model.clusterIdOf(id) ?? []),
+    );
+    // A record that went no longer says which cluster it was of; that is rare enough to look at all of them.
+    this.#observe(change.ticked || change.removed.size > 0 ? known : known.filter((id) => touched.has(id)));
+    this.#flush();
+  }
+
+  #observe(clusterIds: readonly string[]): void {
+    const { model, clock, settings } = this.#options;
+    const nowMs = clock.now();
+    for (const id of clusterIds) {
+      const sections = model.cluster(id)?.sections;
+      if (sections === undefined) continue;
+      const edges = this.#clusters.get(id) ?? new ClusterEdges();
+      this.#clusters.set(id, edges);
+      const isJudged =
+        model.lastKnown(id) === null &&
+        sections.status.state === 'read' &&
+        sections.haStatus.state === 'read';
+      edges.observe(signsOf(model.alarms.of(id), settings, nowMs), isJudged, this.#passed.ms);
+    }
+  }
+
+  #flush(): void {
+    const { clock } = this.#options;
+    this.#timer?.dispose();
+    this.#timer = null;
+    const passedMs = this.#passed.ms;
+    this.#reported = this.#reported.filter(({ atMs }) => passedMs - atMs < quietMs);
+    const unreadable: [clusterId: string, edge: DueEdge][] = [];
+    let nextMs: number | null = null;
+    for (const [clusterId, cluster] of this.#clusters) {
+      this.#tellSplit(clusterId, cluster, passedMs);
+      const due = cluster.due(passedMs);
+      if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
+      const fresh = due.edges.filter((edge) => this.#isNews(clusterId, cluster, edge, passedMs));
+      for (const { cell } of due.edges) cell.accept();
+      for (const one of fresh) if (one.edge === 'notReadable') unreadable.push([clusterId, one]);
+      this.#tellCluster(clusterId, cluster, fresh, passedMs);
+    }
+    this.#tellUnreadable(unreadable, passedMs);
+    if (nextMs !== null) this.#timer = clock.setTimeout(() => this.#flush(), Math.max(0, nextMs - passedMs));
+  }
+
+  /**
+   * A split and the loss of the nodes behind it have one cause, and get one notice: that of the split, which says what becomes of
+   * their guests, unless their loss was told before the split was seen. What this leaves untold is reported as any other edge.
+   */
+  #tellSplit(clusterId: string, cluster: ClusterEdges, passedMs: number): void {
+    const { model } = this.#options;
+    const entry = model.clusterEntry(clusterId);
+    const [split] = cluster.rising('splitView');
+    const lost = cluster.standing('nodeLost');
+    // Without a cost its sides are not known, and it says nothing of guests.
+    if (entry === undefined || split === undefined || split.alarm.cost === null || lost.length === 0) return;
+    const untold = cluster.rising('nodeLost');
+    if (untold.length === 0 && lost.every((node) => this.#reportOf(clusterId, node) !== undefined)) {
+      split.cell.accept();
+      return;
+    }
+    const isDue = cluster.due(passedMs).edges.some(({ edge }) => edge === 'splitView' || edge === 'nodeLost');
+    if (!isDue || !this.#isNews(clusterId, cluster, split, passedMs)) return;
+    for (const node of untold) this.#remember(clusterId, node, passedMs);
+    for (const { edge, cell } of [split, ...untold]) {
+      cell.accept();
+      cluster.reported(edge, passedMs);
+    }
+    this.#tell('splitView', { model, entries: [entry], edges: [split] }, untold);
+  }
+
+  /** Whether it may be reported at all, and was not reported of the same cluster over another connection. */
+  #isNews(clusterId: string, cluster: ClusterEdges, due: DueEdge, passedMs: number): boolean {
+    const { settings, isWatched } = this.#options;
+    if (!settings.isOn(edgeRules[due.edge].kind) || isWatched(clusterId)) return false;
+    // Another connection's loss of sight is news of its own.
+    const before = due.edge === 'notReadable' ? undefined : this.#reportOf(clusterId, due);
+    if (before === undefined) this.#remember(clusterId, due, passedMs);
+    else cluster.reported(due.edge, before.atMs);
+    return before === undefined;
+  }
+
+  #remember(clusterId: string, due: DueEdge, atMs: number): void {
+    this.#reported.push({ edge: due.edge, clusterId, subject: subjectOf(due), atMs });
+  }
+
+  #reportOf(clusterId: string, due: DueEdge): Reported | undefined {
+    return this.#reported.find(
+      (reported) =>
+        reported.edge === due.edge &&
+        reported.subject === subjectOf(due) &&
+        isSameCluster(this.#options.model, reported.clusterId, clusterId),
+    );
+  }
+
+  #tellCluster(clusterId: string, cluster: ClusterEdges, due: readonly DueEdge[], passedMs: number): void {
+    const { model } = this.#options;
+    const entry = model.clusterEntry(clusterId);
+    if (entry === undefined || due.length === 0) return;
+    const byEdge = new Map<EdgeName, DueEdge[]>();
+    for (const one of due) byEdge.set(one.edge, [...(byEdge.get(one.edge) ?? []), one]);
+    for (const edge of byEdge.keys()) cluster.reported(edge, passedMs);
+    for (const edge of edgeNames) {
+      const edges = byEdge.get(edge);
+      // Clusters out of sight are reported together.
+      if (edges === undefined || edge === 'notReadable') continue;
+      this.#tell(edge, { model, entries: [entry], edges });
+    }
+  }
+
+  /** Clusters behind one server go out of sight together and are reported together, though each was read at its own time. */
+  #tellUnreadable(due: readonly (readonly [clusterId: string, edge: DueEdge])[], passedMs: number): void {
+    const { model } = this.#options;
+    const connections = new Set(due.map(([id]) => model.clusterEntry(id)?.connection.id));
+    const byConnection = new Map<string, { readonly entries: ClusterEntry[]; readonly edges: DueEdge[] }>();
+    for (const [id, cluster] of this.#clusters) {
+      const entry = model.clusterEntry(id);
+      if (entry === undefined || !connections.has(entry.connection.id)) continue;
+      const edge = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.rising('notReadable')[0];
+      if (edge === undefined) continue;
+      if (!due.some(([clusterId]) => clusterId === id) && !this.#isNews(id, cluster, edge, passedMs))
+        continue;
+      edge.cell.accept();
+      cluster.reported('notReadable', passedMs);
+      const known = byConnection.get(entry.connection.id) ?? { entries: [], edges: [] };
+      known.entries.push(entry);
+      known.edges.push(edge);
+      byConnection.set(entry.connection.id, known);
+    }
+    for (const group of byConnection.values()) this.#tell('notReadable', { model, ...group });
+  }
+
+  /** @param alsoTold edges of other kinds that the notice stands for; it stays while they do. */
+  #tell(edge: EdgeName, about: Omit<NoticeSubject, 'nowMs'>, alsoTold: readonly DueEdge[] = []): void {
+    const subject = { ...about, nowMs: this.#options.clock.now() };
+    const { model, entries, edges } = subject;
+    const isAsReported = ({ alarm, cell }: DueEdge): boolean =>
+      edge === 'quorumRegained' ? !model.alarms.all().some(({ id }) => id === alarm.id) : cell.isBad;
+    this.#options.tell({
+      kind: edgeRules[edge].kind,
+      edge,
+      text: noticeText(edge, subject),
+      buttons: noticeButtons(subject),
+      holds: () =>
+        entries.some(({ id }) => model.cluster(id) !== undefined && !this.#options.isWatched(id)) &&
+        [...edges, ...alsoTold].some(isAsReported),
+    });
+  }
+}
+
+/** What an edge is about, without the connection. */
+function subjectOf({ subject, alarm }: DueEdge): string {
+  return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
+}

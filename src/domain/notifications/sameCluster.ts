@@ -1,0 +1,22 @@
+import { looksLikeOne, marksOf } from '../../contract/model/clusterMarks.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+
+/**
+ * Whether two clusters, reported by different connections, are one and the same, so that what happens there is said once. By
+ * certificates and guests: names and addresses are equal at sites that were made from one image.
+ */
+export function isSameCluster(model: FleetModel, oneId: string, otherId: string): boolean {
+  if (oneId === otherId) return true;
+  const marks = [oneId, otherId].flatMap((id) => {
+    const cluster = model.cluster(id);
+    if (cluster === undefined) return [];
+    const { node, guest } = model.index(id).ids;
+    return marksOf(
+      cluster,
+      [...node].flatMap((each) => model.node(each) ?? []),
+      [...guest].flatMap((each) => model.guest(each) ?? []),
+    );
+  });
+  const [one, other] = marks;
+  return one !== undefined && other !== undefined && looksLikeOne(one, other);
+}

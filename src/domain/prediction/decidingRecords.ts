@@ -1,0 +1,93 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
+import type { FleetRecord } from '../../contract/model/fleet.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { ClusterNode } from '../../contract/model/node.ts';
+import { isManagerRead } from '../../ha/foresight/drainProgress.ts';
+import { tieFields } from './relevantFields.ts';
+import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
+import { SeenRecords } from '../fleet/seenRecords.ts';
+
+/** What of a guest decides about where it can run; load of guests changes all the time and moves nothing. */
+export function decidingFields(guest: Guest): unknown[] {
+  const { node, status, haManaged, maxCpu, maxMemoryBytes } = guest;
+  return [node, status, haManaged, maxCpu, maxMemoryBytes, tieFields(guest)];
+}
+
+function nodeFields(node: ClusterNode): unknown[] {
+  const { name, online, haState, lrm, votes, maxCpu, maxMemoryBytes, storages } = node;
+  const places = storages?.map((storage) => [storage.name, storage.shared, storage.available]);
+  return [name, online, haState, lrm?.state, votes, maxCpu, maxMemoryBytes, places];
+}
+
+function clusterFields(cluster: Cluster): unknown[] {
+  const { mode, quorum, master, fencing, sections, freshness } = cluster;
+  return [
+    mode,
+    [quorum.state, quorum.votes, quorum.neededVotes],
+    quorum.state === 'split' ? [quorum.answeringNode, quorum.views.map(({ quorate }) => quorate)] : null,
+    [master.node, master.state, master.scheduler],
+    fencing.state,
+    Object.values(sections).map(({ state, droppedRows }) => [state, droppedRows]),
+    freshness.consecutiveFailures > 0,
+    isManagerRead(cluster),
+  ];
+}
+
+/** Everything of a record that decides about foresight. */
+function fieldsOf(record: FleetRecord): unknown {
+  if ('haManaged' in record) return decidingFields(record);
+  if ('online' in record) return nodeFields(record);
+  if ('quorum' in record) return clusterFields(record);
+  // Which storages a node has stands with the node; how full they are moves nothing.
+  return 'usedRatio' in record ? null : { ...record, rawStatus: null, stateSinceMs: null };
+}
+
+function isAlike(before: number | null, now: number | null): boolean {
+  return before === null || now === null ? before === now : Math.abs(now - before) < memoryStep;
+}
+
+/** Memory in use changes with every reading; only this much of a node more or less may decide whether guests fit. */
+const memoryStep = 0.05;
+
+function memoryShareOf(node: ClusterNode | undefined): number | null {
+  const { memoryBytes = null, maxMemoryBytes = null } = node ?? {};
+  return memoryBytes === null || maxMemoryBytes === null || maxMemoryBytes <= 0
+    ? null
+    : memoryBytes / maxMemoryBytes;
+}
+
+/** Tells changes that decide about foresight from those that every reading brings: load, times, texts of rows. */
+export class DecidingRecords {
+  readonly #model: FleetModel;
+  readonly #records: SeenRecords;
+  /** How much of each node's memory was in use when that last counted, 0…1. */
+  readonly #memoryShares = new Map<string, number | null>();
+
+  constructor(model: FleetModel) {
+    this.#model = model;
+    this.#records = new SeenRecords(model, fieldsOf);
+  }
+
+  /** Takes note of a cluster, so that later changes can be told from what was there. */
+  note(clusterId: string): void {
+    this.#records.note(clusterId);
+    for (const id of this.#model.index(clusterId).ids.node)
+      this.#memoryShares.set(id, memoryShareOf(this.#model.node(id)));
+  }
+
+  /** Clusters of which something changed that decides. */
+  touched(change: ModelChange): Set<string> {
+    const clusters = this.#records.touched(change);
+    for (const id of change.removed) this.#memoryShares.delete(id);
+    for (const id of change.changed) {
+      const before = this.#memoryShares.get(id);
+      if (before === undefined) continue;
+      const clusterId = this.#model.clusterIdOf(id);
+      const share = memoryShareOf(this.#model.node(id));
+      if (clusterId === undefined || (isAlike(before, share) && !clusters.has(clusterId))) continue;
+      this.#memoryShares.set(id, share);
+      clusters.add(clusterId);
+    }
+    return clusters;
+  }
+}

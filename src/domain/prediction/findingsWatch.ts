@@ -1,0 +1,134 @@
+import type { Clock } from '../../base/clock.ts';
+import { Emitter, type Event } from '../../base/event.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import { restSignature } from '../../ha/findings/atRest.ts';
+import { restNeededMs } from '../../ha/findings/bestNode.ts';
+import { findFindings } from '../../ha/findings/findFindings.ts';
+import type { FindingsInput } from '../../ha/findings/finding.ts';
+import { disarmedDueMs } from '../../ha/findings/stack.ts';
+import { pictureOf } from './pictureOf.ts';
+import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
+import { SeenRecords } from '../fleet/seenRecords.ts';
+import { relevantFields } from './relevantFields.ts';
+
+/** How long news are gathered before a cluster is looked at, milliseconds. */
+const settleMs = 2_000;
+
+/** What is remembered of a cluster between two looks. */
+interface Memory {
+  /** Signature of the cluster at rest, and since when (console clock) it is the same. */
+  rest: { readonly signature: string; readonly sinceMs: number } | null;
+  due: Disposable | null;
+  /** Runs out when time alone makes a finding of what is there. */
+  again: Disposable | null;
+  seenAs: ReturnType<FleetModel['lastKnown']>;
+}
+
+/** Looks for faults in every cluster: soon after something changed on which they depend, and when time makes one. */
+export class FindingsWatch implements Disposable {
+  readonly #model: FleetModel;
+  readonly #clock: Clock;
+  readonly #disarmedLimitMs: () => number;
+  readonly #memories = new Map<string, Memory>();
+  readonly #records: SeenRecords;
+  readonly #looked = new Emitter<string>();
+  readonly #subscription: Disposable;
+
+  /** Id of a cluster that was looked at, whatever was found. */
+  readonly onDidLook: Event<string> = this.#looked.event;
+
+  /** @param disarmedLimitMs asked at every look, because it is a setting. */
+  constructor(model: FleetModel, clock: Clock, disarmedLimitMs: () => number) {
+    this.#model = model;
+    this.#clock = clock;
+    this.#disarmedLimitMs = disarmedLimitMs;
+    this.#records = new SeenRecords(model, relevantFields);
+    this.#subscription = model.onDidChange((change) => this.#take(change));
+    this.lookAtAll();
+  }
+
+  /** Looks at every cluster again, as when a setting changed. */
+  lookAtAll(): void {
+    for (const { id } of this.#model.clusters()) this.#settle(id, settleMs);
+  }
+
+  dispose(): void {
+    this.#subscription.dispose();
+    for (const clusterId of [...this.#memories.keys()]) this.#forget(clusterId);
+    this.#looked.dispose();
+  }
+
+  #take(change: ModelChange): void {
+    const clusters = this.#records.touched(change);
+    // What was a fact a moment ago is a memory now, or the other way round: that is reported at once.
+    for (const { id } of this.#model.clusters())
+      if (this.#memories.has(id) && this.#memories.get(id)?.seenAs !== this.#model.lastKnown(id))
+        this.#settle(id, 0);
+    for (const id of clusters) this.#settle(id, settleMs);
+  }
+
+  #settle(clusterId: string, delayMs: number): void {
+    if (this.#model.clusterEntry(clusterId) === undefined) {
+      this.#forget(clusterId);
+      return;
+    }
+    const memory = this.#memories.get(clusterId) ?? {
+      rest: null,
+      due: null,
+      again: null,
+      seenAs: null,
+    };
+    this.#memories.set(clusterId, memory);
+    if (memory.due !== null && delayMs > 0) return;
+    memory.due?.dispose();
+    const look = (): void => {
+      memory.due = null;
+      this.#look(clusterId, memory);
+    };
+    memory.due = this.#model.background.after(delayMs, look, delayMs === 0);
+  }
+
+  #look(clusterId: string, memory: Memory): void {
+    const picture = pictureOf(this.#model, clusterId);
+    const entry = this.#model.clusterEntry(clusterId);
+    if (picture === null || entry === undefined) {
+      this.#forget(clusterId);
+      return;
+    }
+    this.#records.note(clusterId);
+    const notCurrent = this.#model.lastKnown(clusterId);
+    const nowMs = this.#clock.now();
+    const offsetMs = this.#model.clockOffsetMs(entry.connection.id);
+    const signature = notCurrent === null ? restSignature(picture) : null;
+    if (signature !== memory.rest?.signature)
+      memory.rest = signature === null ? null : { signature, sinceMs: nowMs };
+    memory.seenAs = notCurrent;
+    const input: FindingsInput = {
+      picture,
+      notCurrent,
+      nowMs: nowMs - offsetMs,
+      atRestSinceMs: memory.rest === null ? null : memory.rest.sinceMs - offsetMs,
+      disarmedLimitMs: this.#disarmedLimitMs(),
+    };
+    this.#model.setFindings(clusterId, findFindings(input));
+    this.#lookAgain(clusterId, memory, input);
+    this.#looked.fire(clusterId);
+  }
+
+  #lookAgain(clusterId: string, memory: Memory, input: FindingsInput): void {
+    memory.again?.dispose();
+    memory.again = null;
+    const restedMs = input.atRestSinceMs === null ? null : input.atRestSinceMs + restNeededMs;
+    const due = [disarmedDueMs(input), restedMs].filter((atMs) => atMs !== null && atMs > input.nowMs);
+    const [first] = due.filter((atMs) => atMs !== null).sort((a, b) => a - b);
+    if (first === undefined) return;
+    memory.again = this.#model.background.after(first - input.nowMs, () => this.#look(clusterId, memory));
+  }
+
+  #forget(clusterId: string): void {
+    const memory = this.#memories.get(clusterId);
+    memory?.due?.dispose();
+    memory?.again?.dispose();
+    this.#memories.delete(clusterId);
+  }
+}

@@ -1,0 +1,119 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { WhatIf } from '../../contract/model/whatIf.ts';
+import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
+import { unreportedInputs } from '../../ha/foresight/missingInputs.ts';
+import { foreseeLosses, whatIf } from '../../ha/foresight/whatIf.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import type { LossFates } from '../model/lossFates.ts';
+import { DecidingRecords } from './decidingRecords.ts';
+import { drainsOf } from './drains.ts';
+import { pictureOf } from './pictureOf.ts';
+import { nodesToLose, survivalState } from '../states/survival.ts';
+
+/** How long news are gathered before a cluster is looked at, so that a burst of them is one look; milliseconds. */
+const settleMs = 2_000;
+/**
+ * A cluster that nobody can be promised anything of rests this many times as long as the last look took: while thousands
+ * of guests are read for the first time, news come all the time. A promise is looked at again without delay.
+ */
+const restPerWork = 5;
+
+/** What becomes of HA resources on nodes that are lost already; `null` without any. */
+function fatesNow(picture: ClusterPicture, lost: readonly string[]): LossFates | null {
+  if (lost.length === 0) return null;
+  const fated = whatIf(picture, lost).resources.filter(({ from }) => from !== null && lost.includes(from));
+  return { lost, fates: new Map(fated.map((one) => [one.sid, one])) };
+}
+
+/**
+ * Foresees for every cluster what the loss of each node would mean, one node at a time beside everything else, and how far
+ * the drains have got that go on. It looks again when something changed that decides about it.
+ */
+export class SurvivalWatch implements Disposable {
+  readonly #model: FleetModel;
+  readonly #clock: Clock;
+  /** The next step of each cluster that is looked at, or is about to be. */
+  readonly #steps = new Map<string, Disposable>();
+  /** Clusters that changed while they were looked at. */
+  readonly #outdated = new Set<string>();
+  /** How long clusters rest before they are looked at again, milliseconds. */
+  readonly #rests = new Map<string, number>();
+  readonly #records: DecidingRecords;
+  readonly #subscription: Disposable;
+
+  constructor(model: FleetModel, clock: Clock) {
+    this.#model = model;
+    this.#clock = clock;
+    this.#records = new DecidingRecords(model);
+    this.#subscription = model.onDidChange((change) => {
+      for (const id of this.#records.touched(change)) this.#settle(id);
+    });
+    for (const { id } of model.clusters()) this.#settle(id);
+  }
+
+  dispose(): void {
+    this.#subscription.dispose();
+    for (const step of this.#steps.values()) step.dispose();
+    this.#steps.clear();
+  }
+
+  #settle(clusterId: string): void {
+    const isUrgent =
+      this.#model.lostNodes(clusterId).length > 0 && this.#model.lossFates(clusterId) === undefined;
+    if (isUrgent) {
+      this.#steps.get(clusterId)?.dispose();
+      this.#next(clusterId, 0, () => this.#look(clusterId), true);
+    } else if (this.#steps.has(clusterId)) this.#outdated.add(clusterId);
+    else this.#next(clusterId, this.#rests.get(clusterId) ?? settleMs, () => this.#look(clusterId));
+  }
+
+  #next(clusterId: string, delayMs: number, step: () => void, isUrgent = false): void {
+    this.#steps.set(clusterId, this.#model.background.after(delayMs, step, isUrgent));
+  }
+
+  #look(clusterId: string): void {
+    // What came until now is in the picture.
+    this.#outdated.delete(clusterId);
+    const picture = pictureOf(this.#model, clusterId);
+    if (picture === null) {
+      this.#steps.delete(clusterId);
+      return;
+    }
+    this.#records.note(clusterId);
+    this.#model.setDrains(clusterId, drainsOf(picture));
+    this.#model.setLossFates(clusterId, fatesNow(picture, this.#model.lostNodes(clusterId)));
+    if (picture.cluster.mode === 'cluster') this.#foresee(clusterId, picture);
+    else this.#finish(clusterId, () => this.#model.setSurvival(clusterId, null));
+  }
+
+  /** One node per turn, all over the same picture: a node that comes or goes meanwhile must leave none out. */
+  #foresee(clusterId: string, picture: ClusterPicture): void {
+    const nodes = nodesToLose(picture);
+    const foreseen: WhatIf[] = [];
+    const startedMs = this.#clock.monotonicMs();
+    let ask: ReturnType<typeof foreseeLosses> | null = null;
+    const step = (): void => {
+      const node = nodes[foreseen.length];
+      if (node === undefined) {
+        const state = survivalState(foreseen, unreportedInputs(picture));
+        const restMs = state.tone === 'ok' ? 0 : restPerWork * (this.#clock.monotonicMs() - startedMs);
+        this.#rests.set(clusterId, Math.max(settleMs, restMs));
+        this.#finish(clusterId, () => this.#model.setSurvival(clusterId, state));
+        return;
+      }
+      // Reading a large picture is a turn of its own.
+      if (ask === null) ask = foreseeLosses(picture);
+      else foreseen.push(ask([node]));
+      this.#next(clusterId, 0, step);
+    };
+    this.#next(clusterId, 0, step);
+  }
+
+  #finish(clusterId: string, tell: () => void): void {
+    this.#steps.delete(clusterId);
+    const isOutdated = this.#outdated.delete(clusterId);
+    tell();
+    if (isOutdated) this.#settle(clusterId);
+  }
+}

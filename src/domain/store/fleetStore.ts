@@ -1,0 +1,310 @@
+import { deepEqual } from '../../base/deepEqual.ts';
+import { Emitter, type Event } from '../../base/event.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
+import {
+  emptyRecords,
+  type FleetBegin,
+  type FleetDelta,
+  type FleetPart,
+  type FleetRecord,
+  type FleetRecords,
+  type FleetSnapshot,
+} from '../../contract/model/fleet.ts';
+import { type FleetListName, fleetListNames, type MemberListName } from '../../contract/model/fleetLists.ts';
+import { asRemembered, ClusterMemory, wasRead } from './clusterMemory.ts';
+
+/** Ids that are new or changed, and ids that are gone, in one step of the store. */
+export interface StoreChange {
+  readonly changed: ReadonlySet<string>;
+  readonly removed: ReadonlySet<string>;
+}
+
+type RecordMaps = { readonly [List in FleetListName]: Map<string, FleetRecords[List][number]> };
+
+/**
+ * Last known picture of one server's fleet, by record id. Nothing but newer data from the server ever removes a record:
+ * losing the connection leaves everything in place, and so does a server that began anew and has read nothing yet.
+ */
+export class FleetStore {
+  readonly #maps: RecordMaps = {
+    clusters: new Map(),
+    nodes: new Map(),
+    groups: new Map(),
+    rules: new Map(),
+    resources: new Map(),
+    storages: new Map(),
+    guests: new Map(),
+  };
+  readonly #byCluster = new Map<string, Record<MemberListName, Set<string>>>();
+  readonly #memory = new ClusterMemory();
+  /** Records whose newest form could not be read, so that what is known of them is old. */
+  readonly #unreadable = new Set<string>();
+  readonly #changed = new Emitter<StoreChange>();
+  #position: { readonly epoch: string; readonly seq: number } | null = null;
+  #clockOffsetMs = 0;
+  /** Clusters of a snapshot in parts that are still to come, by key, with the ids of their members that came. */
+  readonly #awaited = new Map<string, Set<string>>();
+
+  /** Fired once per snapshot or delta that changed anything. */
+  readonly onDidChange: Event<StoreChange> = this.#changed.event;
+
+  /** Where in the server's stream this picture stands; `null` before the first snapshot. */
+  get position(): { readonly epoch: string; readonly seq: number } | null {
+    return this.#position;
+  }
+
+  /** Add to a server time to get the console's. */
+  get clockOffsetMs(): number {
+    return this.#clockOffsetMs;
+  }
+
+  /** Whether every cluster of the last snapshot has come. */
+  get isWhole(): boolean {
+    return this.#awaited.size === 0;
+  }
+
+  /** Whether clusters are still to come that this console has never seen. */
+  get isMissingClusters(): boolean {
+    for (const key of this.#awaited.keys()) if (!this.#maps.clusters.has(`cluster:${key}`)) return true;
+    return false;
+  }
+
+  list<List extends FleetListName>(name: List): ReadonlyMap<string, FleetRecords[List][number]> {
+    return this.#maps[name];
+  }
+
+  get(id: string): FleetRecord | undefined {
+    for (const name of fleetListNames) {
+      const record = this.#maps[name].get(id);
+      if (record !== undefined) return record;
+    }
+    return undefined;
+  }
+
+  /** Whether the server reported something newer of a record that this console could not read. */
+  isOutdated(id: string): boolean {
+    return this.#unreadable.has(id);
+  }
+
+  /** Ids of one kind that belong to a cluster key, in no particular order. */
+  idsOf(clusterKey: string, name: MemberListName): ReadonlySet<string> {
+    return this.#byCluster.get(clusterKey)?.[name] ?? noIds;
+  }
+
+  /** Records of one kind that belong to a cluster key; costs no more than there are of them. */
+  recordsOf<List extends MemberListName>(clusterKey: string, name: List): FleetRecords[List][number][] {
+    const map = this.#maps[name];
+    const records: FleetRecords[List][number][] = [];
+    for (const id of this.idsOf(clusterKey, name)) {
+      const record = map.get(id);
+      if (record !== undefined) records.push(record);
+    }
+    return records;
+  }
+
+  /**
+   * Replaces the picture; records that are equal to the known ones are not reported as changed.
+   *
+   * @param unreadable ids of records that came in a form nobody understands; what was known of them stays, as old.
+   */
+  applySnapshot(snapshot: FleetSnapshot, nowMs: number, unreadable: readonly string[] = []): void {
+    this.#startOver(snapshot, nowMs);
+    const present = new Set<string>(unreadable);
+    for (const name of fleetListNames) for (const record of snapshot[name]) present.add(record.id);
+    const gone: string[] = [];
+    for (const name of fleetListNames)
+      for (const [id, record] of this.#maps[name])
+        if (!present.has(id) && !('cluster' in record && this.#memory.holds(record.cluster))) gone.push(id);
+    this.#apply(snapshot, gone, unreadable);
+  }
+
+  /**
+   * Begins a snapshot that comes cluster by cluster. Clusters that are not in it any more go at once, the others stay as they
+   * are known until their parts have come.
+   *
+   * @param unreadable ids of clusters that came in a form nobody understands; they are there all the same.
+   */
+  beginParts(begin: FleetBegin, nowMs: number, unreadable: readonly string[] = []): void {
+    this.#startOver(begin, nowMs);
+    for (const { key } of begin.clusters) this.#awaited.set(key, new Set());
+    for (const id of unreadable) this.#awaited.set(id.slice(id.indexOf(':') + 1), new Set());
+    const gone: string[] = [];
+    for (const [id, { key }] of this.#maps.clusters) if (!this.#awaited.has(key)) gone.push(id);
+    for (const [key, lists] of this.#byCluster)
+      if (!this.#awaited.has(key)) for (const list of memberLists) gone.push(...lists[list]);
+    this.#apply(emptyRecords(), gone, []);
+  }
+
+  /** Takes the next records of a cluster. What it has no more goes with the last of them. */
+  applyPart({ cluster, isLast, records }: FleetPart, unreadable: readonly string[] = []): void {
+    const present = this.#awaited.get(cluster);
+    if (present === undefined) return;
+    for (const list of memberLists) for (const { id } of records[list]) present.add(id);
+    for (const id of unreadable) present.add(id);
+    const gone: string[] = [];
+    if (isLast) {
+      this.#awaited.delete(cluster);
+      if (!this.#memory.holds(cluster))
+        for (const list of memberLists)
+          for (const id of this.idsOf(cluster, list)) if (!present.has(id)) gone.push(id);
+    }
+    this.#apply(records, gone, unreadable);
+  }
+
+  /**
+   * Applies the next change. Returns false when it does not follow the known position, in which case the caller must ask
+   * for a snapshot; nothing was applied then.
+   *
+   * @param nowMs `null` for a delta that is replayed: it was written long ago, so its time says nothing of the clocks.
+   */
+  applyDelta(delta: FleetDelta, nowMs: number | null, unreadable: readonly string[] = []): boolean {
+    const position = this.#position;
+    if (position === null || position.epoch !== delta.epoch || delta.seq !== position.seq + 1) return false;
+    this.#position = { epoch: delta.epoch, seq: delta.seq };
+    if (nowMs !== null) this.#clockOffsetMs = nowMs - delta.serverTimeMs;
+    if (this.#awaited.size === 0) this.#apply(delta.upserted, delta.removed, unreadable);
+    else this.#applyToWhole(delta, unreadable);
+    return true;
+  }
+
+  /** What changes of a cluster that is still to come is in its parts already. */
+  #applyToWhole({ upserted, removed }: FleetDelta, unreadable: readonly string[]): void {
+    const gone = [...removed];
+    for (const id of removed) {
+      const key = clusterKeyOf(id);
+      // One that is no longer read has no parts to come.
+      if (id !== `cluster:${key}` || !this.#awaited.delete(key)) continue;
+      for (const list of memberLists) gone.push(...this.idsOf(key, list));
+    }
+    const hasCome = (id: string): boolean => !this.#awaited.has(clusterKeyOf(id));
+    const records = emptyRecords();
+    for (const name of fleetListNames) {
+      const list: FleetRecord[] = records[name];
+      for (const record of upserted[name]) if (hasCome(record.id)) list.push(record);
+    }
+    this.#apply(records, gone.filter(hasCome), unreadable.filter(hasCome));
+  }
+
+  /** Takes the server's present time from a message that changes nothing. */
+  noteServerTime(serverTimeMs: number, nowMs: number): void {
+    const before = this.#clockOffsetMs;
+    this.#clockOffsetMs = nowMs - serverTimeMs;
+    if (Math.abs(this.#clockOffsetMs - before) < noticedOffsetMs) return;
+    // Every age reads differently now.
+    this.#changed.fire({ changed: new Set(this.#maps.clusters.keys()), removed: noIds });
+  }
+
+  #apply(records: FleetRecords, removedIds: readonly string[], unreadable: readonly string[]): void {
+    const changed = new Set<string>();
+    const removed = new Set<string>();
+    for (const id of removedIds) if (this.#remove(id)) removed.add(id);
+    for (const name of fleetListNames) {
+      for (const record of records[name]) {
+        if ('cluster' in record) this.#memory.confirm(record.cluster, record.id);
+        const wasOutdated = this.#unreadable.delete(record.id);
+        if (this.#put(name, record) || wasOutdated) changed.add(record.id);
+      }
+    }
+    for (const cluster of records.clusters)
+      for (const id of this.#memory.release(cluster)) if (this.#remove(id)) removed.add(id);
+    for (const id of unreadable) {
+      if (this.get(id) === undefined) continue;
+      this.#unreadable.add(id);
+      changed.add(id);
+    }
+    if (changed.size > 0 || removed.size > 0) this.#changed.fire({ changed, removed });
+  }
+
+  #startOver(
+    {
+      epoch,
+      seq,
+      serverTimeMs,
+      clusters,
+    }: Pick<FleetSnapshot, 'epoch' | 'seq' | 'serverTimeMs' | 'clusters'>,
+    nowMs: number,
+  ): void {
+    const isAnotherRun = this.#position !== null && this.#position.epoch !== epoch;
+    this.#position = { epoch, seq };
+    this.#clockOffsetMs = nowMs - serverTimeMs;
+    this.#awaited.clear();
+    if (isAnotherRun) this.#remember(clusters);
+    else this.#memory.clear();
+  }
+
+  /** Keeps what was known of clusters that this server has not read yet. */
+  #remember(clusters: readonly Cluster[]): void {
+    this.#memory.clear();
+    for (const cluster of clusters) {
+      const known = this.#maps.clusters.get(cluster.id);
+      if (wasRead(cluster) || known === undefined || !wasRead(known)) continue;
+      const lists = this.#byCluster.get(cluster.key);
+      const members = memberLists.flatMap((list) =>
+        [...(lists?.[list] ?? [])].map((id): [string, MemberListName] => [id, list]),
+      );
+      this.#memory.keep(cluster.key, members);
+    }
+  }
+
+  #put<List extends FleetListName>(name: List, reported: FleetRecords[List][number]): boolean {
+    const map: Map<string, FleetRecords[List][number]> = this.#maps[name];
+    const known = map.get(reported.id);
+    const record = this.#isOnlyRemembered(reported)
+      ? asRemembered(this.#maps.clusters.get(reported.id) ?? reported, reported)
+      : reported;
+    if (known !== undefined && deepEqual(known, record)) return false;
+    map.set(record.id, record);
+    if ('cluster' in record) this.#idsFor(record.cluster)[name as MemberListName].add(record.id);
+    return true;
+  }
+
+  #isOnlyRemembered(reported: FleetRecord): reported is Cluster {
+    return 'freshness' in reported && !wasRead(reported) && this.#memory.holds(reported.key);
+  }
+
+  #remove(id: string): boolean {
+    this.#unreadable.delete(id);
+    for (const name of fleetListNames) {
+      const record = this.#maps[name].get(id);
+      if (record === undefined) continue;
+      this.#maps[name].delete(id);
+      if ('cluster' in record) this.#byCluster.get(record.cluster)?.[name as MemberListName].delete(id);
+      return true;
+    }
+    return false;
+  }
+
+  #idsFor(clusterKey: string): Record<MemberListName, Set<string>> {
+    const known = this.#byCluster.get(clusterKey);
+    if (known !== undefined) return known;
+    const created = {
+      nodes: new Set<string>(),
+      groups: new Set<string>(),
+      rules: new Set<string>(),
+      resources: new Set<string>(),
+      storages: new Set<string>(),
+      guests: new Set<string>(),
+    };
+    this.#byCluster.set(clusterKey, created);
+    return created;
+  }
+}
+
+const noIds: ReadonlySet<string> = new Set();
+/** Smaller changes of the clock offset are reported with the next change; they come from the way of the messages. */
+const noticedOffsetMs = 1_000;
+const memberLists = [
+  'nodes',
+  'groups',
+  'rules',
+  'resources',
+  'storages',
+  'guests',
+] as const satisfies readonly MemberListName[];
+
+/** Record ids are `cluster:KEY` or `kind:KEY/name`, and a key has no slash. */
+function clusterKeyOf(id: string): string {
+  const rest = id.slice(id.indexOf(':') + 1);
+  const slash = rest.indexOf('/');
+  return slash === -1 ? rest : rest.slice(0, slash);
+}

@@ -1,0 +1,31 @@
+import { plainText } from '../../base/text.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import type { HaResource } from '../../contract/model/placement.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+
+/** Longer names are truncated. */
+const nameLength = 60;
+
+/** Returns a name from Proxmox as one line of plain text. */
+export function nameText(name: string): string {
+  return plainText(name, nameLength);
+}
+
+/** "vm:105 db-01". */
+export function resourceLabel(resource: HaResource): string {
+  return withName(resource.sid, resource.name);
+}
+
+/** "105 db-01". */
+export function guestLabel(guest: Guest): string {
+  return withName(String(guest.vmid), guest.name);
+}
+
+/** "local-lvm on pve1", or the name alone of one that nodes share. */
+export function storageLabel({ name, node }: Pick<ClusterStorage, 'name' | 'node'>): string {
+  return node === null ? nameText(name) : `${nameText(name)} on ${nameText(node)}`;
+}
+
+function withName(id: string, name: string | null): string {
+  return name === null || name === '' ? nameText(id) : `${nameText(id)} ${nameText(name)}`;
+}

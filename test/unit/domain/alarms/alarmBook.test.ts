@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import type { KeptAcknowledgement } from '../../../../src/domain/alarms/acknowledgements.ts';
+import { toSharedAlarm } from '../../../../src/domain/alarms/sharedAcknowledgements.ts';
+import {
+  buildFencing,
+  buildGuest,
+  buildLostNode,
+  buildNode,
+  buildResource,
+  buildRule,
+  buildStorage,
+} from '../../../support/fleetBuilders.ts';
+import { openAlarms } from './support.ts';
+
+const backup = {
+  upid: 'U',
+  node: 'pve1',
+  vmid: null,
+  endMs: 0,
+  status: 'job errors',
+  guests: null,
+  mayBeFewer: false,
+  hasFailed: true,
+};
+
+describe('the alarms of a cluster', () => {
+  it('stand in one order, what is lost now before what only may go wrong', async () => {
+    const bench = await openAlarms();
+    const sinceMs = bench.clock.now();
+    await bench.change(
+      {
+        fencing: buildFencing({ state: 'disarmed', sinceMs }),
+        failedBackups: [backup],
+        certificateEndMs: sinceMs + 86_400_000,
+      },
+      {
+        nodes: [buildLostNode('pve3', sinceMs)],
+        storages: [buildStorage('ceph', { node: null, usedRatio: 0.97 })],
+        resources: [buildResource(101, { state: 'error' })],
+        guests: [buildGuest(104, { node: 'pve2', status: 'io-error' })],
+        rules: [buildRule('apart', { errors: { resources: ['too few'] } })],
+      },
+    );
+    assert.deepEqual(
+      bench.alarms().map(({ kind }) => kind),
+      [
+        'nodeLost',
+        'resourceError',
+        'guestHalted',
+        'storageFull',
+        'backupFailed',
+        'haOff',
+        'certificateEnds',
+        'ruleBroken',
+      ],
+    );
+    bench.close();
+  });
+});
+
+describe('an acknowledgement', () => {
+  const twoVotes = { quorum: { votes: 2, margin: 0 } } as const;
+
+  async function lose() {
+    const bench = await openAlarms();
+    const kept: (readonly KeptAcknowledgement[])[] = [];
+    const { acknowledgements } = bench.model.alarms;
+    acknowledgements.onDidKeep((list) => kept.push(list));
+    const lost = () => ({ nodes: [buildLostNode('pve3', bench.clock.now())] });
+    await bench.change(twoVotes, lost());
+    acknowledgements.add(bench.alarms(), 'mira', bench.clock.now());
+    const by = () => bench.alarms().find(({ kind }) => kind === 'nodeLost')?.acknowledged?.by ?? null;
+    return { ...bench, kept, lost, by };
+  }
+
+  it('quietens an alarm and keeps it listed, with the name of who did it', async () => {
+    const bench = await lose();
+    assert.equal(bench.by(), 'mira');
+    assert.match(bench.news()[0] ?? '', /^pve3 lost/);
+    bench.close();
+  });
+
+  it('ends with the alarm: the next loss of the same node is news', async () => {
+    const bench = await lose();
+    await bench.change({}, { nodes: [buildNode('pve3')] });
+    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(bench.kept.at(-1), []);
+    await bench.change(twoVotes, bench.lost());
+    assert.equal(bench.by(), null);
+    bench.close();
+  });
+
+  it('is taken up after a restart, but not for a loss that began since, nor from something else', async () => {
+    const before = await lose();
+    const [kept] = before.kept;
+    before.close();
+    const again = await openAlarms();
+    const { acknowledgements } = again.model.alarms;
+    acknowledgements.restore('nonsense', again.clock.now());
+    acknowledgements.restore([null, { alarmId: 1 }, ...(kept ?? [])], again.clock.now());
+    const lostMs = again.clock.now();
+    await again.clock.advance(5_000);
+    await again.change(twoVotes, { nodes: [buildLostNode('pve3', lostMs)] });
+    assert.equal(again.alarms()[0]?.acknowledged?.by, 'mira');
+    await again.change(twoVotes, { nodes: [buildLostNode('pve3', again.clock.now())] });
+    assert.equal(again.alarms()[0]?.acknowledged, null);
+    again.close();
+  });
+
+  it('of somebody else at the same server holds here too, until more guests suffer or the alarm ends', async () => {
+    const bench = await openAlarms();
+    const ended: unknown[] = [];
+    bench.model.alarms.acknowledgements.onDidEnd((one) => ended.push(one));
+    const lost = { nodes: [buildLostNode('pve3', bench.clock.now())] };
+    await bench.change(twoVotes, lost);
+    const [alarm] = bench.alarms();
+    assert.ok(alarm);
+    const said = { ...toSharedAlarm(alarm), by: 'tom', atMs: bench.clock.now() };
+    assert.equal(said.alarm, 'nodeLost node:prod/pve3');
+    await bench.change({ ...twoVotes, acknowledgements: [said] }, lost);
+    assert.equal(bench.alarms()[0]?.acknowledged?.by, 'tom');
+    const fewer = { ...said, guests: said.guests.slice(1) };
+    await bench.change({ ...twoVotes, acknowledgements: [fewer] }, lost);
+    assert.equal(bench.alarms()[0]?.acknowledged, null);
+    assert.deepEqual(ended, []);
+    await bench.change({ acknowledgements: [said] }, { nodes: [buildNode('pve3')] });
+    assert.deepEqual(bench.news(), []);
+    assert.deepEqual(ended, [{ connectionId: 'c0', cluster: 'prod', alarm: said.alarm, atMs: said.atMs }]);
+    bench.close();
+  });
+});

@@ -1,0 +1,62 @@
+import { newsText } from '../../../../src/domain/alarms/alarmText.ts';
+import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import {
+  buildCluster,
+  buildGuest,
+  buildNode,
+  buildResource,
+  type ClusterOverrides,
+} from '../../../support/fleetBuilders.ts';
+import { only, openModel } from '../../console/support.ts';
+
+/** Three nodes: a database, a licence server and two web servers under HA, and a build machine that nobody restarts. */
+export const guestNames = { 101: 'db', 102: 'cad-licence', 103: 'web-1', 104: 'web-2', 105: 'ci-runner' };
+const places = { 101: 'pve1', 102: 'pve3', 103: 'pve3', 104: 'pve2', 105: 'pve3' };
+
+export function fleet(): Partial<FleetRecords> {
+  const vmids = [101, 102, 103, 104, 105] as const;
+  return {
+    clusters: [buildCluster()],
+    nodes: ['pve1', 'pve2', 'pve3'].map((name) => buildNode(name)),
+    resources: vmids
+      .filter((vmid) => vmid !== 105)
+      .map((vmid) => buildResource(vmid, { node: places[vmid], name: guestNames[vmid] })),
+    guests: vmids.map((vmid) =>
+      buildGuest(vmid, {
+        node: places[vmid],
+        name: guestNames[vmid],
+        ...(vmid === 105 ? { haManaged: 'notManaged', haState: null } : {}),
+      }),
+    ),
+  };
+}
+
+/** A cluster that is well, with the foresight that goes on beside it, to be changed while it is watched. */
+export async function openAlarms(
+  first: Partial<FleetRecords> = fleet(),
+  kind: 'proxmox' | 'demo' = 'proxmox',
+) {
+  const bench = openModel({ c0: first }, { kind });
+  const { clock, model } = bench;
+  const watch = new SurvivalWatch(model, clock);
+  await clock.advance(3_000);
+  const clusterId = 'cluster:c0.prod';
+  return {
+    ...bench,
+    clusterId,
+    /** Changes the cluster and other records as of now, and lets the foresight catch up. */
+    async change(cluster: ClusterOverrides, upserted: Partial<FleetRecords> = {}, removed: string[] = []) {
+      const nowMs = clock.now();
+      const read = { ...cluster, freshness: { lastSuccessMs: nowMs, ...cluster.freshness } };
+      only(bench).change({ clusters: [buildCluster('prod', read)], ...upserted }, removed, nowMs);
+      await clock.advance(1_000);
+    },
+    alarms: () => model.alarms.of(clusterId),
+    news: () => model.alarms.of(clusterId).map((alarm) => newsText(alarm, clock.now())),
+    close(): void {
+      watch.dispose();
+      model.dispose();
+    },
+  };
+}

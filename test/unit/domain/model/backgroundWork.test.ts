@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { BackgroundWork } from '../../../../src/domain/model/backgroundWork.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
+
+describe('work in the background', () => {
+  it('gives everybody else a turn between two pieces that are due together', async () => {
+    const clock = new FakeClock();
+    const background = new BackgroundWork(clock);
+    const done: string[] = [];
+    for (const name of ['a', 'b', 'c'])
+      background.after(100, () => {
+        done.push(name);
+        clock.setTimeout(() => done.push(`after ${name}`), 0);
+      });
+    await clock.advance(100);
+    assert.deepEqual(done, ['a', 'after a', 'b', 'after b', 'c', 'after c']);
+    assert.equal(clock.pendingTimers, 0);
+  });
+
+  it('does urgent pieces first, and none that was cancelled', async () => {
+    const clock = new FakeClock();
+    const background = new BackgroundWork(clock);
+    const done: string[] = [];
+    background.after(0, () => {
+      done.push('a');
+      c.dispose();
+    });
+    background.after(0, () => done.push('b'));
+    const c = background.after(0, () => done.push('c'));
+    background.after(0, () => done.push('urgent'), true);
+    await clock.advance(10);
+    assert.deepEqual(done, ['a', 'urgent', 'b']);
+  });
+
+  it('goes on after a piece that failed', async () => {
+    const clock = new FakeClock();
+    const background = new BackgroundWork(clock);
+    const done: string[] = [];
+    background.after(0, () => {
+      throw new Error('defect');
+    });
+    background.after(1, () => done.push('next'));
+    await assert.rejects(clock.advance(0));
+    await clock.advance(10);
+    assert.deepEqual(done, ['next']);
+  });
+});

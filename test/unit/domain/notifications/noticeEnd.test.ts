@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { noticeEnd } from '../../../../src/domain/notifications/noticeEnd.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
+import { builtAtMs } from '../../../support/fleetBuilders.ts';
+
+describe('the end of a notice', () => {
+  const open = (isSomebodyThere: () => boolean) => {
+    const clock = new FakeClock(builtAtMs);
+    const shown = { holds: true, isOver: false };
+    void noticeEnd({ holds: () => shown.holds }, clock, isSomebodyThere).then(() => {
+      shown.isOver = true;
+    });
+    return { clock, shown };
+  };
+
+  it('comes as soon as it is no longer true, though nobody has read it', async () => {
+    const { clock, shown } = open(() => false);
+    await clock.advance(3_600_000);
+    assert.equal(shown.isOver, false);
+    shown.holds = false;
+    await clock.advance(1_000);
+    assert.equal(shown.isOver, true);
+    assert.equal(clock.pendingTimers, 0);
+  });
+
+  it('comes when somebody had half a minute to read it, however often that was interrupted', async () => {
+    let isThere = true;
+    const { clock, shown } = open(() => isThere);
+    await clock.advance(20_000);
+    isThere = false;
+    await clock.advance(600_000);
+    assert.equal(shown.isOver, false);
+    isThere = true;
+    await clock.advance(9_000);
+    assert.equal(shown.isOver, false);
+    await clock.advance(1_000);
+    assert.equal(shown.isOver, true);
+  });
+});
