@@ -13,7 +13,7 @@ import {
   startEditorServer,
   writeSettings,
 } from '../../scripts/lib/editorServer.ts';
-import { noticeKinds } from '../../src/domain/notifications/noticeKinds.ts';
+import { noticeKinds } from '../../src/domain/alarms/alarmKinds.ts';
 
 /** A notice must not take the answer that a test has ready for a question; the test of notices turns its kind on. */
 const noNotices = Object.fromEntries(noticeKinds.map((kind) => [`proxbox.notifications.${kind}`, false]));

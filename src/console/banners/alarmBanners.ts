@@ -1,18 +1,16 @@
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { clockText } from '../../base/clockText.ts';
 import { plural } from '../../base/format.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { unreadParts } from '../../domain/model/unreadParts.ts';
 import { whyOff } from '../operate/whyOff.ts';
-import { type Alarm, type AlarmKind, isStanding } from '../../domain/alarms/alarm.ts';
+import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { pageNews, steadyNews } from '../../domain/alarms/alarmText.ts';
 import { placedNews } from '../../domain/notifications/placedNews.ts';
 
 /** Guests named on a page before the rest is only counted. */
 const namedAtMost = 12;
-
-/** What concerns every guest of a cluster. */
-const wholeKinds: ReadonlySet<AlarmKind> = new Set(['quorumLost', 'splitView', 'unreachable', 'connection']);
 
 /**
  * What is wrong with these clusters, loudest first, as a page begins; one calm line when nothing is.
@@ -32,7 +30,7 @@ export function alarmBanners(
       alarms
         .filter(
           ({ kind, about, guests }) =>
-            wholeKinds.has(kind) || about === ownId || guests.some(({ id }) => id === ownId),
+            alarmKind(kind).scope === 'cluster' || about === ownId || guests.some(({ id }) => id === ownId),
         )
         .map((alarm) => alarmBanner(model, withoutWayTo(alarm, ownId))),
     );

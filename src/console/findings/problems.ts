@@ -1,5 +1,6 @@
 import type { Finding, FindingCode, FindingSeverity } from '../../ha/findings/finding.ts';
-import { type Alarm, type AlarmKind, isStanding } from '../../domain/alarms/alarm.ts';
+import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
+import { type AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { steadyNews } from '../../domain/alarms/alarmText.ts';
 import type { Anchor, HaDocument } from './haDocument.ts';
 

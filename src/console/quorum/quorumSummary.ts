@@ -1,6 +1,7 @@
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { formatAge, plural } from '../../base/format.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
-import { type Alarm, type AlarmKind, isStanding } from '../../domain/alarms/alarm.ts';
+import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { joinedNews, newsText, steadyNews, tickOf } from '../../domain/alarms/alarmText.ts';
 import { nameIn } from '../../domain/alarms/guestNames.ts';
 import { placedNews } from '../../domain/notifications/placedNews.ts';
@@ -97,23 +98,11 @@ function leadingClusters(model: FleetModel): readonly ClusterEntry[] {
     : model.clusters().filter(({ connection }) => connection.kind !== 'demo');
 }
 
-/** Nothing fails yet, but somebody has to act before it does. */
-const yellowKinds: ReadonlySet<AlarmKind> = new Set([
-  'storageFull',
-  'storageAway',
-  'backupFailed',
-  'replicationFailed',
-  'haOff',
-  'deviceLost',
-  'marginGone',
-  'connection',
-]);
-
 /** Red for what is red in tree and pages, yellow for what is about to fail, nothing for what was acknowledged. */
 function backgroundOf({ tone, kind, acknowledged }: Alarm): QuorumSummary['background'] {
   if (acknowledged !== null) return 'none';
   if (tone === 'fail') return 'error';
-  return yellowKinds.has(kind) ? 'warning' : 'none';
+  return alarmKind(kind).isUrgentWarning === true ? 'warning' : 'none';
 }
 
 function calmLabel(model: FleetModel, nowMs: number): Label {

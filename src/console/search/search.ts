@@ -1,6 +1,6 @@
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { sidOf } from '../../ha/foresight/guestIds.ts';
-import type { AlarmKind } from '../../domain/alarms/alarm.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
@@ -152,18 +152,9 @@ function severityOf({ tone }: StateView): number {
 
 /** Guests of a cluster that should run and do not. */
 function downIn(model: FleetModel, clusterId: string): ReadonlySet<string> {
-  const alarms = model.alarms.of(clusterId).filter(({ kind }) => downKinds.has(kind));
+  const alarms = model.alarms.of(clusterId).filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
   return new Set(alarms.flatMap(({ guests }) => guests.map(({ id }) => id)));
 }
-
-const downKinds: ReadonlySet<AlarmKind> = new Set([
-  'nodeLost',
-  'resourceError',
-  'resourceStuck',
-  'guestHalted',
-  'guestOff',
-  'plannedOutage',
-]);
 
 /** A last line in place of what is not listed; an empty list would not say whether it is still being searched. */
 function hintFor(total: number, isEmptyQuery: boolean): string | null {

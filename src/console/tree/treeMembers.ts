@@ -1,4 +1,5 @@
-import { type AlarmKind, isRisk, isStanding } from '../../domain/alarms/alarm.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { isRisk, isStanding } from '../../domain/alarms/alarm.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
 import { inOrder } from '../../domain/model/memberOrder.ts';
@@ -11,15 +12,6 @@ import type { TreeMatches } from './treeMatches.ts';
 
 /** What runs comes before what is configured, whose faults hurt only when something else fails. */
 const attentionKinds = ['node', 'ha', 'guest', 'storage', 'rule', 'group'] as const satisfies MemberKind[];
-
-/** Alarms that are about each of their guests. */
-const guestKinds: ReadonlySet<AlarmKind> = new Set([
-  'resourceError',
-  'resourceStuck',
-  'guestHalted',
-  'guestOff',
-  'guestPaused',
-]);
 
 /** A row of a category. */
 export interface Listed {
@@ -109,7 +101,7 @@ export class TreeMembers {
     const problems = [...rows].filter((id) => this.#matches.isShown(id));
     const ranks = new Map<string, number>();
     for (const [rank, { about, kind, guests }] of alarms.entries())
-      for (const id of guestKinds.has(kind) ? guests.map((guest) => guest.id) : [about])
+      for (const id of alarmKind(kind).scope === 'guests' ? guests.map((guest) => guest.id) : [about])
         if (!ranks.has(rowOf(model, id))) ranks.set(rowOf(model, id), rank);
     // What suffers from the alarm of something else stands between what fails and what only may.
     const between = alarms.filter((alarm) => !isRisk(alarm)).length - 0.5;

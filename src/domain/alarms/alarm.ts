@@ -1,56 +1,17 @@
+import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
 
-/**
- * Everything that an operator must act on, loudest first: what is lost now, what nobody can see, guests that should run and do
- * not, what runs full, jobs that failed, what only may go wrong, and last trouble with a connection. The order holds on every
- * screen.
- */
-export const alarmKinds = [
-  'quorumLost',
-  'splitView',
-  'nodeLost',
-  'nodeFailing',
-  'unreachable',
-  'resourceError',
-  'resourceStuck',
-  'guestHalted',
-  'guestOff',
-  'plannedOutage',
-  'storageFull',
-  'storageAway',
-  'nodeExhausted',
-  'nodeSilent',
-  'partUnread',
-  'backupFailed',
-  'replicationFailed',
-  'haOff',
-  'managerSilent',
-  'deviceLost',
-  'marginGone',
-  'nodeTrouble',
-  'certificateEnds',
-  'ruleBroken',
-  'backupWarned',
-  'guestPaused',
-  'finding',
-  'noSpare',
-  'connection',
-] as const;
-export type AlarmKind = (typeof alarmKinds)[number];
-
 /** Whether nothing is lost yet: such an alarm tells what hurts only once something else fails. */
 export function isRisk({ kind }: Pick<Alarm, 'kind'>): boolean {
-  return alarmKinds.indexOf(kind) >= alarmKinds.indexOf('haOff');
+  return alarmKind(kind).isRisk === true;
 }
-
-const standing: ReadonlySet<AlarmKind> = new Set(['backupWarned', 'guestPaused', 'finding', 'noSpare']);
 
 /** Whether it is how the cluster was set up rather than news: such alarms are listed, and lead no row and no status bar. */
 export function isStanding({ kind }: Pick<Alarm, 'kind'>): boolean {
-  return standing.has(kind);
+  return alarmKind(kind).isPersistent === true;
 }
 
 /** A guest that an alarm concerns. */
@@ -113,19 +74,11 @@ export function saidBy({
   };
 }
 
-/** These begin as a warning. Their failure is another alarm, so that it is news to whoever acknowledged the warning. */
-const worsening: ReadonlySet<AlarmKind> = new Set([
-  'storageFull',
-  'nodeExhausted',
-  'plannedOutage',
-  'certificateEnds',
-]);
-
 /** An alarm of a cluster; without a record of its own it is about the cluster as a whole. */
 export function clusterAlarm(entry: ClusterEntry, particulars: Particulars): Alarm {
   const about = particulars.about ?? entry.id;
   return {
-    id: `${particulars.kind} ${about}${particulars.tone === 'fail' && worsening.has(particulars.kind) ? ' critical' : ''}`,
+    id: `${particulars.kind} ${about}${particulars.tone === 'fail' && alarmKind(particulars.kind).escalates === true ? ' critical' : ''}`,
     connectionId: entry.connection.id,
     clusterId: entry.id,
     about,

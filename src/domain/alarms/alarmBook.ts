@@ -1,27 +1,17 @@
+import { alarmKind } from './alarmKinds.ts';
 import type { Clock } from '../../base/clock.ts';
 import { firstNames } from '../../base/format.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { toConsoleId } from '../model/fleetIds.ts';
 import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
-import { type Alarm, type AlarmKind, alarmKinds, isRisk } from './alarm.ts';
+import { type Alarm, isRisk } from './alarm.ts';
+import { type AlarmKind, alarmKinds } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { steadyNews } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
 import { connectionAlarm } from './readingAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
-
-/** Alarms whose beginning is news, although nobody reports it: a stopwatch tells how long that is ago. */
-const countedKinds: ReadonlySet<AlarmKind> = new Set([
-  'quorumLost',
-  'splitView',
-  'nodeFailing',
-  'unreachable',
-  'resourceError',
-  'resourceStuck',
-  'guestHalted',
-  'guestOff',
-]);
 
 /** Load that lasts shorter is a peak, and no alarm; milliseconds. */
 const peakMs = 2 * 60_000;
@@ -173,7 +163,7 @@ export class AlarmBook {
   /** What is found at the first look may be old, so nobody says since when. */
   #withTime(clusterId: string, alarm: Alarm): Alarm {
     const before = this.#seen.get(clusterId);
-    if (alarm.sinceMs !== null || !countedKinds.has(alarm.kind) || before === undefined) return alarm;
+    if (alarm.sinceMs !== null || alarmKind(alarm.kind).isTimedLocally !== true || before === undefined) return alarm;
     const seenMs = before.get(alarm.id);
     if (seenMs === null) return alarm;
     const nowMs = this.#clock.now();

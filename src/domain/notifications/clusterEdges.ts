@@ -1,6 +1,6 @@
 import type { Alarm } from '../alarms/alarm.ts';
 import { EdgeCell } from './edgeCell.ts';
-import { type EdgeName, edgeRules, quietMs } from './noticeKinds.ts';
+import { type EdgeName, edgeRule, quietMs } from './noticeKinds.ts';
 import type { Sign } from './noticeSigns.ts';
 
 /** An edge of one thing that is ready to be reported. */
@@ -51,7 +51,7 @@ export class ClusterEdges {
       const edge = direction === 'rise' ? name : name === 'quorumLost' ? 'quorumRegained' : null;
       // Quorum on one side of a split is not yet its return.
       if (edge === 'quorumRegained' && this.standing('splitView').length > 0) continue;
-      const settledMs = cell.changedMs + edgeRules[edge ?? name].settleMs;
+      const settledMs = cell.changedMs + edgeRule(edge ?? name).settleMs;
       const reportedMs = edge === null ? undefined : this.#reportedMs.get(edge);
       const atMs = reportedMs === undefined ? settledMs : Math.max(settledMs, reportedMs + quietMs);
       if (atMs > nowMs) nextMs = Math.min(nextMs ?? atMs, atMs);

@@ -1,4 +1,5 @@
-import type { Alarm, AlarmKind } from '../alarms/alarm.ts';
+import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
+import type { Alarm } from '../alarms/alarm.ts';
 import type { EdgeName, NoticeSettings } from './noticeKinds.ts';
 
 /** Something that is bad now and worth a notice once it has stood for a while. */
@@ -9,31 +10,6 @@ export interface Sign {
   readonly alarm: Alarm;
 }
 
-/** Alarms that are reported when they begin. What only may go wrong is none of it. */
-const edges: Readonly<Partial<Record<AlarmKind, EdgeName>>> = {
-  quorumLost: 'quorumLost',
-  splitView: 'splitView',
-  nodeLost: 'nodeLost',
-  nodeFailing: 'nodeFailing',
-  unreachable: 'notReadable',
-  resourceError: 'resourceError',
-  resourceStuck: 'resourceStuck',
-  guestHalted: 'guestHalted',
-  guestOff: 'guestOff',
-  storageFull: 'storageFull',
-  storageAway: 'storageAway',
-  nodeExhausted: 'nodeExhausted',
-  backupFailed: 'backupFailed',
-  replicationFailed: 'replicationFailed',
-  haOff: 'disarmed',
-  managerSilent: 'managerSilent',
-  deviceLost: 'deviceLost',
-  marginGone: 'marginGone',
-};
-
-/** Guests share these alarms, and each is news of its own. */
-const shared: ReadonlySet<EdgeName> = new Set(['resourceError', 'resourceStuck', 'guestHalted', 'guestOff']);
-
 /** What of a cluster's alarms is worth a notice. Who acknowledged one does not want to hear of it. */
 export function signsOf(
   alarms: readonly Alarm[],
@@ -41,14 +17,14 @@ export function signsOf(
   nowMs: number,
 ): Sign[] {
   return alarms.flatMap((alarm): Sign[] => {
-    const edge = edges[alarm.kind];
-    if (edge === undefined || alarm.acknowledged !== null) return [];
+    const edge = alarm.kind;
+    if (!isNotified(edge) || alarm.acknowledged !== null) return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
     if (edge === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
-    const own = shared.has(edge)
+    const own = alarmKind(edge).scope === 'guests'
       ? alarm.guests.map(({ id }) => ({ edge, subject: id, alarm }))
       : [{ edge, subject: alarm.id, alarm }];
-    const isLong = edge === 'disarmed' && ageMs !== null && ageMs >= settings.disarmReminderMs;
+    const isLong = edge === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
     return [
       ...own,
       ...(alarm.haIsDone ? [{ edge: 'nodeFenced', subject: alarm.id, alarm } as const] : []),

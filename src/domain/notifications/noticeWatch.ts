@@ -6,7 +6,7 @@ import { ClusterEdges, type DueEdge } from './clusterEdges.ts';
 import {
   type EdgeName,
   edgeNames,
-  edgeRules,
+  edgeRule,
   type Notice,
   type NoticeSettings,
   quietMs,
@@ -107,7 +107,7 @@ export class NoticeWatch implements Disposable {
       if (due.nextMs !== null) nextMs = Math.min(nextMs ?? due.nextMs, due.nextMs);
       const fresh = due.edges.filter((edge) => this.#isNews(clusterId, cluster, edge, passedMs));
       for (const { cell } of due.edges) cell.accept();
-      for (const one of fresh) if (one.edge === 'notReadable') unreadable.push([clusterId, one]);
+      for (const one of fresh) if (one.edge === 'unreachable') unreadable.push([clusterId, one]);
       this.#tellCluster(clusterId, cluster, fresh, passedMs);
     }
     this.#tellUnreadable(unreadable, passedMs);
@@ -143,9 +143,9 @@ export class NoticeWatch implements Disposable {
   /** Whether it may be reported at all, and was not reported of the same cluster over another connection. */
   #isNews(clusterId: string, cluster: ClusterEdges, due: DueEdge, passedMs: number): boolean {
     const { settings, isWatched } = this.#options;
-    if (!settings.isOn(edgeRules[due.edge].kind) || isWatched(clusterId)) return false;
+    if (!settings.isOn(edgeRule(due.edge).kind) || isWatched(clusterId)) return false;
     // Another connection's loss of sight is news of its own.
-    const before = due.edge === 'notReadable' ? undefined : this.#reportOf(clusterId, due);
+    const before = due.edge === 'unreachable' ? undefined : this.#reportOf(clusterId, due);
     if (before === undefined) this.#remember(clusterId, due, passedMs);
     else cluster.reported(due.edge, before.atMs);
     return before === undefined;
@@ -174,7 +174,7 @@ export class NoticeWatch implements Disposable {
     for (const edge of edgeNames) {
       const edges = byEdge.get(edge);
       // Clusters out of sight are reported together.
-      if (edges === undefined || edge === 'notReadable') continue;
+      if (edges === undefined || edge === 'unreachable') continue;
       this.#tell(edge, { model, entries: [entry], edges });
     }
   }
@@ -187,18 +187,18 @@ export class NoticeWatch implements Disposable {
     for (const [id, cluster] of this.#clusters) {
       const entry = model.clusterEntry(id);
       if (entry === undefined || !connections.has(entry.connection.id)) continue;
-      const edge = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.rising('notReadable')[0];
+      const edge = due.find(([clusterId]) => clusterId === id)?.[1] ?? cluster.rising('unreachable')[0];
       if (edge === undefined) continue;
       if (!due.some(([clusterId]) => clusterId === id) && !this.#isNews(id, cluster, edge, passedMs))
         continue;
       edge.cell.accept();
-      cluster.reported('notReadable', passedMs);
+      cluster.reported('unreachable', passedMs);
       const known = byConnection.get(entry.connection.id) ?? { entries: [], edges: [] };
       known.entries.push(entry);
       known.edges.push(edge);
       byConnection.set(entry.connection.id, known);
     }
-    for (const group of byConnection.values()) this.#tell('notReadable', { model, ...group });
+    for (const group of byConnection.values()) this.#tell('unreachable', { model, ...group });
   }
 
   /** @param alsoTold edges of other kinds that the notice stands for; it stays while they do. */
@@ -208,7 +208,7 @@ export class NoticeWatch implements Disposable {
     const isAsReported = ({ alarm, cell }: DueEdge): boolean =>
       edge === 'quorumRegained' ? !model.alarms.all().some(({ id }) => id === alarm.id) : cell.isBad;
     this.#options.tell({
-      kind: edgeRules[edge].kind,
+      kind: edgeRule(edge).kind,
       edge,
       text: noticeText(edge, subject),
       buttons: noticeButtons(subject),

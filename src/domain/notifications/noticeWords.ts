@@ -106,7 +106,7 @@ export function noticeButtons({ model, entries, edges }: NoticeSubject): readonl
   if (guest !== undefined)
     return [{ label: 'Open Guest', command: 'proxbox.guest.open', argument: first.subject }, ...status];
   const help = first.alarm.actions.flatMap(({ label, action }) => buttonOf(label, action));
-  return rest.length === 0 || first.edge === 'notReadable' ? [...status, ...help.slice(0, 1)] : status;
+  return rest.length === 0 || first.edge === 'unreachable' ? [...status, ...help.slice(0, 1)] : status;
 }
 
 function buttonOf(label: string, action: PageAction): NoticeButton[] {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
-import { noticeKinds } from '../../../src/domain/notifications/noticeKinds.ts';
+import { noticeKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import { verbWords } from '../../../src/domain/text/verbWords.ts';
 import { guestGroupingLabels, guestGroupings } from '../../../src/console/tree/guestGrouping.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
