@@ -18,11 +18,11 @@ import {
   secretsOf,
 } from './config.ts';
 import { KeyRefusal } from './identity/keyRepository.ts';
-import { KeysUsageError, keysUsage, readKeysCommand } from './identity/keysCommand.ts';
+import { KeysUsageError, keysUsage, readKeysCommand } from './cli/keysCommand.ts';
 import { reportLines } from './netbox/reportLines.ts';
-import { readSyncArguments, SyncUsageError, syncUsage } from './netbox/syncArguments.ts';
-import { exitCodeOf, runSync, SyncFailure } from './netbox/syncCommand.ts';
-import { showProgress } from './netbox/syncProgress.ts';
+import { readSyncArguments, SyncUsageError, syncUsage } from './cli/syncArguments.ts';
+import { exitCodeOf, runSync, SyncFailure } from './cli/syncCommand.ts';
+import { showProgress } from './cli/syncProgress.ts';
 import { openAggregator } from './openAggregator.ts';
 import { CredentialVault } from './plugin/credentialVault.ts';
 import { RegistrationRefusal } from './plugin/registrationRefusal.ts';

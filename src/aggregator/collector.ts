@@ -7,7 +7,7 @@ import type { FleetError } from '../contract/model/fleetError.ts';
 import type { GuestDetail } from '../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import type { PveList, PveListName } from '../pve/clusterLists.ts';
-import type { ClusterPaths } from './facts/clusterPaths.ts';
+import type { ClusterPaths } from './clusterPaths.ts';
 
 /** Proxmox lists the HA reference is made from. */
 export type ClusterList = Extract<

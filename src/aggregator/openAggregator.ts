@@ -8,7 +8,7 @@ import { ClusterSet } from './clusterSet.ts';
 import { createFleetCollector } from './collect/fleetCollector.ts';
 import type { FleetCollector } from './collector.ts';
 import { type ResolvedConfig, secretsOf } from './config.ts';
-import { ConsoleService } from './consoles/consoleService.ts';
+import { ConsoleService } from './consoleProxy/consoleService.ts';
 import {
   type Aggregator,
   type AggregatorOptions,
@@ -24,11 +24,11 @@ import { memoryHistory } from './history/memoryHistory.ts';
 import { FirstKeyOffer } from './identity/firstKeyOffer.ts';
 import { isUsable } from './identity/keyRepository.ts';
 import { KeyRing } from './identity/keyRing.ts';
-import { timeOfCluster } from './intent/clusterTime.ts';
-import { isSameActor } from './intent/intentActor.ts';
-import type { IntentCluster } from './intent/intentCluster.ts';
-import { IntentService } from './intent/intentService.ts';
-import type { ReadIntentSettings } from './intent/intentSettings.ts';
+import { timeOfCluster } from './changes/clusterTime.ts';
+import { isSameActor } from './actorNames.ts';
+import type { IntentCluster } from './changes/intentCluster.ts';
+import { IntentService } from './changes/intentService.ts';
+import type { ReadIntentSettings } from './changes/intentSettings.ts';
 import { fleetAccess } from './netbox/fleetAccess.ts';
 import { followRuns } from './netbox/followRuns.ts';
 import { NetBoxKeeper } from './netbox/netboxKeeper.ts';
@@ -37,7 +37,7 @@ import { openNetBox } from './netbox/openNetBox.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredKeeper } from './plugin/registeredKeeper.ts';
-import { createConfiguredKeys, joinKeys } from './serve/access/apiKeys.ts';
+import { createConfiguredKeys, joinKeys } from './identity/apiKeys.ts';
 import { practiseForesight } from './serve/practiseForesight.ts';
 import { openStore } from './store/openStore.ts';
 import type { SettingsRepository } from './store/settingsRepository.ts';

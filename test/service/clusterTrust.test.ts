@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { readClusterAddresses } from '../../src/aggregator/collect/clusterAddresses.ts';
-import { createReaders } from '../../src/aggregator/collect/createReaders.ts';
+import { createReaders } from '../../src/aggregator/createReaders.ts';
 import { parseConfig, resolveConfig } from '../../src/aggregator/config.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { AggregatorConfigInput } from '../../src/contract/aggregatorConfig.ts';

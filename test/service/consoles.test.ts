@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import { mostConsolesOfKey } from '../../src/aggregator/consoles/consoleService.ts';
+import { mostConsolesOfKey } from '../../src/aggregator/consoleProxy/consoleService.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { Logger } from '../../src/base/logger.ts';
 import { createConsoleClient } from '../../src/client/consoleClient.ts';

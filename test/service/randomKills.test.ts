@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as wait } from 'node:timers/promises';
-import { maxStartDelayMs } from '../../src/aggregator/intent/tasks/taskJob.ts';
+import { maxStartDelayMs } from '../../src/aggregator/changes/tasks/taskJob.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { OperateStep } from '../../src/contract/operate/operateRoutes.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';

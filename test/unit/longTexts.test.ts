@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { ClusterApi } from '../../src/aggregator/intent/intentCluster.ts';
-import { proxmoxSays } from '../../src/aggregator/intent/operate/proxmoxSays.ts';
-import { linkedClones } from '../../src/aggregator/intent/probe/linkedClones.ts';
-import { followTask } from '../../src/aggregator/intent/tasks/followTask.ts';
+import type { ClusterApi } from '../../src/aggregator/changes/intentCluster.ts';
+import { proxmoxSays } from '../../src/aggregator/changes/operations/proxmoxSays.ts';
+import { linkedClones } from '../../src/aggregator/changes/probe/linkedClones.ts';
+import { followTask } from '../../src/aggregator/changes/tasks/followTask.ts';
 import { redactText } from '../../src/base/redact.ts';
 import { isPveTokenId, parsePveToken } from '../../src/contract/pveToken.ts';
 import { configuredTies } from '../../src/pve/guestTies.ts';

@@ -1,4 +1,4 @@
-import type { AuditRow } from '../store/schema.ts';
+import type { AuditRow } from '../database/schema.ts';
 
 type Pages = AsyncIterable<readonly AuditRow[]>;
 

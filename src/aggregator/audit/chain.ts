@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { AuditRow } from '../store/schema.ts';
+import type { AuditRow } from '../database/schema.ts';
 
 /** What the first row carries as the hash of the row before. */
 export const chainStart = '0'.repeat(64);

@@ -13,7 +13,7 @@ import {
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
 import type { FleetCollector } from '../collector.ts';
-import type { ClusterPaths } from '../facts/clusterPaths.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
 import { toSeenTasks } from '../history/taskEvents.ts';
 import { diffRecords } from '../model/diff.ts';
 import { comparisonKey, findDuplicates, markedCluster } from '../model/duplicates.ts';

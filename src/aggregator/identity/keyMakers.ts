@@ -1,4 +1,4 @@
-import { personOf } from '../intent/intentActor.ts';
+import { personOf } from '../actorNames.ts';
 import { type Handover, rotationsOf, type StoredKey } from './keyRepository.ts';
 
 /** Who was shown the present secret of a key. */

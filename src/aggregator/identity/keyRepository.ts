@@ -5,8 +5,8 @@ import { type Permission, permissionSchema } from '../../contract/intent/permiss
 import { parseRows } from '../../contract/lenient.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import { RefusedChange } from '../audit/refusedChange.ts';
-import type { Dialect } from '../store/dialect.ts';
-import type { KeyRow, StoreSchema } from '../store/schema.ts';
+import type { Dialect } from '../database/dialect.ts';
+import type { KeyRow, StoreSchema } from '../database/schema.ts';
 import { digestOf, keyIdOf, mintKey } from './keyFormat.ts';
 
 const handoverSchema = z.object({ to: z.string(), atMs: z.number() });

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { ApiKeyVerifier, KeyIdentity } from '../serve/access/apiKeys.ts';
+import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
 import { keyIdOf, matchesDigest } from './keyFormat.ts';
 import { makerOf, makersOf } from './keyMakers.ts';
 import { isUsable, type KeyRepository, type StoredKey } from './keyRepository.ts';

@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { IntentService } from '../intent/intentService.ts';
+import type { IntentService } from '../changes/intentService.ts';
 import type { RunWithItems } from '../store/runRepository.ts';
 import type { NetBoxKeeper } from './netboxKeeper.ts';
 

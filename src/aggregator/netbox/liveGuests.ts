@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { type PveGuestRow, pveGuestRow } from '../../pve/clusterResources.ts';
 import { isRow } from '../../pve/values.ts';
-import type { ClusterPaths } from '../facts/clusterPaths.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
 
 /** What a node says of its guests, by VMID. */
 export type LiveGuests = ReadonlyMap<number, PveGuestRow>;

@@ -6,7 +6,7 @@ import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import { sweepPlan } from '../../netbox/gone.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
 import { selectChanges } from '../../netbox/selection.ts';
-import type { ClusterPaths } from '../facts/clusterPaths.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
 import { parseAdoptions } from './adoptions.ts';
 import {
   type ComparisonOptions,

@@ -7,8 +7,8 @@ import type { ClusterExtras, FleetSource, GuestParts, NodeInterface, Unread } fr
 import { whyNotRead } from '../../netbox/wantedObjects.ts';
 import { type ConfiguredParts, configuredParts, nodeInterfaces } from '../../pve/guestParts.ts';
 import { parseTagColors } from '../../pve/tagStyle.ts';
-import type { ClusterPaths } from '../facts/clusterPaths.ts';
-import { readGuestInside, readHostName } from '../facts/guestInside.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
+import { readGuestInside, readHostName } from '../details/guestInside.ts';
 import { asLive, type LiveGuests, readLiveGuests } from './liveGuests.ts';
 import { readExtras, readGuestSnapshots } from './readExtras.ts';
 

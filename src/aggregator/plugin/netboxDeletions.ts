@@ -1,11 +1,11 @@
 import type { DeletionExecution, DeletionTarget } from '../../contract/intent/deletionRequest.ts';
-import { decidePermission } from '../intent/deletion/allowances.ts';
-import { isTrustedNetBox } from '../intent/deletion/keyTrust.ts';
-import { requireTarget } from '../intent/deletion/requestGuards.ts';
-import type { IntentActor } from '../intent/intentActor.ts';
-import type { IntentCluster } from '../intent/intentCluster.ts';
-import { IntentRefusal } from '../intent/intentRefusal.ts';
-import type { IntentService } from '../intent/intentService.ts';
+import { decidePermission } from '../changes/approvals/allowances.ts';
+import { isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
+import { requireTarget } from '../changes/approvals/requestGuards.ts';
+import type { IntentActor } from '../changes/intentActor.ts';
+import type { IntentCluster } from '../changes/intentCluster.ts';
+import { IntentRefusal } from '../changes/intentRefusal.ts';
+import type { IntentService } from '../changes/intentService.ts';
 
 export interface NetBoxDeletionsOptions {
   readonly intent: IntentService;

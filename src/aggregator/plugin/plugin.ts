@@ -6,7 +6,7 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
 import type { FleetCollector } from '../collector.ts';
-import type { IntentService } from '../intent/intentService.ts';
+import type { IntentService } from '../changes/intentService.ts';
 import { explained, NetBoxRunFailure } from '../netbox/netboxRun.ts';
 import { openNetBox, readRelease } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';

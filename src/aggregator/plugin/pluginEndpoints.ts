@@ -7,7 +7,7 @@ import type { FleetCollector } from '../collector.ts';
 import { type AddedClusters, clusterOf, placeOf, secretsOf } from './addedClusters.ts';
 import type { Registration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
-import type { PluginRecord, PluginRepository, Registrant } from './pluginRecord.ts';
+import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import { hostOf } from './pushedPlace.ts';
 import { credentialOf, type PushedSecrets } from './pveCredential.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';

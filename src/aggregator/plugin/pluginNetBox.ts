@@ -3,7 +3,7 @@ import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
 import { type PluginNetBox, pluginNetBoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
 import type { CredentialVault } from './credentialVault.ts';
-import type { PluginRecord, PluginRepository, Registrant } from './pluginRecord.ts';
+import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import { hostOf, originOf } from './pushedPlace.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';
 

@@ -15,7 +15,7 @@ import { changerOf } from '../serve/identityRoutes.ts';
 import { ReplyError } from '../serve/replyError.ts';
 import type { RouteRegistrar } from '../serve/routeRegistrar.ts';
 import type { Plugin } from './plugin.ts';
-import type { PluginRecord } from './pluginRecord.ts';
+import type { PluginRecord } from '../store/pluginRecord.ts';
 import { registerProxmoxReads } from './registerProxmoxReads.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';
 import { registerFullUpdate } from './stages/registerFullUpdate.ts';

@@ -7,7 +7,7 @@ import type { FirstKeyOffer } from '../identity/firstKeyOffer.ts';
 import { isUsable, type KeyChanger, KeyRefusal, type StoredKey } from '../identity/keyRepository.ts';
 import type { KeyRing } from '../identity/keyRing.ts';
 import type { Store } from '../store/store.ts';
-import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from './access/apiKeys.ts';
+import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import { permissionMissing, ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 

@@ -4,24 +4,39 @@ import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { operateRoutes } from '../../contract/operate/operateRoutes.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
-import { toWireRun } from '../intent/apply/runView.ts';
-import { toWireDeletion } from '../intent/deletion/deletionView.ts';
-import type { IntentActor } from '../intent/intentActor.ts';
-import { IntentRefusal } from '../intent/intentRefusal.ts';
-import type { IntentService } from '../intent/intentService.ts';
-import { asNetBoxMeans } from '../intent/netBoxWish.ts';
-import { defaultConcurrency } from '../intent/operate/concurrency.ts';
-import { diffsHash } from '../intent/plan/planHash.ts';
-import { requireRunPermissions } from '../intent/runPermissions.ts';
-import type { PluginChanges } from '../plugin/changes/pluginChanges.ts';
-import type { NetBoxDeletions } from '../plugin/netboxDeletions.ts';
+import { toWireRun } from '../changes/runs/runView.ts';
+import { toWireDeletion } from '../changes/approvals/deletionView.ts';
+import type { IntentActor } from '../changes/intentActor.ts';
+import { IntentRefusal } from '../changes/intentRefusal.ts';
+import type { IntentService } from '../changes/intentService.ts';
+import { asNetBoxMeans } from '../changes/netBoxWish.ts';
+import { defaultConcurrency } from '../changes/operations/concurrency.ts';
+import { diffsHash } from '../changes/plan/planHash.ts';
+import { requireRunPermissions } from '../changes/runPermissions.ts';
+import type { PlanReply } from '../../contract/intent/plan.ts';
+import type { ApplyRequest, IntentRun } from '../../contract/intent/run.ts';
+import type { DeletionExecution, DeletionTarget } from '../../contract/intent/deletionRequest.ts';
+import type { IntentCluster } from '../changes/intentCluster.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
-import { isPluginKey, type KeyIdentity } from './access/apiKeys.ts';
+import { isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import { identityOf } from './identityRoutes.ts';
 import { registerPublishedVerbs } from './publishedVerbs.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import type { RunEventStreams } from './stream/runEventStreams.ts';
+
+/** Handles the requests of NetBox's plugin, which name their guest through NetBox. */
+interface PluginChanges {
+  plan(diffs: readonly IntentDiff[], branchId: number | null, actor: IntentActor): Promise<PlanReply>;
+  apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun>;
+  clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster>;
+}
+
+/** Handles the deletions that users requested in NetBox. */
+interface NetBoxDeletions {
+  carryOut(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution>;
+  withdraw(target: DeletionTarget, actor: IntentActor): Promise<number | null>;
+}
 
 export interface IntentRoutesOptions {
   readonly intent: IntentService;

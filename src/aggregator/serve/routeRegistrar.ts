@@ -5,7 +5,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { Route, SelectorQuery } from '../../contract/routes.ts';
 import { sizeLimitsOf } from '../../contract/sizeLimits.ts';
 import type { ClusterList, ClusterReader } from '../collector.ts';
-import { isPluginKey } from './access/apiKeys.ts';
+import { isPluginKey } from '../identity/apiKeys.ts';
 import { askClusters, type ClusterAnswer, failureOf } from './askClusters.ts';
 import { JsonError, readJson } from './readJson.ts';
 import { ReplyError } from './replyError.ts';

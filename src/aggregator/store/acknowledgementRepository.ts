@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
-import type { StoreSchema } from './schema.ts';
+import type { StoreSchema } from '../database/schema.ts';
 
 /** Who has taken notice of which alarm, the newest word on each. */
 export interface AcknowledgementRepository {

@@ -6,7 +6,7 @@ import {
   requestTargetSchema,
 } from '../../contract/intent/deletionRequest.ts';
 import { isLeaseOver } from './leaseEnd.ts';
-import type { DeletionRequestRow, DeletionRequestsTable, DeletionStepRow, StoreSchema } from './schema.ts';
+import type { DeletionRequestRow, DeletionRequestsTable, DeletionStepRow, StoreSchema } from '../database/schema.ts';
 import { storedJson } from './storedJson.ts';
 
 const openStates = ['pending', 'approved', 'executing'] as const;

@@ -13,7 +13,7 @@ import {
   type SeenTask,
 } from '../history/historyStore.ts';
 import { taskEvent } from '../history/taskEvents.ts';
-import type { StoreSchema, TimelineEventRow, TimelineEventsTable, TimelineLaneRow } from './schema.ts';
+import type { StoreSchema, TimelineEventRow, TimelineEventsTable, TimelineLaneRow } from '../database/schema.ts';
 
 /** Rows written by one statement; SQLite takes 32,766 values in one, PostgreSQL 65,535. */
 const rowsPerStatement = 500;

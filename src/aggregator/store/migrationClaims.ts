@@ -1,5 +1,5 @@
 import type { Kysely } from 'kysely';
-import type { IntentRunItemRow, StoreSchema } from './schema.ts';
+import type { IntentRunItemRow, StoreSchema } from '../database/schema.ts';
 
 type Step = Pick<IntentRunItemRow, 'run_uuid' | 'item_index'>;
 

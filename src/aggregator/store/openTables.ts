@@ -12,7 +12,7 @@ import { planRepository } from './planRepository.ts';
 import { pluginRepository } from './pluginRepository.ts';
 import { placeOfUrl } from './postgresPlace.ts';
 import { runRepository } from './runRepository.ts';
-import type { StoreSchema } from './schema.ts';
+import type { StoreSchema } from '../database/schema.ts';
 import { settingsRepository } from './settingsRepository.ts';
 import type { ResolvedStore, Store, StoreOptions } from './store.ts';
 import { StoreClock } from './storeClock.ts';

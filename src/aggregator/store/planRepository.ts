@@ -1,5 +1,5 @@
 import type { Kysely } from 'kysely';
-import type { IntentPlanRow, StoreSchema } from './schema.ts';
+import type { IntentPlanRow, StoreSchema } from '../database/schema.ts';
 
 /** Plans are kept so long after their end that an apply which comes late is told so, rather than "not known". */
 const keptAfterEndMs = 24 * 3600_000;

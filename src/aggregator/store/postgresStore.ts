@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { OutageWatch } from './outageWatch.ts';
 import { placeOfUrl } from './postgresPlace.ts';
-import type { StoreSchema } from './schema.ts';
+import type { StoreSchema } from '../database/schema.ts';
 import { StoreAway } from './storeAway.ts';
 import { StoreError } from './storeError.ts';
 

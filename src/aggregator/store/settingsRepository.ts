@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { type IntentSettingsPatch, writesPhrase } from '../../contract/intent/settings.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import { RefusedChange } from '../audit/refusedChange.ts';
-import type { EndpointSettingRow, StoreSchema } from './schema.ts';
+import type { EndpointSettingRow, StoreSchema } from '../database/schema.ts';
 import { storedJson } from './storedJson.ts';
 
 const storedSchema = z.object({

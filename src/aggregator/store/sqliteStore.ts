@@ -15,7 +15,7 @@ import {
   SqliteDriver,
   type SqliteStatement,
 } from 'kysely';
-import type { StoreSchema } from './schema.ts';
+import type { StoreSchema } from '../database/schema.ts';
 import { StoreError } from './storeError.ts';
 
 /** How long a statement waits for another process that is writing, and the pause between its tries, milliseconds. */

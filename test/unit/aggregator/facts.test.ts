@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFailedTasks } from '../../../src/aggregator/facts/failedTasks.ts';
-import { readGuestBackups } from '../../../src/aggregator/facts/guestBackups.ts';
-import { readGuestFacts } from '../../../src/aggregator/facts/guestFacts.ts';
+import { readFailedTasks } from '../../../src/aggregator/details/failedTasks.ts';
+import { readGuestBackups } from '../../../src/aggregator/details/guestBackups.ts';
+import { readGuestFacts } from '../../../src/aggregator/details/guestFacts.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guestFacts.ts';

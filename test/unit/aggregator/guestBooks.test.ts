@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { GuestBooks } from '../../../src/aggregator/facts/guestBooks.ts';
+import { GuestBooks } from '../../../src/aggregator/details/guestBooks.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../support/fleetBuilders.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { IntentRefusal } from '../../changes/intentRefusal.ts';
 import { ifAvailable, listRows, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { NetBoxVm } from './netboxVms.ts';

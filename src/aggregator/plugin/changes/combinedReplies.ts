@@ -2,8 +2,8 @@ import { plainText } from '../../../base/text.ts';
 import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
-import type { IntentRefusal } from '../../intent/intentRefusal.ts';
-import { decisive, warning } from '../../intent/plan/findings.ts';
+import type { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { decisive, warning } from '../../changes/preflight/findings.ts';
 import { nameIn, vmidIn } from './matchVm.ts';
 
 /** Returns the verdict on a change that was decided without planning it. */

@@ -1,6 +1,6 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import { IntentRefusal } from '../../intent/intentRefusal.ts';
-import { asNetBoxMeans } from '../../intent/netBoxWish.ts';
+import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { asNetBoxMeans } from '../../changes/netBoxWish.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { completeCreation } from './completeCreation.ts';
 import { completeUpdate } from './completeUpdate.ts';

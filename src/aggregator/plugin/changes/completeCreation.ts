@@ -1,7 +1,7 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import { isDiskKey, isNicKey } from '../../intent/guest/deviceRules.ts';
-import { IntentRefusal } from '../../intent/intentRefusal.ts';
-import { gibOfMb } from '../../intent/netBoxWish.ts';
+import { isDiskKey, isNicKey } from '../../changes/guest/deviceRules.ts';
+import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { gibOfMb } from '../../changes/netBoxWish.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
 import type { NetBoxDisk, NetBoxInterface, VmParts } from './vmParts.ts';

@@ -1,10 +1,10 @@
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { notesOf, saysNoNotes, splitNotes } from '../../../netbox/notes.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
-import { isDiskKey } from '../../intent/guest/deviceRules.ts';
-import { gib } from '../../intent/guest/devices.ts';
-import { IntentRefusal } from '../../intent/intentRefusal.ts';
-import { gibOfMb } from '../../intent/netBoxWish.ts';
+import { isDiskKey } from '../../changes/guest/deviceRules.ts';
+import { gib } from '../../changes/guest/devices.ts';
+import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { gibOfMb } from '../../changes/netBoxWish.ts';
 import type { BranchChanges } from './branchChanges.ts';
 import type { CompletedPayload } from './completeCreation.ts';
 import type { NetBoxVm } from './netboxVms.ts';

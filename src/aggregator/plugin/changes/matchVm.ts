@@ -1,6 +1,6 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { splitNotes } from '../../../netbox/notes.ts';
-import { IntentRefusal } from '../../intent/intentRefusal.ts';
+import { IntentRefusal } from '../../changes/intentRefusal.ts';
 import { type NetBoxVm, vmidOf } from './netboxVms.ts';
 
 /** Returns the name that a change carries. */

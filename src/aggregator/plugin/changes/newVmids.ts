@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import type { IntentCluster } from '../../intent/intentCluster.ts';
-import { IntentRefusal } from '../../intent/intentRefusal.ts';
-import { isNumberFree } from '../../intent/probe/guestNumber.ts';
+import type { IntentCluster } from '../../changes/intentCluster.ts';
+import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { isNumberFree } from '../../changes/probe/guestNumber.ts';
 import { ifAvailable, listRows, relationId } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { ClusterLinks } from './clusterLinks.ts';

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { IntentService } from '../../intent/intentService.ts';
+import type { IntentService } from '../../changes/intentService.ts';
 import { watchRun } from './watchRun.ts';
 
 /** A migration, and the run that began it. */

@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
-import type { IntentService } from '../../intent/intentService.ts';
+import type { IntentService } from '../../changes/intentService.ts';
 
 /** How often a run is looked at that another process works on, milliseconds. */
 const lookEveryMs = 1_000;

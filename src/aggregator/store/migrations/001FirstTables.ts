@@ -1,5 +1,5 @@
 import { type Kysely, sql } from 'kysely';
-import type { Dialect } from '../dialect.ts';
+import type { Dialect } from '../../database/dialect.ts';
 
 /** Keys, settings, audit journal, and the tables of plan, apply and deletion. */
 export async function firstTables(db: Kysely<unknown>, dialect: Dialect): Promise<void> {

@@ -1,5 +1,5 @@
 import { type Kysely, sql } from 'kysely';
-import type { Dialect } from '../dialect.ts';
+import type { Dialect } from '../../database/dialect.ts';
 
 /** The timeline: what happened in the clusters, and what their subjects were seen as last. */
 export async function timelineTables({ schema }: Kysely<unknown>, dialect: Dialect): Promise<void> {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ClusterPaths } from '../../../../src/aggregator/facts/clusterPaths.ts';
+import type { ClusterPaths } from '../../../../src/aggregator/clusterPaths.ts';
 import { GuestWatch } from '../../../../src/aggregator/netbox/guestWatch.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';

@@ -3,7 +3,7 @@ import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
 import { NetBoxKeeper } from '../../../../src/aggregator/netbox/netboxKeeper.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { showProgress } from '../../../../src/aggregator/netbox/syncProgress.ts';
+import { showProgress } from '../../../../src/aggregator/cli/syncProgress.ts';
 import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { InjectOptions } from 'fastify';
-import { createConfiguredKeys } from '../../../../src/aggregator/serve/access/apiKeys.ts';
+import { createConfiguredKeys } from '../../../../src/aggregator/identity/apiKeys.ts';
 import { siteNamesOf } from '../../../../src/aggregator/serve/access/sameSite.ts';
 import type { Logger } from '../../../../src/base/logger.ts';
 import { configuredKey, startTestServer, type TestServer, testKey } from './harness.ts';

@@ -9,7 +9,7 @@ import {
   type ApiKeyVerifier,
   type ConfiguredKey,
   createConfiguredKeys,
-} from '../../../../src/aggregator/serve/access/apiKeys.ts';
+} from '../../../../src/aggregator/identity/apiKeys.ts';
 import { loopbackHosts } from '../../../../src/aggregator/serve/access/sameSite.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { AddressInfo } from 'node:net';
-import { createConfiguredKeys } from '../../../../src/aggregator/serve/access/apiKeys.ts';
+import { createConfiguredKeys } from '../../../../src/aggregator/identity/apiKeys.ts';
 import type { StreamLimits } from '../../../../src/aggregator/serve/stream/streamHub.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { emptyRecords, type FleetRecords } from '../../../../src/contract/model/fleet.ts';

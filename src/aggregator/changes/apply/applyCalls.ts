@@ -1,0 +1,65 @@
+import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import { ForbiddenChange, sendChange } from '../guest/sendChange.ts';
+import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
+import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
+import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { creationJob, resizeJob, settingsJob } from './changeJobs.ts';
+
+/** Makes the calls of one change in order, and stops at the first that does not succeed. */
+export async function makeCalls(
+  diff: ReadDiff,
+  calls: readonly PreparedCall[],
+  taskRunner: TaskRunner,
+  context: TaskContext,
+): Promise<ChangeEnd> {
+  const { api } = context.cluster;
+  const run = async (job: TaskJob<ChangeEnd>, call: PreparedCall): Promise<ChangeEnd> => {
+    try {
+      return await taskRunner.run(job, () => sendChange(api, call), context);
+    } catch (error) {
+      if (!(error instanceof ForbiddenChange)) throw error;
+      return endWith('none', 'error', `${error.message}.`, 'change_forbidden');
+    }
+  };
+  let made: ChangeEnd | null = null;
+  let changed: ChangeEnd | null = null;
+  for (const call of calls) {
+    if (call.method === 'POST') {
+      made = await run(creationJob(api, diff, call.path), call);
+      if (made.status !== 'succeeded') return made;
+    } else {
+      const job = call.path.endsWith('/resize')
+        ? resizeJob(api, diff, call)
+        : settingsJob(api, diff, settingsOf(call));
+      const end = await run(job, call);
+      changed = changed === null ? end : afterChange(changed, end);
+      if (end.status !== 'succeeded') break;
+    }
+  }
+  if (made !== null) return changed === null ? made : afterCreation(made, changed);
+  if (changed === null) throw new Error('a change has at least one call');
+  return changed;
+}
+
+/** The end of a guest that got its settings, and then a larger disk. */
+function afterChange(changed: ChangeEnd, next: ChangeEnd): ChangeEnd {
+  const message = `${changed.message} ${next.message}`;
+  if (next.outcome === 'refused') return endWith('part', 'error', message, next.reason);
+  return next.outcome === 'done' ? { ...changed, message } : { ...next, message };
+}
+
+/** The end of a guest that was made and then given its settings. */
+export function afterCreation(made: ChangeEnd, settings: ChangeEnd): ChangeEnd {
+  if (settings.outcome === 'done') return made;
+  if (settings.outcome === 'waits_for_restart' || settings.outcome === 'done_with_warnings')
+    return { ...settings, message: `${made.message} ${settings.message}` };
+  return settings.outcome === 'refused'
+    ? endWith(
+        'part',
+        'error',
+        `${settings.message} The guest was made; its settings were not.`,
+        settings.reason,
+      )
+    : { ...settings, message: `The guest was made. ${settings.message}` };
+}

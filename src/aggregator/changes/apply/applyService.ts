@@ -1,0 +1,181 @@
+import { createHash } from 'node:crypto';
+import type { Clock } from '../../../base/clock.ts';
+import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { IntentStore } from '../../store/intentStore.ts';
+import type { RunWithItems } from '../../store/runRepository.ts';
+import type { IntentPlanRow } from '../../database/schema.ts';
+import { timeOfCluster } from '../clusterTime.ts';
+import type { DeletionService } from '../approvals/deletionService.ts';
+import { requireOneOf } from '../approvals/requestGuards.ts';
+import { type IntentActor, permissionFor } from '../intentActor.ts';
+import { isSameActor } from '../../actorNames.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { IntentRefusal } from '../intentRefusal.ts';
+import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
+import { makePlan, type Plan, seenOf } from '../plan/makePlan.ts';
+import { diffsHash } from '../plan/planHash.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { applyItem } from './applyItem.ts';
+import { queuedItem } from '../runs/queuedItem.ts';
+import type { RunEngine } from '../runs/runEngine.ts';
+
+export interface ApplyServiceOptions {
+  readonly store: IntentStore;
+  readonly journal: AuditJournal;
+  readonly settings: ReadIntentSettings;
+  readonly deletions: DeletionService;
+  readonly clock: Clock;
+  readonly runs: RunEngine;
+  readonly taskRunner: TaskRunner;
+}
+
+export interface ApplyCommand {
+  readonly runUuid: string;
+  readonly diffs: readonly IntentDiff[];
+  readonly planHash: string | null;
+}
+
+/** Begins runs that apply changes. One change after the other, as the contract has it. An interrupted apply is never
+ * continued: its changes can contain passwords, so they are not stored, and its plan expires. */
+export class ApplyService {
+  readonly #options: ApplyServiceOptions;
+
+  constructor(options: ApplyServiceOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Begins a run, or finds the one that this request began before. Rejects with {@link IntentRefusal} before anything
+   * is done: 403 when writing is off, 409 when the name was used for something else or the plan no longer holds.
+   */
+  async start(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): Promise<RunWithItems> {
+    const { store, runs } = this.#options;
+    const requestHash = hashOf(cluster, actor, command);
+    const before = await runs.begunBefore(command.runUuid, requestHash);
+    if (before !== null) return before;
+    const settings = await this.#options.settings();
+    requireWrites(settings, cluster);
+    requireOneOf(
+      actor,
+      command.diffs.flatMap(({ op, kind }) =>
+        kind === 'firewall' ? [] : [permissionFor(op, kind === 'lxc' ? 'lxc' : 'qemu')],
+      ),
+    );
+    const bound =
+      command.planHash === null ? null : await this.#boundPlan(cluster, actor, command, command.planHash);
+    const plan = await makePlan(command.diffs, {
+      cluster,
+      actor,
+      settings,
+      openRequest: (vmid) => store.deletions.findOpen(cluster.key, vmid),
+    });
+    if (bound !== null) requireSameState(cluster, bound, plan);
+    for (const blocker of plan.blockers)
+      throw new IntentRefusal(
+        blocker.code === 'cluster_unreachable' ? 502 : 409,
+        blocker.code,
+        `${blocker.message} Nothing was changed.`,
+      );
+    return runs.begin(
+      {
+        uuid: command.runUuid,
+        cluster,
+        actor,
+        requestHash,
+        planHash: command.planHash,
+        items: plan.changes.map(({ diff, verdict: { vmid, name, node } }) =>
+          queuedItem({
+            ...{ run_uuid: command.runUuid, item_index: diff.index, netbox_id: diff.netboxId },
+            ...{ op: diff.op, kind: diff.kind, vmid, name, node },
+          }),
+        ),
+        action: 'intent_apply',
+        atOnce: 1,
+      },
+      {
+        doItem: async (item, control) => {
+          const planned = plan.changes[item.item_index];
+          if (planned === undefined) throw new Error('an item has its change');
+          return applyItem(item, planned, {
+            ...this.#options,
+            ...control,
+            cluster,
+            actor,
+            runUuid: command.runUuid,
+            seen: command.planHash === null ? null : seenOf(planned),
+          });
+        },
+      },
+    );
+  }
+
+  async #boundPlan(
+    cluster: IntentCluster,
+    actor: IntentActor,
+    command: ApplyCommand,
+    hash: string,
+  ): Promise<IntentPlanRow> {
+    const plan = await this.#options.store.plans.find(hash);
+    const short = hash.slice(0, 6);
+    if (plan === undefined)
+      throw new IntentRefusal(
+        409,
+        'plan_unknown',
+        `Plan ${short} for ${cluster.key} is not known here. Nothing was changed. Plan again.`,
+      );
+    if (!isSameActor(plan.actor, actor.actor))
+      throw new IntentRefusal(
+        409,
+        'plan_mismatch',
+        `Plan ${short} for ${cluster.key} was made by ${plan.actor}. Nothing was changed. Make a plan of your own.`,
+      );
+    const late = this.#options.clock.now() - plan.expires_at_ms;
+    if (late >= 0 && !(await isInTimeFor(cluster, plan)))
+      throw new IntentRefusal(
+        409,
+        'plan_expired',
+        `Plan ${short} for ${cluster.key}: not applied, it ended ${Math.ceil(late / 1000)} s ago. Nothing was changed. Plan again.`,
+      );
+    if (plan.cluster !== cluster.key || plan.diffs_hash !== diffsHash(cluster.key, command.diffs))
+      throw new IntentRefusal(
+        409,
+        'plan_mismatch',
+        `Plan ${short} was made from other changes. Nothing was changed. Plan again.`,
+      );
+    return plan;
+  }
+}
+
+/** Whether a plan that is over by the clock of this machine, which may be ahead, lasts by that of its cluster. */
+async function isInTimeFor(cluster: IntentCluster, plan: IntentPlanRow): Promise<boolean> {
+  const timeMs = await timeOfCluster(cluster.api);
+  // Nodes report whole seconds.
+  return timeMs !== null && timeMs > plan.created_at_ms - 1_000 && timeMs < plan.expires_at_ms;
+}
+
+function hashOf(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): string {
+  return createHash('sha256')
+    .update(JSON.stringify([diffsHash(cluster.key, command.diffs), command.planHash, actor.actor]))
+    .digest('hex');
+}
+
+/** 409 with the changes whose live state is no longer what the plan saw. */
+function requireSameState(cluster: IntentCluster, bound: IntentPlanRow, plan: Plan): void {
+  if (plan.hash === bound.plan_hash) return;
+  const seen = JSON.parse(bound.seen_json) as readonly string[];
+  const moved = plan.changes.filter((change, index) => seenOf(change) !== seen[index]);
+  throw new IntentRefusal(
+    409,
+    'plan_state_moved',
+    `${cluster.key} has changed since plan ${bound.plan_hash.slice(0, 6)} was made. Nothing was changed. Plan again.`,
+    {
+      moved: moved.map(({ verdict }) => ({
+        index: verdict.index,
+        vmid: verdict.vmid,
+        reason: verdict.reason,
+        message: verdict.message,
+      })),
+    },
+  );
+}

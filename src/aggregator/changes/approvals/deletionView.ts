@@ -1,0 +1,52 @@
+import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
+import { redactAnswer } from '../../../pve/redactAnswer.ts';
+import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import { pick, seconds } from '../../database/rowOnWire.ts';
+import type { DeletionStepRow } from '../../database/schema.ts';
+import type { IntentActor } from '../intentActor.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
+import { mayApprove, mayExecute, mayReject } from './allowances.ts';
+
+/** A request in the wire's form, with what this actor may do now. */
+export function toWireDeletion(
+  record: DeletionRecord,
+  history: readonly DeletionStepRow[],
+  viewer: {
+    readonly actor: IntentActor;
+    readonly settings: IntentSettings;
+    readonly cluster: IntentCluster | null;
+  },
+): DeletionRequest {
+  const { actor, settings, cluster } = viewer;
+  const gate =
+    cluster === null
+      ? { code: 'cluster_unknown', message: `This server no longer has the cluster ${record.cluster}.` }
+      : writeBlocker(settings, cluster);
+  const gated = (allowance: ReturnType<typeof mayApprove>): ReturnType<typeof mayApprove> =>
+    allowance.allowed && gate !== null ? { allowed: false, ...gate } : allowance;
+  const isOpen = record.state === 'pending' || record.state === 'approved';
+  return {
+    ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'kind', 'name', 'state'),
+    ...pick(record, 'requested_by', 'reason', 'authorizer', 'reject_reason', 'executed_by'),
+    ...pick(record, 'run_uuid', 'executor_run_uuid', 'upid', 'error', 'outcome', 'warning'),
+    created_at: seconds(record.created_at_ms),
+    updated_at: seconds(record.updated_at_ms),
+    expires_at: isOpen ? seconds(record.expires_at_ms) : null,
+    approved_at: seconds(record.approved_at_ms),
+    executed_at: seconds(record.executed_at_ms),
+    tagged: record.tagged === null ? null : record.tagged === 1,
+    // Earlier releases stored the description with its secrets.
+    snapshot: redactAnswer(record.target),
+    metadata_snapshot: record.snapshot,
+    history: history.map((step) => ({
+      ...pick(step, 'actor', 'key_made_by', 'from_state', 'to_state', 'note'),
+      at: seconds(step.at_ms),
+    })),
+    may: {
+      approve: gated(mayApprove(record, actor, settings)),
+      reject: mayReject(record, actor),
+      execute: gated(mayExecute(record, actor, settings)),
+    },
+  };
+}

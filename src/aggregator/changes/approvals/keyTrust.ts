@@ -1,0 +1,34 @@
+import type { Permission } from '../../../contract/intent/permissions.ts';
+import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
+import { isSameActor, personOf } from '../../actorNames.ts';
+import { IntentRefusal } from '../intentRefusal.ts';
+import type { IntentSettings } from '../intentSettings.ts';
+
+/** Permissions that mark a key as a person's, whatever its name. */
+const personalPermissions: readonly Permission[] = ['operate_nodes', 'manage_ha', 'open_console', 'admin'];
+
+/**
+ * Returns whether a key belongs to a NetBox whose own two-person approval is accepted. Permissions alone never decide this,
+ * because "all permissions" for a colleague would turn the two-person rule off: the key must also be named for the purpose.
+ */
+export function isTrustedNetBox(actor: IntentActor, { trustedNetBoxActors }: IntentSettings): boolean {
+  if (!actor.has('netbox_plugin')) return false;
+  if (trustedNetBoxActors !== undefined)
+    return trustedNetBoxActors.some((name) => isSameActor(name, actor.actor));
+  return personOf(actor.actor).includes('netbox') && !personalPermissions.some((one) => actor.has(one));
+}
+
+/**
+ * Returns why a key cannot file or approve a request under strict approvals, or `null` if it can. An administrator who creates
+ * or rotates a key through the API sees its secret, and could be both the requester and the approver.
+ */
+export function sharedKeyRefusal(actor: IntentActor, settings: IntentSettings): IntentRefusal | null {
+  if (settings.hasStrictApprovals !== true) return null;
+  const issuer = actor.keyMakers.find((maker) => !maker.endsWith(serverActorSuffix));
+  if (issuer === undefined) return null;
+  return new IntentRefusal(
+    403,
+    'key_not_issued_on_server',
+    `This aggregator accepts requests and approvals only from keys that were issued on the server, and ${issuer} may know yours. Ask for "keys rotate --id ${actor.keyId}" to be run on the server.`,
+  );
+}

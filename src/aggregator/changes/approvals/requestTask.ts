@@ -1,0 +1,215 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Logger } from '../../../base/logger.ts';
+import { redactText } from '../../../base/redact.ts';
+import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
+import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { DeletionPatch, DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import { type ActionEnd, type Evidence, unknownEnd } from './actions/guardedAction.ts';
+import { actionOf } from './actions/guardedActions.ts';
+import { RunPaused } from '../runErrors.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { IntentRefusal } from '../intentRefusal.ts';
+import { isNumberFree } from '../probe/guestNumber.ts';
+import {
+  type CallResult,
+  type Dispatch,
+  maxStartDelayMs,
+  type TaskContext,
+  type TaskJob,
+  type Undecided,
+  type Waiting,
+} from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import type { DeletionService } from './deletionService.ts';
+import type { LiveGuest } from './guestSnapshot.ts';
+import { orderTakenBack } from './orderTakenBack.ts';
+import { byItself } from './stepTaker.ts';
+
+export interface RequestTaskOptions {
+  readonly store: DeletionStore;
+  readonly journal: AuditJournal;
+  readonly requests: DeletionService;
+  readonly taskRunner: TaskRunner;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly leaseMs: number;
+  readonly isStopped: () => boolean;
+}
+
+/**
+ * How long a node may be unreachable while the rest of its cluster answers: well above fencing and a restart. If the whole
+ * cluster is unreachable, there is no limit.
+ */
+const nodeTimeoutMs = 15 * 60_000;
+
+/** Runs the Proxmox task of one approved request, keeps the request's lease meanwhile, and stores the result. */
+export class RequestTask {
+  readonly #options: RequestTaskOptions;
+  readonly #cluster: IntentCluster;
+  readonly #job: TaskJob<ActionEnd>;
+  readonly #context: TaskContext;
+  #record: DeletionRecord;
+
+  constructor(record: DeletionRecord, cluster: IntentCluster, options: RequestTaskOptions) {
+    this.#options = options;
+    this.#cluster = cluster;
+    this.#record = record;
+    const { node, vmid, kind } = record;
+    this.#job = {
+      task: { node, vmid, types: actionOf(record).taskTypes[kind] },
+      timeoutMs: nodeTimeoutMs,
+      searchMs: maxStartDelayMs,
+      isEffectVisible: () => isNumberFree(cluster.api, vmid),
+      verify: (call, waiting) => this.#verify(call, waiting),
+      unverified: () => 'retry',
+    };
+    this.#context = {
+      cluster,
+      isStopped: options.isStopped,
+      onTask: async (upid) => {
+        if (this.#record.upid !== upid) await this.#change({ upid, ...this.#renewedLease() });
+      },
+      onPoll: async () => {
+        const leftMs = (this.#record.lease_expires_at_ms ?? 0) - options.clock.now();
+        if (leftMs <= options.leaseMs / 2) await this.#change(this.#renewedLease());
+      },
+    };
+  }
+
+  /** The request as this task stored it last. */
+  get record(): DeletionRecord {
+    return this.#record;
+  }
+
+  /** Sends the call. A refusal is returned only if neither the task list nor the guest shows a trace of the action. */
+  async dispatch(call: () => Promise<unknown>): Promise<Dispatch> {
+    const dispatch = await this.#options.taskRunner.dispatch(this.#job, call, this.#context);
+    if (dispatch.state !== 'refused' || !mayHaveStartedTask(dispatch.failure)) return dispatch;
+    const live = await this.#readGuest();
+    const isUntouched = live !== 'unreadable' && live !== null && live.lock !== actionOf(this.#record).lock;
+    return isUntouched && dispatch.isUnproven !== true
+      ? dispatch
+      : this.unconfirmed(dispatch.failure.message);
+  }
+
+  /** Describes a call that may have reached Proxmox. Its age is ignored, since another process's clock may have recorded it. */
+  unconfirmed(reason: string): Dispatch {
+    const sentMs = this.#record.destroy_sent_at_ms ?? this.#options.clock.now();
+    return { state: 'lost', reason, sent: { sentMs, earlierTasks: null } };
+  }
+
+  /** Waits for the result and stores it. At shutdown it releases the lease, so that the next process continues at once. */
+  async finish(dispatch: Dispatch): Promise<void> {
+    let end: ActionEnd;
+    try {
+      end = await this.#options.taskRunner.finish(this.#job, dispatch, this.#context);
+    } catch (error) {
+      if (!(error instanceof RunPaused)) throw error;
+      await this.#options.store.change(this.#record, { lease_expires_at_ms: 0 });
+      return;
+    }
+    await (end.outcome === 'refused' ? this.leaveApproved(end.message) : this.#end(end));
+  }
+
+  /** Returns the request to `approved` after a call that changed nothing. A user has to execute it again. */
+  async leaveApproved(message: string | null): Promise<void> {
+    const { store, clock, journal } = this.#options;
+    const record = this.#record;
+    if (record.audit_entry_id !== null)
+      await journal.complete(record.audit_entry_id, {
+        result: 'failed',
+        message,
+        outcome: { outcome: 'refused', note: message },
+      });
+    await store.change(
+      record,
+      { ...orderTakenBack, error: message, updated_at_ms: clock.now() },
+      byItself(message),
+    );
+  }
+
+  async #verify(call: CallResult, { elapsedMs, isLate }: Waiting): Promise<ActionEnd | Undecided> {
+    const record = this.#record;
+    const action = actionOf(record);
+    if (call.state === 'ok') {
+      const { clock } = this.#options;
+      const end = {
+        get sinceS() {
+          return (clock.now() - (record.destroy_sent_at_ms ?? clock.now())) / 1000;
+        },
+        warnings: call.warnings,
+        sinceEndS: elapsedMs / 1000,
+      };
+      return (await action.endWell(record, end, this.#cluster)) ?? 'pending';
+    }
+    const { message } = call;
+    if (call.state !== 'unknown') {
+      // A destroy can fail after everything was removed, so the guest decides.
+      const live = await this.#readGuest();
+      const kind: Evidence['kind'] =
+        call.state === 'failed' ? 'task_failed' : call.state === 'abandoned' ? 'task_lost' : 'no_task';
+      if (live !== 'unreadable') return action.judge(record, live, { kind, message }, this.#cluster);
+      if (!isLate) return 'pending';
+    }
+    // The node's own answer is missing. The rest of the cluster still knows whether the guest exists.
+    const isGone = await isNumberFree(this.#cluster.api, record.vmid).catch(() => null);
+    if (isGone === null) return 'retry';
+    return isGone
+      ? action.judge(record, null, { kind: 'no_task', message }, this.#cluster)
+      : unknownEnd(record, action.done, `${message}; the cluster still lists the guest`);
+  }
+
+  /** `null` if the guest is gone. */
+  async #readGuest(): Promise<LiveGuest | null | 'unreadable'> {
+    try {
+      return await this.#options.requests.guests.read(this.#cluster, this.#record);
+    } catch (error) {
+      if (error instanceof IntentRefusal) return 'unreadable';
+      throw error;
+    }
+  }
+
+  /** Completes the journal entry first. If either write fails, recovery repeats both. */
+  async #end({ outcome, message }: ActionEnd): Promise<void> {
+    const { store, clock, journal, logger } = this.#options;
+    const record = this.#record;
+    const state = outcome === 'done' || outcome === 'done_with_warnings' ? 'succeeded' : 'failed';
+    const text = message === null ? null : redactText(message);
+    const error = state === 'failed' ? text : null;
+    const warning = outcome === 'done_with_warnings' ? text : null;
+    if (record.audit_entry_id !== null)
+      await journal.complete(record.audit_entry_id, {
+        result: outcome === 'unknown' ? 'outcome_unknown' : state,
+        message: text,
+        outcome: { upid: record.upid, outcome, error, note: text },
+      });
+    const nowMs = clock.now();
+    const ended = await store.change(
+      record,
+      { state, outcome, error, warning, updated_at_ms: nowMs, lease_owner: null, lease_expires_at_ms: null },
+      byItself(text),
+    );
+    if (ended === null)
+      logger.error('the result of a request was not stored: another process has taken it over', {
+        request: record.id,
+      });
+  }
+
+  #renewedLease(): DeletionPatch {
+    return { lease_expires_at_ms: this.#options.clock.now() + this.#options.leaseMs };
+  }
+
+  async #change(patch: DeletionPatch): Promise<void> {
+    const changed = await this.#options.store.change(this.#record, patch);
+    if (changed === null) throw new RequestTakenOver(this.#record.id);
+    this.#record = changed;
+  }
+}
+
+/** Another process holds the request's lease now, and finds the task by itself. */
+export class RequestTakenOver extends Error {
+  constructor(id: number) {
+    super(`request ${id} was taken over by another process`);
+    this.name = 'RequestTakenOver';
+  }
+}

@@ -1,0 +1,40 @@
+import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
+import type { DeletionStore } from '../../store/deletionRepository.ts';
+import type { Obstacle } from './actions/guardedAction.ts';
+
+/** The part of an operation that decides whether it conflicts with an approval request. */
+export interface GuardedStep {
+  readonly verb: string;
+  readonly vmid?: number | null | undefined;
+  readonly options?: unknown;
+}
+
+/** Returns why a step would remove the snapshot that an open rollback request needs, or `null` if it would not. */
+export async function neededSnapshotBlocker(
+  store: Pick<DeletionStore, 'findOpen'>,
+  cluster: string,
+  { verb, vmid, options }: GuardedStep,
+): Promise<Obstacle | null> {
+  if (verb !== 'delete_snapshot' || vmid == null) return null;
+  if (typeof options !== 'object' || options === null || !('name' in options)) return null;
+  const open = await store.findOpen(cluster, vmid);
+  if (open?.target == null || open.target.name !== options.name) return null;
+  const wayOut = open.state === 'executing' ? 'Wait until it has finished.' : 'Execute or reject it first.';
+  return {
+    code: 'snapshot_needed',
+    message: `Snapshot ${open.target.name} is needed by rollback request ${open.id} from ${open.requested_by}. ${wayOut}`,
+  };
+}
+
+/** Marks the choices that an approval request blocks, so that a list shows the reason before the user picks one. */
+export async function withApprovalBlockers(
+  { obstacle, choices }: OptionChoices,
+  blockerOf: (value: string) => Promise<Obstacle | null>,
+): Promise<OptionChoices> {
+  const marked = choices.map(async (choice) =>
+    choice.obstacle === null && (await blockerOf(choice.value)) !== null
+      ? { ...choice, obstacle: 'is needed by an open rollback request' }
+      : choice,
+  );
+  return { obstacle, choices: await Promise.all(marked) };
+}

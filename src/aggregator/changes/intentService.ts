@@ -1,0 +1,226 @@
+import type { Clock } from '../../base/clock.ts';
+import { Emitter, type Event } from '../../base/event.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { IntentDiff } from '../../contract/intent/diff.ts';
+import type { PlanReply } from '../../contract/intent/plan.ts';
+import type { TaskLog } from '../../contract/intent/taskLog.ts';
+import type { AuditJournal } from '../audit/auditJournal.ts';
+import type { IntentStore } from '../store/intentStore.ts';
+import { ApplyService } from './apply/applyService.ts';
+import { RunEngine } from './runs/runEngine.ts';
+import { DeletionExecutor } from './approvals/deletionExecutor.ts';
+import { DeletionService } from './approvals/deletionService.ts';
+import type { ActorOfKey, IntentActor, MayAct } from './intentActor.ts';
+import type { IntentCluster } from './intentCluster.ts';
+import { IntentKeeper } from './intentKeeper.ts';
+import { IntentRefusal } from './intentRefusal.ts';
+import type { ReadIntentSettings } from './intentSettings.ts';
+import { OperateService } from './operations/operateService.ts';
+import { makePlan, planSummary, seenOf } from './plan/makePlan.ts';
+import { readTaskLog } from './readTaskLog.ts';
+import { TaskRunner } from './tasks/taskRunner.ts';
+
+export interface IntentServiceOptions {
+  readonly clusters: readonly IntentCluster[];
+  readonly store: IntentStore;
+  readonly journal: AuditJournal;
+  readonly settings: ReadIntentSettings;
+  /** Whether somebody has a key by now that has one of these permissions, for orders that outlive a process. */
+  readonly mayAct: MayAct;
+  /** Finds the key under which an interrupted run continues. Default: no key is valid. */
+  readonly actorOfKey?: ActorOfKey;
+  /** The time of everybody who shares the store. */
+  readonly clock: Clock;
+  /** Sets that clock by the store again, before anybody's lease is judged. */
+  readonly renewClock?: () => Promise<void>;
+  readonly logger: Logger;
+  /** Names this process among those that share the store. */
+  readonly owner: string;
+  /** Whether something failed because the store's server did not answer. Default: never. */
+  readonly isStoreAway?: (error: unknown) => boolean;
+  /** Pause between looks at a task, milliseconds. Default 1 000. */
+  readonly taskPauseMs?: number;
+  /** How long the task of a change may be out of sight, milliseconds. Default two minutes. */
+  readonly taskPatienceMs?: number;
+}
+
+/** How long a plan may be applied. */
+export const planLifeMs = 5 * 60_000;
+
+const deletionLeaseMs = 30_000;
+const keeperEveryMs = 15_000;
+
+/** The intent path of one aggregator: plan, apply, deletion requests, and the keeper that tidies up behind them. */
+export class IntentService {
+  readonly runs: RunEngine;
+  readonly apply: ApplyService;
+  readonly operate: OperateService;
+  readonly deletions: DeletionService;
+  readonly executor: DeletionExecutor;
+  readonly keeper: IntentKeeper;
+  readonly store: IntentStore;
+  readonly settings: ReadIntentSettings;
+  readonly #options: IntentServiceOptions;
+  readonly #runChanged = new Emitter<string>();
+
+  constructor(options: IntentServiceOptions) {
+    this.#options = options;
+    this.store = options.store;
+    this.settings = options.settings;
+    const { store, journal, settings, clock, logger, owner } = options;
+    const shared = { journal, settings, clock, logger, owner };
+    const taskRunner = new TaskRunner({
+      clock,
+      pollMs: options.taskPauseMs ?? 1_000,
+      timeoutMs: options.taskPatienceMs ?? 120_000,
+      isClaimed: (upid) => store.runs.isTaskClaimed(upid),
+    });
+    const tasks = { taskRunner };
+    const clusterOf = (key: string): IntentCluster | null => this.clusterOf(key);
+    const onDidChangeRun = (uuid: string): void => this.#runChanged.fire(uuid);
+    this.deletions = new DeletionService({ ...shared, store: store.deletions, clusterOf });
+    this.runs = new RunEngine({
+      ...shared,
+      store,
+      isStoreAway: options.isStoreAway ?? (() => false),
+      onDidChangeRun,
+    });
+    this.apply = new ApplyService({
+      ...shared,
+      ...tasks,
+      store,
+      deletions: this.deletions,
+      runs: this.runs,
+    });
+    this.operate = new OperateService({
+      ...shared,
+      ...tasks,
+      store,
+      runs: this.runs,
+      actorOfKey: options.actorOfKey ?? (() => Promise.resolve(null)),
+      approvalBlocker: (cluster, step) => this.deletions.approvalBlocker(cluster, step),
+    });
+    this.executor = new DeletionExecutor({
+      ...shared,
+      ...tasks,
+      store: store.deletions,
+      requests: this.deletions,
+      mayAct: options.mayAct,
+      leaseMs: deletionLeaseMs,
+    });
+    this.keeper = new IntentKeeper({
+      store,
+      journal,
+      clock,
+      logger,
+      requests: this.deletions,
+      executor: this.executor,
+      recovery: {
+        ...shared,
+        ...tasks,
+        store,
+        clusterOf,
+        endOfVerb: (item, cluster, how) => this.operate.endOf(item, cluster, how),
+        continuationOf: (run, cluster) => this.operate.continuationOf(run, cluster),
+        runs: this.runs,
+      },
+      renewClock: options.renewClock ?? (() => Promise.resolve()),
+      everyMs: keeperEveryMs,
+    });
+  }
+
+  /** Uuid of a run that changed in this process. */
+  get onDidChangeRun(): Event<string> {
+    return this.#runChanged.event;
+  }
+
+  /** The one that everything in the store is dated by. */
+  get clock(): Clock {
+    return this.#options.clock;
+  }
+
+  get clusters(): readonly IntentCluster[] {
+    return this.#options.clusters;
+  }
+
+  clusterOf(key: string): IntentCluster | null {
+    return this.#options.clusters.find((cluster) => cluster.key === key) ?? null;
+  }
+
+  /**
+   * The cluster that a request means (contract, write gate): by key, or by the number of one of its endpoints. 403 as
+   * published, not 404.
+   */
+  chooseCluster(choice: {
+    readonly cluster?: string | undefined;
+    readonly endpoint_id?: number | undefined;
+  }): IntentCluster {
+    const { clusters } = this.#options;
+    if (choice.cluster === undefined && choice.endpoint_id === undefined)
+      throw new IntentRefusal(
+        403,
+        'endpoint_id_required',
+        'Say which cluster is meant: cluster or endpoint_id.',
+      );
+    const found = clusters.find(
+      ({ key, endpointIds }) =>
+        (choice.cluster === undefined || key === choice.cluster) &&
+        (choice.endpoint_id === undefined || endpointIds.includes(choice.endpoint_id)),
+    );
+    if (found !== undefined) return found;
+    const named = choice.cluster ?? `endpoint ${choice.endpoint_id}`;
+    throw new IntentRefusal(
+      403,
+      'endpoint_not_found',
+      `This server has no cluster ${named}. It has ${clusters.map(({ key }) => key).join(', ')}.`,
+    );
+  }
+
+  /** Probes the live cluster and keeps the plan, so that an apply can be bound to it. */
+  async plan(cluster: IntentCluster, actor: IntentActor, diffs: readonly IntentDiff[]): Promise<PlanReply> {
+    const { store, clock } = this.#options;
+    const settings = await this.settings();
+    const plan = await makePlan(diffs, {
+      cluster,
+      actor,
+      settings,
+      openRequest: (vmid) => store.deletions.findOpen(cluster.key, vmid),
+    });
+    const createdMs = clock.now();
+    const expiresMs = createdMs + planLifeMs;
+    await store.plans.save({
+      plan_hash: plan.hash,
+      diffs_hash: plan.diffsHash,
+      cluster: cluster.key,
+      actor: actor.actor,
+      seen_json: JSON.stringify(plan.changes.map(seenOf)),
+      created_at_ms: createdMs,
+      expires_at_ms: expiresMs,
+    });
+    return {
+      permitted: plan.permitted,
+      verdicts: plan.changes.map(({ verdict }) => verdict),
+      summary: planSummary(plan),
+      plan_hash: plan.hash,
+      cluster: cluster.key,
+      created_at: createdMs / 1000,
+      expires_at: expiresMs / 1000,
+      actor: actor.actor,
+      blockers: [...plan.blockers],
+      quorum: { quorate: plan.quorate },
+    };
+  }
+
+  /** What a task of Proxmox wrote so far. */
+  taskLog(cluster: IntentCluster, upid: string): Promise<TaskLog> {
+    return readTaskLog(cluster, upid, this.#options.clock);
+  }
+
+  /** Stops beginning anything; resolves when the work under way has come to a stop. */
+  async dispose(): Promise<void> {
+    this.keeper.dispose();
+    await Promise.all([this.runs.dispose(), this.executor.dispose()]);
+    await this.keeper.settled();
+    this.#runChanged.dispose();
+  }
+}

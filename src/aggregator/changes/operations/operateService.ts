@@ -1,0 +1,267 @@
+import { createHash } from 'node:crypto';
+import type { Clock } from '../../../base/clock.ts';
+import { plainText } from '../../../base/text.ts';
+import type { DrainPlan } from '../../../contract/operate/drain.ts';
+import type { GuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
+import type { OperateStep, StepCheck } from '../../../contract/operate/operateRoutes.ts';
+import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
+import { isVerb, verbOptionsSchema } from '../../../contract/operate/verbs.ts';
+import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { IntentStore } from '../../store/intentStore.ts';
+import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
+import { endItem } from '../runs/journaledItem.ts';
+import { queuedItem } from '../runs/queuedItem.ts';
+import type { RunEngine } from '../runs/runEngine.ts';
+import type { DoItem, RunControl, RunWork } from '../runs/runWorker.ts';
+import type { DeletionService } from '../approvals/deletionService.ts';
+import { guestUnreadable } from '../approvals/liveGuests.ts';
+import { requireOneOf } from '../approvals/requestGuards.ts';
+import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';
+import type { ActorOfKey, IntentActor } from '../intentActor.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { IntentRefusal } from '../intentRefusal.ts';
+import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
+import type { ChangeEnd } from '../judgeOutcome.ts';
+import type { TaskContext } from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { checkSteps, type ReadStep } from './checkStep.ts';
+import { planDrain } from './drainPlan.ts';
+import { readOperatedGuest } from './operatedGuest.ts';
+import { operateStep, recoverStep } from './operateStep.ts';
+import { type OperateWorkOptions, operateWork } from './operateWork.ts';
+import { verbOf } from './verbTable.ts';
+import { VmidAllocator } from './vmidAllocator.ts';
+
+export interface OperateServiceOptions {
+  readonly runs: RunEngine;
+  readonly store: IntentStore;
+  readonly actorOfKey: ActorOfKey;
+  readonly approvalBlocker: DeletionService['approvalBlocker'];
+  readonly journal: AuditJournal;
+  readonly settings: ReadIntentSettings;
+  readonly clock: Clock;
+  readonly taskRunner: TaskRunner;
+}
+
+export interface OperateCommand {
+  readonly runUuid: string;
+  readonly steps: readonly OperateStep[];
+  readonly atOnce: number;
+  /** The node that the run drains. */
+  readonly drainNode?: string | null;
+}
+
+/** An option of a verb for a guest, with those that were chosen before it. */
+export interface OptionQuestion {
+  readonly vmid: number;
+  readonly verb: GuestVerb;
+  readonly option: string;
+  readonly chosen: Readonly<Record<string, string>>;
+}
+
+/** Begins runs that do something to guests, and ends what a dead process left of them. */
+export class OperateService {
+  readonly #options: OperateServiceOptions;
+  readonly #vmids = new VmidAllocator();
+
+  constructor(options: OperateServiceOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Begins a run, or finds the one that this request began before. Rejects with {@link IntentRefusal} before anything is done:
+   * 403 when the key may do none of it or writing is off, 409 when the name was used for something else, 422 for options that a verb does not take.
+   */
+  async start(cluster: IntentCluster, actor: IntentActor, command: OperateCommand): Promise<RunWithItems> {
+    const { runs, settings } = this.#options;
+    const { runUuid, atOnce, drainNode = null } = command;
+    requireOneOf(
+      actor,
+      command.steps.map(({ verb }) => verbOf(verb).on.permission),
+    );
+    const requestHash = createHash('sha256')
+      .update(JSON.stringify(['operate', cluster.key, actor.actor, atOnce, command.steps]))
+      .update(drainNode ?? '')
+      .digest('hex');
+    const before = await runs.begunBefore(runUuid, requestHash);
+    if (before !== null) return before;
+    requireWrites(await settings(), cluster);
+    const steps = command.steps.map(readStep);
+    // A single operation is not sent minutes later, when its user may no longer expect it.
+    const canContinue = steps.length > 1 || drainNode !== null;
+    return runs.begin(
+      {
+        uuid: runUuid,
+        cluster,
+        actor,
+        requestHash,
+        planHash: null,
+        items: command.steps.map(({ verb, vmid = null, node = null, name, options }, index) =>
+          queuedItem({
+            ...{ run_uuid: runUuid, item_index: index, op: verb, vmid, node },
+            name: name == null ? null : plainText(name, 255),
+            options_json: options === undefined ? null : JSON.stringify(options),
+          }),
+        ),
+        action: 'operate',
+        atOnce,
+        canContinue,
+        drainNode,
+      },
+      this.#work({ cluster, drainNode, canContinue, wasInterrupted: false }, (item, control) => {
+        const step = steps[item.item_index];
+        if (step === undefined) throw new Error('an item has its step');
+        return this.#doStep(item, step, control, cluster, actor);
+      }),
+    );
+  }
+
+  /** Returns how an interrupted run continues, under the key that started it; `null` for a run that cannot continue. */
+  continuationOf(
+    { key_id: keyId, actor: name, drain_node: drainNode }: RunRecord,
+    cluster: IntentCluster,
+  ): RunWork | null {
+    if (keyId === null) return null;
+    const { actorOfKey, clock } = this.#options;
+    return this.#work(
+      { cluster, drainNode, canContinue: true, wasInterrupted: true },
+      async (item, control) => {
+        const actor = await control.patiently(() => actorOfKey(keyId, name));
+        if (actor !== null) return this.#doStep(item, storedStep(item), control, cluster, actor);
+        return endItem(
+          item,
+          clock,
+          'failed',
+          'key_revoked',
+          `The key of ${name} is no longer valid. Nothing was done.`,
+        );
+      },
+    );
+  }
+
+  #work(run: Omit<OperateWorkOptions, 'claims' | 'clock' | 'doStep'>, doStep: DoItem): RunWork {
+    const { store, clock } = this.#options;
+    return operateWork({ ...run, claims: store.runs, clock, doStep });
+  }
+
+  #doStep(
+    item: RunItemRecord,
+    step: ReadStep,
+    control: RunControl,
+    cluster: IntentCluster,
+    actor: IntentActor,
+  ): Promise<RunItemRecord> {
+    return operateStep(item, step, {
+      ...this.#options,
+      ...control,
+      cluster,
+      actor,
+      runUuid: item.run_uuid,
+      vmids: this.#vmids,
+    });
+  }
+
+  /**
+   * What an option of a verb can be for a guest. Rejects with {@link IntentRefusal}: 404 when the guest is gone or the option is
+   * none that is chosen from a list, 502 when the cluster cannot be read.
+   */
+  async choices(
+    cluster: IntentCluster,
+    { vmid, verb, option, chosen }: OptionQuestion,
+  ): Promise<OptionChoices> {
+    const list = verbOf(verb).choices?.[option];
+    if (list === undefined)
+      throw new IntentRefusal(404, 'option_unknown', `${verb} has no list of choices for ${option}.`);
+    try {
+      const guest = await readOperatedGuest(cluster.api, vmid);
+      if (guest === null)
+        throw new IntentRefusal(404, 'guest_gone', `${cluster.key} has no guest ${vmid} any more.`);
+      const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
+      return await withApprovalBlockers(choices, (value) =>
+        this.#options.approvalBlocker(cluster.key, { verb, vmid, options: { ...chosen, [option]: value } }),
+      );
+    } catch (error) {
+      throw error instanceof HttpFailure ? guestUnreadable(cluster, vmid, error) : error;
+    }
+  }
+
+  /** Checks the preconditions of steps without running them. Rejects with {@link IntentRefusal} like {@link start}. */
+  check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperateStep[]): Promise<StepCheck[]> {
+    requireOneOf(
+      actor,
+      steps.map(({ verb }) => verbOf(verb).on.permission),
+    );
+    const parsed = steps.map((step) =>
+      step.options === undefined ? withOptions(step, undefined) : readStep(step),
+    );
+    return checkSteps(parsed, { ...this.#options, cluster, actor, patiently: (work) => work() });
+  }
+
+  /** What a drain of a node does. Rejects with {@link IntentRefusal}: 404 without that node, 409 when it is offline, 502 when it cannot be read. */
+  async drainPlan(cluster: IntentCluster, node: string): Promise<DrainPlan> {
+    try {
+      const plan = await planDrain(cluster.api, node, this.#options.clock);
+      if (plan !== null) return plan;
+    } catch (error) {
+      if (!(error instanceof HttpFailure)) throw error;
+      throw new IntentRefusal(
+        502,
+        'cluster_unreachable',
+        `${cluster.key} cannot be read: ${error.message}. Nothing was changed. Try again when it answers.`,
+      );
+    }
+    throw new IntentRefusal(404, 'node_unknown', `${cluster.key} has no node ${node}.`);
+  }
+
+  /**
+   * How a step ended whose process died after it was announced: by its task where there is one, and by the guest. Nothing is
+   * sent. `null` for what is no verb.
+   */
+  async endOf(
+    item: RunItemRecord,
+    cluster: IntentCluster,
+    options: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
+  ): Promise<ChangeEnd | null> {
+    if (!isVerb(item.op) || item.started_at_ms === null) return null;
+    const { clock, taskRunner } = this.#options;
+    return recoverStep(item, storedStep(item), { ...options, cluster, clock, taskRunner });
+  }
+}
+
+function storedStep({ op, vmid, node, name, options_json: options }: RunItemRecord): ReadStep {
+  if (!isVerb(op)) throw new Error(`${op} is not an operation`);
+  return readStep({
+    verb: op,
+    ...(vmid === null ? {} : { vmid }),
+    ...(node === null ? {} : { node }),
+    ...(name === null ? {} : { name }),
+    options: options === null ? {} : (JSON.parse(options) as Record<string, unknown>),
+  });
+}
+
+function readStep(step: OperateStep): ReadStep {
+  const parsed = parseWithinLimits(verbOptionsSchema(step.verb), step.options ?? {});
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    throw new IntentRefusal(
+      422,
+      'options_invalid',
+      `${[step.verb, issue?.path.join('.'), issue?.message.replace(/\.$/, '')].filter((part) => part !== '').join(': ')}. Nothing was done.`,
+    );
+  }
+  return withOptions(step, parsed.data);
+}
+
+function withOptions(step: OperateStep, options: unknown): ReadStep {
+  const verb = verbOf(step.verb);
+  const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null };
+  if (verb.on.label(subject) === null)
+    throw new IntentRefusal(
+      422,
+      'subject_missing',
+      `${step.verb}: say what it is done to. Nothing was done.`,
+    );
+  return { name: step.verb, verb, options, subject, expectedName: step.name ?? null };
+}

@@ -1,0 +1,124 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { RunItemRecord } from '../../store/runRepository.ts';
+import { doJournaled, endItem } from '../runs/journaledItem.ts';
+import type { RunControl } from '../runs/runEngine.ts';
+import type { ChangeEnd } from '../judgeOutcome.ts';
+import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { parseUpid } from '../tasks/upid.ts';
+import { type CheckOptions, checkStep, type ReadStep } from './checkStep.ts';
+import { notSent, refused } from './operationEnd.ts';
+import { OperationJob } from './operationJob.ts';
+import { proxmoxSays } from './proxmoxSays.ts';
+import { sendVerb, type VerbCall } from './sendVerb.ts';
+import { notSentYet, parseSentRecord, type SentRecord } from './sentRecord.ts';
+import type { Subject } from './subject.ts';
+import type { VmidAllocator } from './vmidAllocator.ts';
+
+export interface StepOptions extends RunControl, CheckOptions {
+  readonly runUuid: string;
+  readonly journal: AuditJournal;
+  readonly clock: Clock;
+  readonly taskRunner: TaskRunner;
+  readonly vmids: VmidAllocator;
+}
+
+/** Runs one step of a run and returns it with its result. Never rejects because of what Proxmox answers. */
+export async function operateStep(
+  queued: RunItemRecord,
+  step: ReadStep,
+  options: StepOptions,
+): Promise<RunItemRecord> {
+  const { clock } = options;
+  const started: RunItemRecord = { ...queued, status: 'running', started_at_ms: clock.now() };
+  const checked = await checkStep(step, options);
+  if (!('subject' in checked))
+    return endItem(started, clock, checked.status, checked.reason, checked.message);
+  const { subject } = checked;
+  const { kind, vmid, node, name } = subject;
+  // Checking may have taken longer than the lease.
+  await options.stillOwn();
+  const item = { ...started, kind, vmid, node, name, sent_json: JSON.stringify(notSentYet) };
+  const deed = {
+    action: `operate_${step.name}`,
+    target: subject.target,
+    details: { node, name, options: step.options },
+  };
+  return doJournaled(item, deed, options, (onTask, update) => {
+    const { cluster, isStopped, isCancelled } = options;
+    const context = { cluster, isStopped, isCancelled, onTask };
+    return send(step, subject, options, context, (record) => update({ sent_json: JSON.stringify(record) }));
+  });
+}
+
+async function send(
+  { verb, options }: ReadStep,
+  subject: Subject,
+  { clock, taskRunner, vmids }: StepOptions,
+  context: TaskContext,
+  saveRecord: (record: SentRecord) => Promise<void>,
+): Promise<ChangeEnd> {
+  const { cluster } = context;
+  let record: SentRecord = { ...notSentYet, statusBefore: subject.status ?? null };
+  const reservations: Disposable[] = [];
+  const reserveVmid = async (): Promise<number> => {
+    const reservation = await vmids.reserve(cluster);
+    reservations.push(reservation);
+    record = { ...record, newVmid: reservation.vmid };
+    return reservation.vmid;
+  };
+  try {
+    let call: VerbCall;
+    try {
+      call = await verb.call(subject, options, { api: cluster.api, reserveVmid });
+    } catch (error) {
+      if (!(error instanceof HttpFailure)) throw error;
+      return refused(`${proxmoxSays(error.message)} Nothing was done.`);
+    }
+    const job = new OperationJob({
+      ...{ verb, options, subject, clock, context },
+      record: () => record,
+      isRecovery: false,
+    });
+    return await taskRunner.run(job, () => sendVerb(cluster, call), {
+      ...context,
+      onSending(sent) {
+        record = { ...record, ...sent };
+        return saveRecord(record);
+      },
+    });
+  } finally {
+    for (const reservation of reservations) reservation.dispose();
+  }
+}
+
+/**
+ * Determines the result of a step whose process died after journaling it. Sends nothing. The reason `not_sent` means that it is
+ * safe to run the step again.
+ */
+export function recoverStep(
+  item: RunItemRecord,
+  { verb, options }: ReadStep,
+  { clock, taskRunner, ...context }: TaskContext & Pick<StepOptions, 'clock' | 'taskRunner'>,
+): Promise<ChangeEnd> {
+  const { vmid, node, name, upid } = item;
+  const record = parseSentRecord(item.sent_json) ?? { ...notSentYet, sentMs: item.started_at_ms };
+  const { sentMs, earlierTasks } = record;
+  if (sentMs === null) return Promise.resolve(notSent());
+  const job = new OperationJob({
+    ...{ verb, options, clock, context },
+    subject: { vmid, node, name },
+    record: () => record,
+    isRecovery: true,
+  });
+  // The stored task may be one that HA started for the step. Then the call itself has succeeded.
+  const isOwnTask = upid !== null && verb.taskTypes.includes(parseUpid(upid).type);
+  const dispatch: Dispatch =
+    upid === null
+      ? { state: 'interrupted', reason: 'the aggregator stopped', sent: { sentMs, earlierTasks } }
+      : { state: 'accepted', upid: isOwnTask ? upid : null, isAdopted: false };
+  return taskRunner.finish(job, dispatch, context);
+}

@@ -1,0 +1,114 @@
+import type { Clock } from '../../../base/clock.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
+import { endItem } from '../runs/journaledItem.ts';
+import { migrationTargetOf } from '../runs/runView.ts';
+import type { DoItem, RunWork } from '../runs/runWorker.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { findGuest } from '../probe/guestState.ts';
+import { alreadyMigrating } from './migrationTargets.ts';
+import { readRemainingGuests } from './remainingGuests.ts';
+
+export interface OperateWorkOptions {
+  readonly cluster: IntentCluster;
+  readonly claims: Pick<RunStore, 'claimMigration' | 'releaseMigration'>;
+  readonly clock: Clock;
+  /** Checks, sends and verifies one step. */
+  readonly doStep: DoItem;
+  readonly drainNode: string | null;
+  /** Whether the run waits for temporary obstacles, and continues after an interruption. */
+  readonly canContinue: boolean;
+  readonly wasInterrupted: boolean;
+}
+
+const otherRunReason = 'migrating_in_other_run';
+
+/** Failures that any drain or bulk run waits for. */
+const temporary = new Set([otherRunReason, 'journal_unavailable']);
+/** Failures that an interrupted run waits for, since what stopped the aggregator may have hit the cluster too. */
+const clusterWide = new Set(['no_quorum', 'writes_disabled', 'endpoint_writes_disabled']);
+/** The same, but they may concern one node only. Once a user resumes the run despite them, they fail their steps. */
+const perNode = new Set(['cluster_unreachable', 'node_offline']);
+
+/** Returns how the steps of a `POST /operate` run are executed. */
+export function operateWork(options: OperateWorkOptions): RunWork {
+  const { cluster, drainNode, canContinue, wasInterrupted } = options;
+  return {
+    doItem: oneMigrationAtATime(
+      drainNode === null ? options.doStep : onlyOnNode(drainNode, options),
+      options,
+    ),
+    shouldRetry: ({ reason }, hasTimedOut) =>
+      canContinue &&
+      reason !== null &&
+      (temporary.has(reason) ||
+        (wasInterrupted && (clusterWide.has(reason) || (perNode.has(reason) && !hasTimedOut)))),
+    ...(wasInterrupted ? { blocker: () => whyUnreachable(cluster) } : {}),
+    ...(drainNode === null
+      ? {}
+      : {
+          async conclude() {
+            const remaining = await readRemainingGuests(cluster.api, drainNode);
+            return {
+              remaining_json: remaining && JSON.stringify(remaining),
+              isComplete: remaining?.length === 0,
+            };
+          },
+        }),
+  };
+}
+
+/** Proxmox accepts two requests to migrate one guest, especially under HA, and both runs would report the move as theirs. */
+function oneMigrationAtATime(
+  doItem: DoItem,
+  { cluster, claims, clock, drainNode, canContinue }: OperateWorkOptions,
+): DoItem {
+  return async (item, control) => {
+    const { vmid } = item;
+    if (item.op !== 'migrate' || vmid === null) return doItem(item, control);
+    const holder = await control.patiently(() => claims.claimMigration(cluster.key, vmid, item));
+    if (holder !== null) {
+      const { code, message } = alreadyMigrating(vmid);
+      // Waiting must not turn into a second migration that the user did not intend.
+      const hasSameGoal = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
+      return canContinue && hasSameGoal
+        ? refuse(item, clock, otherRunReason, `Another run is migrating guest ${vmid}.`)
+        : refuse(item, clock, code, `${message} Nothing was done.`);
+    }
+    const end = await doItem(item, control);
+    await control.patiently(() => claims.releaseMigration(item));
+    return end;
+  };
+}
+
+/** A drain neither moves nor shuts down a guest that has left the node since the plan was made. */
+function onlyOnNode(node: string, { cluster, clock, doStep }: OperateWorkOptions): DoItem {
+  return async (item, control) => {
+    if (item.vmid === null) return doStep(item, control);
+    const guest = await findGuest(cluster.api, item.vmid).catch(asHttpFailure);
+    if (guest instanceof HttpFailure)
+      return refuse(
+        item,
+        clock,
+        'cluster_unreachable',
+        `${cluster.key} cannot be read: ${guest.message}. Nothing was done.`,
+      );
+    if (guest === null || guest.node === null || guest.node === node) return doStep(item, control);
+    const found = { ...item, kind: guest.type, node: guest.node, started_at_ms: clock.now() };
+    return endItem(found, clock, 'skipped', 'already_so', `Already on ${guest.node}.`);
+  };
+}
+
+async function whyUnreachable({ key, api }: IntentCluster): Promise<string | null> {
+  const answer = await api.get('/cluster/status').catch(asHttpFailure);
+  return answer instanceof HttpFailure ? `${key} is unreachable: ${answer.message}.` : null;
+}
+
+function refuse(item: RunItemRecord, clock: Clock, reason: string, message: string): RunItemRecord {
+  return endItem({ ...item, started_at_ms: clock.now() }, clock, 'failed', reason, message);
+}
+
+function asHttpFailure(error: unknown): HttpFailure {
+  if (error instanceof HttpFailure) return error;
+  throw error;
+}

@@ -1,0 +1,148 @@
+import * as declared from '../../../../contract/operate/guest/power.ts';
+import { pveHaResource } from '../../../../pve/haConfig.ts';
+import { parsePropertyString } from '../../../../pve/propertyString.ts';
+import { parsePveRows } from '../../../../pve/values.ts';
+import { nodeTimeBefore } from '../../clusterTime.ts';
+import type { ClusterApi } from '../../intentCluster.ts';
+import { haSid } from '../../preflight/haConsequences.ts';
+import { readGuestConfig } from '../../probe/clusterProbe.ts';
+import { failedHaTask, startTasks } from '../../tasks/haTasks.ts';
+import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
+import { guestVerb, misfit } from '../guestVerb.ts';
+import { haProgress, isHaWorking, readHaState, whyHaGaveUp } from '../haProgress.ts';
+import type { OperatedGuest } from '../operatedGuest.ts';
+import { wishOf } from '../operatedResource.ts';
+import type { SentOperation, Verb } from '../verb.ts';
+
+const runs = ({ status }: OperatedGuest): boolean => status === 'running';
+const isOff = ({ status }: OperatedGuest): boolean => status === 'stopped';
+
+/** HA reads a stop request in its next round; two rounds are allowed for. */
+const haCommandDelayS = 20;
+
+/** What a node allows its guests when it shuts down. The API's default for HA guests is 60s. */
+const haShutdownTimeoutS = 180;
+
+async function hasRunningTask(guest: OperatedGuest, api: ClusterApi, ...types: string[]): Promise<boolean> {
+  return (await listRunningTasks(api, { ...guest, types })).length > 0;
+}
+
+function isShuttingDown(guest: OperatedGuest, api: ClusterApi): Promise<boolean> {
+  return hasRunningTask(guest, api, 'qmshutdown', 'vzshutdown');
+}
+
+/** Whether HA is going to stop the guest: by its requested state, or by a request that the manager has not read yet. */
+async function isToBeStopped(guest: OperatedGuest, api: ClusterApi): Promise<boolean> {
+  if (guest.isManaged !== true) return false;
+  const path = `/cluster/ha/resources/${haSid(guest.kind, guest.vmid)}`;
+  const { rows } = parsePveRows(pveHaResource, [await api.get(path)]);
+  return rows.some((resource) => /^(?:stopped|disabled)$/.test(wishOf(resource) ?? ''));
+}
+
+/** Whether a stop request for the running guest is so recent that HA may not have read it. */
+async function hasQueuedStop(guest: OperatedGuest, api: ClusterApi): Promise<boolean> {
+  if (guest.isManaged !== true) return false;
+  const [request] = await listRecentTasks(api, { ...guest, types: ['hastop'] });
+  if (request?.startS == null) return false;
+  const ageS = Math.min(haCommandDelayS, guest.uptimeS ?? haCommandDelayS);
+  return request.startS >= ((await nodeTimeBefore(api, guest.node, ageS)) ?? Number.POSITIVE_INFINITY);
+}
+
+/** For an HA guest, the call only queues a request. It is complete when HA has finished with it. */
+const throughHa = {
+  isIdempotent: true,
+  progress: async (guest, api) => haProgress(await readHaState(guest, api)),
+  whyGivenUp: async (guest, _options, api, sent) =>
+    whyHaGaveUp(guest, await readHaState(guest, api), api, sent),
+} as const satisfies Partial<Verb<OperatedGuest, unknown>>;
+
+async function hasHaFinished(
+  guest: OperatedGuest,
+  api: ClusterApi,
+  sent: SentOperation | null,
+): Promise<boolean> {
+  if (sent === null) return true;
+  const state = await readHaState(guest, api);
+  return !isHaWorking(state) && state !== 'error' && state !== (runs(guest) ? 'stopped' : 'started');
+}
+
+/** An HA guest that is off while HA is starting it would be running again in a moment. */
+async function staysOff(guest: OperatedGuest, api: ClusterApi, sent: SentOperation | null): Promise<boolean> {
+  if (!isOff(guest)) return false;
+  if (sent !== null) return hasHaFinished(guest, api, sent);
+  return !/^(?:request_start|starting|started)/.test((await readHaState(guest, api)) ?? '');
+}
+
+export const start = guestVerb(declared.start, {
+  ...throughHa,
+  isSo: async (guest, _options, api, sent) =>
+    runs(guest) &&
+    !(await isShuttingDown(guest, api)) &&
+    !(await isToBeStopped(guest, api)) &&
+    !(sent === null && (await hasQueuedStop(guest, api))) &&
+    hasHaFinished(guest, api, sent),
+  async obstacle(guest, _options, api) {
+    // HA starts it again on request, but a stop that it has not read yet would override that request.
+    if (runs(guest))
+      return (await isToBeStopped(guest, api))
+        ? null
+        : {
+            code: 'guest_stopping',
+            message: `Guest ${guest.vmid} is shutting down. Start it when it is off.`,
+          };
+    return guest.status === 'paused'
+      ? { code: 'guest_paused', message: `Guest ${guest.vmid} is paused. Resume it.` }
+      : misfit(declared.start, guest);
+  },
+});
+
+export const shutdown = guestVerb(declared.shutdown, {
+  ...throughHa,
+  isSo: (guest, _options, api, sent) => staysOff(guest, api, sent),
+  isOverruled: (guest, api) => hasRunningTask(guest, api, 'qmstop', 'vzstop'),
+  obstacle(guest) {
+    if (guest.status === 'paused')
+      return {
+        code: 'guest_paused',
+        message: `Guest ${guest.vmid} is paused and cannot shut down. Resume or stop it.`,
+      };
+    return isOff(guest) ? null : misfit(declared.shutdown, guest);
+  },
+  // HA powers the guest off when the timeout expires, and ignores the guest's own shutdown delay.
+  async more({ isManaged, node, kind, vmid }, _options, { api }) {
+    if (isManaged !== true) return {};
+    const { startup = '' } = (await readGuestConfig(api, node, kind, vmid)).values;
+    return {
+      timeout: Math.max(haShutdownTimeoutS, Number(parsePropertyString(startup).pairs.get('down')) || 0),
+    };
+  },
+});
+
+export const stop = guestVerb(declared.stop, {
+  ...throughHa,
+  isSo: (guest, _options, api, sent) => staysOff(guest, api, sent),
+  obstacle: (guest) => (isOff(guest) ? null : misfit(declared.stop, guest)),
+  // Versions before 8.2 do not know the parameter, and Proxmox refuses it for HA guests.
+  more: async (guest, _options, { api }) =>
+    guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
+});
+
+export const reboot = guestVerb(declared.reboot, {
+  wayOut: (guest) => (isOff(guest) ? 'Start it.' : null),
+  isSo: (guest, _options, _api, sent) =>
+    sent !== null && runs(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.sinceS + 1,
+  progress: throughHa.progress,
+  // The reboot task of a VM ends when it is off. Another task starts it, and HA retries if that fails.
+  async whyGivenUp(guest, _options, api, sent) {
+    const haState = await readHaState(guest, api);
+    if (haState !== null) return whyHaGaveUp(guest, haState, api, sent);
+    return isOff(guest) ? failedHaTask(api, guest, startTasks, sent) : null;
+  },
+});
+
+export const suspend = guestVerb(declared.suspend, {
+  isIdempotent: true,
+  isSo: ({ status }) => status === 'paused',
+});
+
+export const resume = guestVerb(declared.resume, { isIdempotent: true, isSo: runs });

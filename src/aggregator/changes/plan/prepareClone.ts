@@ -1,0 +1,228 @@
+import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { parsePropertyString } from '../../../pve/propertyString.ts';
+import type { PveParams } from '../../../pve/pveClient.ts';
+import { withBootDisk } from '../guest/bootDisk.ts';
+import { isDiskKey } from '../guest/deviceRules.ts';
+import { gib } from '../guest/devices.ts';
+import { growCalls } from '../guest/growDisks.ts';
+import { memoryOf } from '../guest/guestChanges.ts';
+import { cloneParams, settingParams, wantedDisks } from '../guest/guestParams.ts';
+import { liveDiskWish } from '../guest/liveDisk.ts';
+import { onceFindings } from '../guest/onlyOnce.ts';
+import { guestPath } from '../intentCluster.ts';
+import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { inheritedBridgeFindings } from './bridgeFindings.ts';
+import { driveFindings } from './cloudInitFindings.ts';
+import { newDiskFindings } from './diskFindings.ts';
+import { blocked } from '../preflight/findings.ts';
+import type { PlanLedgers } from './ledgers.ts';
+import { processorFindings } from './nodeFindings.ts';
+import type { PreparedCall } from '../guest/preparedChange.ts';
+import { standingFindings } from './standingSettings.ts';
+import { tagFindings } from './tagFindings.ts';
+
+interface PreparedClone {
+  readonly findings: readonly PlanFinding[];
+  readonly calls: readonly PreparedCall[];
+  readonly settled: ReadDiff;
+  /** Everything that the new guest gets, for the eye. */
+  readonly params: PveParams;
+  readonly templateDigest: string;
+}
+
+/** Size of a cloud-init drive, GiB. */
+const cloudInitGib = 4 / 1024;
+
+/**
+ * Checks a clone and prepares its calls. It keeps what the template has; what the payload says beside it is set once the copy is
+ * there, so that a refusal would leave half a guest. Rejects with `HttpFailure` when the cluster cannot be read.
+ */
+export async function prepareClone(
+  diff: ReadDiff,
+  templateVmid: number,
+  probe: ClusterProbe,
+  facts: ClusterFacts,
+  ledgers: PlanLedgers,
+): Promise<PreparedClone> {
+  const { kind, payload } = diff;
+  const none = (code: string, message: string): PreparedClone => ({
+    findings: [blocked(code, message, 'template_vmid')],
+    calls: [],
+    settled: diff,
+    params: {},
+    templateDigest: '',
+  });
+  const template = facts.guests.get(templateVmid);
+  if (template === undefined)
+    return none('template_missing', `There is no guest ${templateVmid} to clone from.`);
+  if (template.kind !== kind)
+    return none(
+      'template_kind',
+      `Guest ${templateVmid} is ${template.kind === 'lxc' ? 'a container' : 'a virtual machine'}.`,
+    );
+  if (template.node === null)
+    return none('template_node_unknown', `Where template ${templateVmid} lies was not reported.`);
+  let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
+  try {
+    config = await probe.guestConfig(template.node, kind, templateVmid);
+  } catch (error) {
+    const why = error instanceof HttpFailure ? error.message : 'unexpected failure';
+    return none('template_unreadable', `Template ${templateVmid} cannot be read: ${why}.`);
+  }
+  // A node that reports no figures does not say in its list what is a template.
+  if (!template.template && config.values.template !== '1')
+    return none('template_not_a_template', `Guest ${templateVmid} is not a template. Convert it first.`);
+  const findings: PlanFinding[] = [];
+  const lock = config.values.lock ?? template.lock;
+  if (lock !== null)
+    findings.push(
+      blocked(
+        'template_locked',
+        `Template ${templateVmid} is locked (${lock}). Wait for what holds it, then plan again.`,
+        'template_vmid',
+      ),
+    );
+  if (payload.full_clone === false && (await probe.canClone(template.node, kind, templateVmid)) === false)
+    findings.push(
+      blocked(
+        'linked_clone_not_supported',
+        `The storage of template ${templateVmid} has no linked clones. Leave full_clone out for a copy.`,
+        'full_clone',
+      ),
+    );
+  const inherited = memoryOf(config.values.memory ?? '');
+  if ((payload.memory_mib ?? payload.memory) === undefined && Number.isFinite(inherited))
+    findings.push(...ledgers.memory.add(facts, payload.node, inherited));
+  const isElsewhere = template.node !== payload.node;
+  const isShared = (storage: string, node: string): boolean =>
+    facts.storages.some((one) => one.storage === storage && one.node === node && one.shared);
+  // Proxmox looks at everything in a drive here, images and the cloud-init drive included. Of a container it asks only where the
+  // copies go.
+  const asksTemplate = isElsewhere && (kind === 'qemu' || payload.storage === undefined);
+  for (const [key, value] of asksTemplate ? Object.entries(config.values) : []) {
+    const volume = isDiskKey(kind, key) ? parsePropertyString(value).head : null;
+    const storage = volume?.includes(':') === true ? (volume.split(':', 1)[0] ?? '') : null;
+    if (storage !== null && !isShared(storage, template.node))
+      findings.push(
+        blocked(
+          'template_not_reachable',
+          `${key} of template ${templateVmid} lies on ${storage} of ${template.node}, which ${payload.node} does not share. Create it on ${template.node}.`,
+          'template_vmid',
+        ),
+      );
+  }
+  if (isElsewhere && payload.storage !== undefined && !isShared(payload.storage, payload.node))
+    findings.push(
+      blocked(
+        'clone_target_not_shared',
+        `A clone to another node needs shared storage, and ${payload.storage} is local to ${payload.node}. Create it on ${template.node}, or name a shared storage.`,
+        'storage',
+      ),
+    );
+  // The node of the template makes the copy.
+  else if (isElsewhere && payload.storage !== undefined && !isShared(payload.storage, template.node))
+    findings.push(
+      blocked(
+        'storage_unknown',
+        `Node ${template.node}, where template ${templateVmid} lies, has no storage ${payload.storage}. Name one that both nodes have.`,
+        'storage',
+      ),
+    );
+  // A linked clone shares the disks of its template and still gets a cloud-init drive of its own.
+  for (const value of Object.values(config.values)) {
+    const volume = /cloudinit/.test(value) ? parsePropertyString(value).head : null;
+    if (volume !== null)
+      findings.push(
+        ...ledgers.storage.add(
+          facts,
+          payload.node,
+          (payload.full_clone === false ? undefined : payload.storage) ?? volume.split(':', 1)[0] ?? '',
+          'images',
+          cloudInitGib,
+          'storage',
+        ),
+      );
+  }
+  const volumes = Object.entries(config.values).filter(([key, value]) => isVolume(kind, key, value));
+  for (const [, value] of volumes) {
+    const { head, pairs } = parsePropertyString(value);
+    const storage = head?.split(':', 1)[0] ?? '';
+    if (payload.full_clone !== false)
+      findings.push(
+        ...ledgers.storage.add(
+          facts,
+          payload.node,
+          payload.storage ?? storage,
+          kind === 'lxc' ? 'rootdir' : 'images',
+          gib(pairs.get('size')),
+          'storage',
+        ),
+      );
+  }
+  const base = guestPath(template.node, kind, templateVmid);
+  const after = settingParams(kind, payload);
+  const settled = withBootDisk(diff, config.values);
+  if (settled === null)
+    findings.push(
+      blocked(
+        'disk_unclear',
+        `Which disk of template ${templateVmid} the size is meant for is unclear. Give it under disks.`,
+        'disk_gb',
+      ),
+    );
+  const grown = new Map<string, number>();
+  for (const disk of wantedDisks(kind, settled?.payload ?? { ...payload, disk_gb: undefined })) {
+    const live = config.values[disk.key];
+    if (live === undefined) {
+      findings.push(...(await newDiskFindings(diff, disk, { probe, facts, storage: ledgers.storage })));
+      after[disk.key] = disk.value;
+      continue;
+    }
+    if (disk.options !== '' || (disk.source?.kind === 'new' && !disk.source.isDefault))
+      findings.push(
+        blocked(
+          'disk_from_template',
+          `${disk.key} comes from the template. It can be made larger with size_gib alone; give new disks another place.`,
+          'disks',
+        ),
+      );
+    const { findings: faults, growsToGib } = liveDiskWish(disk, live);
+    findings.push(...faults);
+    if (growsToGib !== null) grown.set(disk.key, growsToGib);
+  }
+  const whole = { ...config.values, ...after };
+  findings.push(
+    ...onceFindings(kind, whole),
+    ...driveFindings(diff, whole),
+    ...(kind === 'qemu' ? processorFindings(facts, payload.node, whole) : []),
+    ...(await inheritedBridgeFindings(config.values, after, payload.node, probe)),
+    ...standingFindings(kind, `Template ${templateVmid}`, config.values, after),
+    ...(await tagFindings(config.values.tags, after.tags, probe)),
+  );
+  const calls: PreparedCall[] = [
+    { method: 'POST', path: `${base}/clone`, params: cloneParams(diff), standing: config.values },
+  ];
+  if (Object.keys(after).length > 0)
+    calls.push({
+      method: 'PUT',
+      path: `${guestPath(payload.node, kind, payload.vmid)}/config`,
+      params: after,
+    });
+  calls.push(...growCalls({ node: payload.node, kind, vmid: payload.vmid }, grown));
+  const sizes = [...grown].map(([key, sizeGib]) => [key, `size=${sizeGib}G`]);
+  return {
+    findings,
+    calls,
+    settled: settled ?? diff,
+    params: { ...cloneParams(diff), template: templateVmid, ...after, ...Object.fromEntries(sizes) },
+    templateDigest: config.digest ?? JSON.stringify(config.values),
+  };
+}
+
+function isVolume(kind: 'qemu' | 'lxc', key: string, value: string): boolean {
+  if (kind === 'lxc') return /^(rootfs|mp\d+)$/.test(key);
+  return /^(scsi|virtio|ide|sata|efidisk|tpmstate)\d+$/.test(key) && !/media=cdrom/.test(value);
+}

@@ -1,0 +1,147 @@
+import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PveParams } from '../../../pve/pveClient.ts';
+import { readable } from '../guest/guestChanges.ts';
+import {
+  createLxcParams,
+  createQemuParams,
+  wantedDisks,
+  wantedName,
+  wantedRoot,
+} from '../guest/guestParams.ts';
+import { onceFindings } from '../guest/onlyOnce.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { bridgeFindings } from './bridgeFindings.ts';
+import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
+import { newDiskFindings } from './diskFindings.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import type { PlanLedgers } from './ledgers.ts';
+import { nodeFindings, processorFindings } from './nodeFindings.ts';
+import { prepareClone } from './prepareClone.ts';
+import { type PreparedChange, refused } from '../guest/preparedChange.ts';
+import { fileFindings } from './storageFindings.ts';
+import { tagFindings } from './tagFindings.ts';
+
+/** Checks a creation and prepares its calls. Rejects with `HttpFailure` when the cluster cannot be read. */
+export async function prepareCreate(
+  diff: ReadDiff,
+  probe: ClusterProbe,
+  ledgers: PlanLedgers,
+  warnPlainPassword: boolean,
+): Promise<PreparedChange> {
+  const facts = await probe.facts();
+  const { kind, payload } = diff;
+  const { vmid, node } = payload;
+  const name = wantedName(diff);
+  const findings: PlanFinding[] = [];
+  const taken = facts.guests.get(vmid);
+  if (taken !== undefined)
+    findings.push(
+      blocked(
+        'vmid_taken',
+        `VMID ${vmid} is in use by ${taken.name ?? 'a guest without a name'} on ${taken.node ?? 'an unknown node'}. Choose another, or make this an update.`,
+        'vmid',
+      ),
+    );
+  else if (!(await probe.isNumberFree(vmid)))
+    findings.push(
+      blocked(
+        'vmid_taken',
+        `VMID ${vmid} is in use by a guest that the token may not see. Choose another.`,
+        'vmid',
+      ),
+    );
+  findings.push(...nodeFindings(facts, node, true));
+  if (name === null)
+    findings.push(blocked('name_missing', 'A new guest needs a name.', kind === 'lxc' ? 'hostname' : 'name'));
+  if (findings.some(({ verdict }) => verdict === 'blocked'))
+    return refused(findings, seenOfCreation(taken?.name ?? null, ''), name, node);
+
+  findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
+  const root = kind === 'lxc' && payload.template_vmid === undefined ? wantedRoot(payload) : null;
+  const context = { probe, facts, storage: ledgers.storage };
+  if (payload.template_vmid === undefined)
+    for (const disk of [...(root === null ? [] : [root]), ...wantedDisks(kind, payload)])
+      findings.push(...(await newDiskFindings(diff, disk, context)));
+  if (payload.iso !== undefined)
+    findings.push(...(await fileFindings(probe, facts, node, payload.iso, 'iso', 'iso')));
+  findings.push(...(await bridgeFindings(diff, node, probe)), ...(await snippetFindings(diff, node, probe)));
+  const memory = payload.memory_mib ?? payload.memory;
+  if (memory !== undefined) findings.push(...ledgers.memory.add(facts, node, memory));
+
+  if (payload.template_vmid !== undefined) {
+    const clone = await prepareClone(diff, payload.template_vmid, probe, facts, ledgers);
+    return {
+      findings: [...findings, ...clone.findings],
+      changes: changesOf({ ...clone.params }),
+      ha: [],
+      calls: clone.calls,
+      settled: clone.settled,
+      isNoChange: false,
+      name,
+      node,
+      seen: seenOfCreation(null, clone.templateDigest),
+    };
+  }
+  if (kind === 'lxc') {
+    if (payload.ostemplate === undefined)
+      findings.push(
+        blocked('ostemplate_missing', 'A new container needs ostemplate or template_vmid.', 'ostemplate'),
+      );
+    else
+      findings.push(...(await fileFindings(probe, facts, node, payload.ostemplate, 'vztmpl', 'ostemplate')));
+    if (root === null && wantedDisks(kind, payload).length > 0)
+      findings.push(
+        blocked(
+          'rootfs_missing',
+          'A container with volumes of its own needs its root volume named as well. Give storage and disk_gb.',
+          'disk_gb',
+        ),
+      );
+    // Without a root volume Proxmox makes one of 4 GiB, on `local` where no storage is named.
+    const size = root === null ? defaultRootGib : null;
+    if (payload.storage !== undefined || root === null)
+      findings.push(
+        ...ledgers.storage.add(facts, node, payload.storage ?? 'local', 'rootdir', size, 'storage'),
+      );
+    if (payload.password !== undefined && warnPlainPassword)
+      findings.push(
+        warning(
+          'plaintext_password_warning',
+          'The root password travels in plain text. Public keys are the better way.',
+          'password',
+        ),
+      );
+  }
+  const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(payload);
+  findings.push(
+    ...onceFindings(kind, params),
+    ...driveFindings(diff, params),
+    ...(kind === 'qemu' ? processorFindings(facts, node, params) : []),
+    ...(await tagFindings('', params.tags, probe)),
+  );
+  return {
+    findings,
+    changes: changesOf(params),
+    ha: [],
+    calls: [{ method: 'POST', path: `/nodes/${encodeURIComponent(node)}/${kind}`, params }],
+    isNoChange: false,
+    name,
+    node,
+    seen: seenOfCreation(null, ''),
+  };
+}
+
+const defaultRootGib = 4;
+
+function changesOf(params: PveParams): PlanChange[] {
+  return Object.entries(params).map(([key, value]) => ({
+    key,
+    before: null,
+    after: readable(key, String(value)),
+  }));
+}
+
+function seenOfCreation(takenBy: string | null, templateDigest: string): string {
+  return JSON.stringify({ takenBy, templateDigest });
+}

@@ -1,0 +1,241 @@
+import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
+import { parsePropertyString } from '../../../pve/propertyString.ts';
+import type { PveParams } from '../../../pve/pveClient.ts';
+import { withBootDisk } from '../guest/bootDisk.ts';
+import { isNicKey } from '../guest/deviceRules.ts';
+import { gib } from '../guest/devices.ts';
+import { growCalls } from '../guest/growDisks.ts';
+import { guestChanges, readable } from '../guest/guestChanges.ts';
+import { wantedDisks } from '../guest/guestParams.ts';
+import { inGuestTerms } from '../guest/netBoxFields.ts';
+import { needsGuestOff } from '../guest/offlineKeys.ts';
+import { guestPath } from '../intentCluster.ts';
+import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { GuestState } from '../probe/guestState.ts';
+import { bridgeFindings } from './bridgeFindings.ts';
+import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
+import { newDiskFindings } from './diskFindings.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import { haConsequencesOfUpdate } from '../preflight/haConsequences.ts';
+import type { PlanLedgers } from './ledgers.ts';
+import { nodeFindings, processorFindings } from './nodeFindings.ts';
+import { type PreparedChange, refused } from '../guest/preparedChange.ts';
+import { replicationFindings } from './replicationFindings.ts';
+import { sideEffectFindings } from './sideEffectFindings.ts';
+import { standingFindings } from './standingSettings.ts';
+import { tagFindings } from './tagFindings.ts';
+
+/** The guest that a change names, or why it is not the one that was planned for. */
+export function findGuest(
+  diff: ReadDiff,
+  facts: ClusterFacts,
+): { readonly guest: GuestFacts; readonly node: string } | PlanFinding {
+  const { vmid, node } = diff.payload;
+  const guest = facts.guests.get(vmid);
+  if (guest === undefined)
+    return blocked(
+      'guest_missing',
+      `There is no guest ${vmid}. It may be gone, or the token may not see it.`,
+      'vmid',
+    );
+  if (guest.kind !== diff.kind)
+    return blocked(
+      'guest_kind',
+      `Guest ${vmid} is ${guest.kind === 'lxc' ? 'a container' : 'a virtual machine'}.`,
+      'kind',
+      guest.kind,
+    );
+  if (guest.node !== node)
+    return blocked(
+      'toctou_mismatch',
+      `Guest ${vmid} is on ${guest.node ?? 'unknown'}, not on ${node}. Write that node, or leave it out.`,
+      'node',
+      guest.node,
+    );
+  return { guest, node };
+}
+
+/** Checks a change of a guest and prepares its call. A running guest is never stopped for it. */
+export async function prepareUpdate(
+  wish: ReadDiff,
+  probe: ClusterProbe,
+  ledgers: PlanLedgers,
+  warnPlainPassword: boolean,
+): Promise<PreparedChange> {
+  const facts = await probe.facts();
+  const { kind, payload } = wish;
+  const found = findGuest(wish, facts);
+  if (!('guest' in found)) return refused([found], found.code, null, payload.node);
+  const { guest, node } = found;
+  const findings = nodeFindings(facts, node, false);
+  let state: GuestState;
+  try {
+    state = await probe.guestState(node, kind, payload.vmid);
+  } catch (error) {
+    const why = error instanceof HttpFailure ? error.message : 'unexpected failure';
+    return refused(
+      [
+        ...findings,
+        blocked('guest_unreadable', `The configuration of ${payload.vmid} cannot be read: ${why}.`),
+      ],
+      'unreadable',
+      guest.name,
+      node,
+    );
+  }
+  const own = inGuestTerms(wish, state.next, guest.cpus);
+  findings.push(...own.findings);
+  const diff = withBootDisk(own.diff, state.next);
+  if (diff === null)
+    findings.push(
+      blocked(
+        'disk_unclear',
+        `disk_gb: which disk of ${payload.vmid} is meant is unclear, because none is named in its boot order. Give it under disks.`,
+        'disk_gb',
+      ),
+    );
+  const settled = diff ?? { ...own.diff, payload: { ...own.diff.payload, disk_gb: undefined } };
+  findings.push(
+    ...(await bridgeFindings(settled, node, probe)),
+    ...(await snippetFindings(settled, node, probe)),
+  );
+  const lock = state.live.lock ?? guest.lock;
+  if (lock !== null && lock !== undefined)
+    findings.push(
+      blocked(
+        'guest_locked',
+        `Guest ${payload.vmid} is locked (${lock}). Wait for what holds it, then plan again.`,
+      ),
+    );
+  if (guest.template)
+    findings.push(
+      warning('guest_is_template', `Guest ${payload.vmid} is a template; clones made later get the change.`),
+    );
+  findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
+  const { changes, params, cleared, grown, findings: deviceFindings } = guestChanges(settled, state.next);
+  const waiting = waitingFor(settled, state);
+  findings.push(...deviceFindings);
+  const context = { probe, facts, storage: ledgers.storage };
+  const added = wantedDisks(kind, settled.payload).filter(({ key }) => state.next[key] === undefined);
+  for (const disk of added) findings.push(...(await newDiskFindings(settled, disk, context)));
+  findings.push(
+    ...(await replicationFindings({ vmid: payload.vmid, node }, added, context)),
+    ...(await tagFindings(state.live.tags, cleared.includes('tags') ? '' : params.tags, probe)),
+  );
+  for (const [key, sizeGib] of grown) {
+    const { head, pairs } = parsePropertyString(state.next[key] ?? '');
+    const more = sizeGib - (gib(pairs.get('size')) ?? 0);
+    const content = kind === 'lxc' ? 'rootdir' : 'images';
+    findings.push(...ledgers.storage.add(facts, node, head?.split(':', 1)[0] ?? '', content, more, 'disks'));
+  }
+  if (grown.size > 0 && guest.template)
+    findings.push(
+      blocked(
+        'template_disk_fixed',
+        'Disks of a template keep their size. Make those of its clones larger.',
+        'disks',
+      ),
+    );
+  const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
+    needsGuestOff(kind, key, state.live),
+  );
+  // The list of guests is up to 10 s old, so a guest that was just started is asked itself.
+  const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');
+  const readStatus = () => statusNow(probe, node, kind, payload.vmid);
+  const status = needsStatus ? ((await readStatus())?.status ?? null) : null;
+  const isOff = status === 'stopped';
+  // A guest that runs has its memory already, and takes another amount only when it is off.
+  const memory = changes.find(({ key }) => key === 'memory')?.after ?? null;
+  if (isOff && memory !== null) findings.push(...ledgers.memory.add(facts, node, Number(memory)));
+  findings.push(
+    ...driveFindings(settled, { ...state.next, ...params }),
+    ...(kind === 'qemu' && params.cores !== undefined
+      ? processorFindings(facts, node, { ...state.next, ...params })
+      : []),
+  );
+  findings.push(...standingFindings(kind, `Guest ${payload.vmid}`, state.next, params));
+  if (!isOff && offlineKeys.length > 0)
+    findings.push(
+      blocked(
+        'update_requires_vm_stop',
+        `${offlineKeys.join(', ')} can be changed only while the guest is off, and it is ${status ?? 'in an unknown state'}. Nothing is stopped here: shut it down, then plan again.`,
+      ),
+    );
+  if (waiting.length > 0)
+    findings.push(
+      warning(
+        'waits_for_restart',
+        `${waiting.join(', ')} ${waiting.length === 1 ? 'is' : 'are'} saved already and ${waiting.length === 1 ? 'applies' : 'apply'} at the next start of the guest.`,
+      ),
+    );
+  findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));
+  const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
+  if (ha === null) findings.push(warning('ha_unknown', 'Whether the guest is HA-managed was not reported.'));
+  const replacedNics = Object.entries(state.live).filter(([key]) => isNicKey(key) && key in params);
+  const digest: PveParams = state.digest === null ? {} : { digest: state.digest };
+  return {
+    findings,
+    changes: changes.map((change) => withPending(change, state)),
+    ha: ha ?? [],
+    calls: [
+      ...(Object.keys(params).length + cleared.length === 0
+        ? []
+        : // With the digest Proxmox refuses the change when somebody else was faster.
+          [
+            {
+              method: 'PUT' as const,
+              path: `${guestPath(node, kind, payload.vmid)}/config`,
+              params: { ...params, ...digest },
+              ...(replacedNics.length === 0 ? {} : { standing: Object.fromEntries(replacedNics) }),
+              ...(cleared.length === 0 ? {} : { cleared }),
+            },
+          ]),
+      ...growCalls({ node, kind, vmid: payload.vmid }, grown, state.next),
+    ],
+    settled,
+    isNoChange: changes.length === 0 && !findings.some(({ verdict }) => verdict === 'blocked'),
+    name: state.live.name ?? state.live.hostname ?? guest.name,
+    node,
+    seen: JSON.stringify({
+      config: state.digest ?? state.next,
+      off: needsStatus ? isOff : null,
+      lock: lock ?? null,
+      node,
+    }),
+  };
+}
+
+/** Wanted settings that the guest has only after its next start. */
+function waitingFor(diff: ReadDiff, { live, next }: GuestState): string[] {
+  const missing = new Set(guestChanges(diff, next).changes.map(({ key }) => key));
+  return guestChanges(diff, live)
+    .changes.map(({ key }) => key)
+    .filter((key) => !missing.has(key));
+}
+
+/** What is in force, where the value that is replaced was only waiting for the next start. */
+function withPending(change: PlanChange, { live, next }: GuestState): PlanChange {
+  const { key, before } = change;
+  if (live[key] === next[key]) return change;
+  const now = readable(key, live[key] ?? null) ?? 'not set';
+  return { ...change, before: `${now} (${before ?? 'not set'} from the next start)` };
+}
+
+/** `null` when the guest does not answer: then nothing is known of it. */
+async function statusNow(
+  probe: ClusterProbe,
+  node: string,
+  kind: 'qemu' | 'lxc',
+  vmid: number,
+): Promise<PveGuestStatus | null> {
+  try {
+    return await probe.guestStatus(node, kind, vmid);
+  } catch (error) {
+    if (error instanceof HttpFailure) return null;
+    throw error;
+  }
+}

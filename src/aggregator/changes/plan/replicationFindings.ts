@@ -1,0 +1,34 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { parsePropertyString } from '../../../pve/propertyString.ts';
+import type { WantedDevice } from '../guest/devices.ts';
+import type { DiskContext } from './diskFindings.ts';
+import { blocked } from '../preflight/findings.ts';
+
+/**
+ * Whether a guest that exists can get new disks where they are wanted. One that is replicated takes only those that are replicated
+ * with it (ZFS), are shared, or are left out of it. Rejects with `HttpFailure` when the replication jobs cannot be read.
+ */
+export async function replicationFindings(
+  { vmid, node }: { readonly vmid: number; readonly node: string },
+  added: readonly WantedDevice[],
+  { probe, facts }: Pick<DiskContext, 'probe' | 'facts'>,
+): Promise<PlanFinding[]> {
+  const alone = added.flatMap(({ key, source, options }) => {
+    if (source?.kind !== 'new' || isLeftOut(options)) return [];
+    const { storage } = source;
+    const found = facts.storages.find((one) => one.storage === storage && one.node === node);
+    return found === undefined || found.shared || found.type === 'zfspool' ? [] : [{ key, storage }];
+  });
+  if (alone.length === 0 || !(await probe.replicated()).has(vmid)) return [];
+  return alone.map(({ key, storage }) =>
+    blocked(
+      'disk_not_replicable',
+      `${key}: guest ${vmid} is replicated, and disks on ${storage} cannot be. Choose ZFS or shared storage, or write replicate: false.`,
+      'disks',
+    ),
+  );
+}
+
+function isLeftOut(options: string): boolean {
+  return /^(?:0|no|off|false)$/i.test(parsePropertyString(options).pairs.get('replicate') ?? '');
+}

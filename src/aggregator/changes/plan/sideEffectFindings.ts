@@ -1,0 +1,114 @@
+import { formatBytes } from '../../../base/format.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
+import { pendingKeys } from '../../../pve/guestPending.ts';
+import { parsePropertyString } from '../../../pve/propertyString.ts';
+import type { PveParams } from '../../../pve/pveClient.ts';
+import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
+import { withModel } from '../guest/mergeDevice.ts';
+import type { GuestState } from '../probe/guestState.ts';
+import { warning } from '../preflight/findings.ts';
+
+/** A configuration change of an existing guest. */
+export interface ConfigUpdate {
+  readonly kind: 'qemu' | 'lxc';
+  readonly state: GuestState;
+  readonly params: PveParams;
+  /** Settings that the change removes. */
+  readonly cleared: readonly string[];
+  /** Reads the guest's current status; `null` when the guest does not answer. */
+  readStatus(): Promise<PveGuestStatus | null>;
+}
+
+/** Settings that Proxmox hashes into cloud-init's instance ID, apart from the MAC addresses. */
+const cloudInitKeys = /^(?:name|ciuser|sshkeys|cicustom|ipconfig\d+|searchdomain|nameserver)$/;
+
+/** Options of a network device that Proxmox changes by removing the device from a running guest and adding a new one. */
+const repluggedOptions = { qemu: ['model', 'macaddr', 'queues', 'mtu'], lxc: ['hwaddr', 'name'] } as const;
+
+/** Warns about what Proxmox does beyond saving the settings of a change. */
+export async function sideEffectFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
+  const changed = [...Object.keys(update.params), ...update.cleared];
+  if (changed.length === 0) return [];
+  return [
+    ...cloudInitRerunFindings(update, changed),
+    ...(await pendingFindings(update, changed)),
+    ...(await memoryFindings(update)),
+    ...(await replugFindings(update)),
+  ];
+}
+
+function cloudInitRerunFindings(update: ConfigUpdate, changed: readonly string[]): PlanFinding[] {
+  const { kind, state } = update;
+  const hasDrive = Object.entries(state.live).some(
+    ([key, value]) => isDiskKey(kind, key) && /^[^,]*cloudinit/.test(value),
+  );
+  // A meta snippet supplies the instance ID itself.
+  const isIdFixed = /(?:^|,)meta=/.test(String(update.params.cicustom ?? state.next.cicustom));
+  if (kind === 'lxc' || !hasDrive || isIdFixed || state.live.template === '1') return [];
+  const keys = changed.filter(
+    (key) =>
+      cloudInitKeys.test(key) ||
+      (key.replace('net', 'ipconfig') in state.next && differs(update, key, ['macaddr'])),
+  );
+  if (keys.length === 0) return [];
+  return [
+    warning(
+      'cloud_init_runs_again',
+      `Changing ${keys.join(', ')} gives the VM a new cloud-init instance ID. At its next start, cloud-init will repeat its first-boot steps, which by default replace the SSH host keys and upgrade packages.`,
+    ),
+  ];
+}
+
+async function pendingFindings(
+  { kind, state, readStatus }: ConfigUpdate,
+  changed: readonly string[],
+): Promise<PlanFinding[]> {
+  const others = pendingKeys(state).filter((key) => !changed.includes(key));
+  if (kind === 'lxc' || others.length === 0 || (await readStatus())?.status !== 'stopped') return [];
+  return [
+    warning(
+      'applies_pending_changes',
+      `Proxmox will also apply the pending changes of this stopped VM (${others.join(', ')}). To drop them, revert them first.`,
+    ),
+  ];
+}
+
+async function memoryFindings({ kind, params, readStatus }: ConfigUpdate): Promise<PlanFinding[]> {
+  if (kind === 'qemu' || params.memory === undefined) return [];
+  const status = await readStatus();
+  if (status?.status !== 'running' || status.mem === null || status.mem <= Number(params.memory) * 1024 ** 2)
+    return [];
+  return [
+    warning(
+      'memory_below_usage',
+      `The container is using ${formatBytes(status.mem)} of memory. The lower limit applies at once, so the kernel may kill its processes. Shut it down first, or choose a higher limit.`,
+      'memory_mib',
+    ),
+  ];
+}
+
+async function replugFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
+  const { kind, params, state, readStatus } = update;
+  const { hotplug = '1' } = state.live;
+  // Without network hotplug, the change waits for the VM's next start.
+  if (kind === 'qemu' && hotplug !== '1' && !hotplug.includes('network')) return [];
+  const keys = Object.keys(params).filter((key) => differs(update, key, repluggedOptions[kind]));
+  if (keys.length === 0 || (await readStatus())?.status === 'stopped') return [];
+  return [
+    warning(
+      'network_device_replaced',
+      `Proxmox will remove ${keys.join(', ')} from the running guest and add it again. This interrupts the guest's connections on that device.`,
+      'nics',
+    ),
+  ];
+}
+
+/** Whether the change alters one of these options of an existing network device. */
+function differs({ state, params }: ConfigUpdate, key: string, options: readonly string[]): boolean {
+  const [before, after] = [state.live[key], params[key]];
+  if (!isNicKey(key) || before === undefined || after === undefined) return false;
+  const old = withModel(parsePropertyString(before)).pairs;
+  const next = withModel(parsePropertyString(String(after))).pairs;
+  return options.some((option) => old.get(option) !== next.get(option));
+}

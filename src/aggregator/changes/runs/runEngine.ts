@@ -1,0 +1,226 @@
+import { randomUUID } from 'node:crypto';
+import type { Clock } from '../../../base/clock.ts';
+import type { Disposable } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/logger.ts';
+import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { IntentStore } from '../../store/intentStore.ts';
+import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
+import type { IntentActor } from '../intentActor.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { IntentRefusal } from '../intentRefusal.ts';
+import { leaseMs, renewLease } from './keepLease.ts';
+import { patience } from './patience.ts';
+import { RunLost, RunPaused, RunStoreFailure } from '../runErrors.ts';
+import { planEvent } from './runView.ts';
+import { type RunWork, RunWorker } from './runWorker.ts';
+
+export interface RunEngineOptions {
+  readonly store: IntentStore;
+  readonly journal: AuditJournal;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Names this process among those that share the store. */
+  readonly owner: string;
+  /** Whether something failed because the store's server did not answer; a run waits for that. */
+  readonly isStoreAway: (error: unknown) => boolean;
+  /** Called with the uuid of a run after each of its changes. */
+  readonly onDidChangeRun: (uuid: string) => void;
+}
+
+export interface NewRun {
+  readonly uuid: string;
+  readonly cluster: IntentCluster;
+  readonly actor: IntentActor;
+  /** Tells the same request, sent again, from another one under the same name. */
+  readonly requestHash: string;
+  readonly planHash: string | null;
+  readonly items: readonly RunItemRecord[];
+  /** Name of the run in the journal. */
+  readonly action: string;
+  /** How many items are under way at a time. */
+  readonly atOnce: number;
+  /** Whether the run continues with its remaining items after an interruption. */
+  readonly canContinue?: boolean;
+  /** The node that the run drains. */
+  readonly drainNode?: string | null;
+}
+
+export type { RunControl } from './runWorker.ts';
+
+/** Keeps runs: writes them down before they begin, keeps them alive, lets them be cancelled, and ends them. */
+export class RunEngine {
+  readonly #options: RunEngineOptions;
+  readonly #running = new Map<string, Promise<void>>();
+  #isDisposed = false;
+
+  constructor(options: RunEngineOptions) {
+    this.#options = options;
+  }
+
+  /** The run that the same request began before; `null` when there is none. Rejects with 409 for one of another request. */
+  async begunBefore(uuid: string, requestHash: string): Promise<RunWithItems | null> {
+    const found = await this.#options.store.runs.find(uuid);
+    return found === null ? null : sameRequest(found, requestHash);
+  }
+
+  /** Begins a run, or finds the one that this request began a moment ago. */
+  async begin(wanted: NewRun, work: RunWork): Promise<RunWithItems> {
+    const { store, clock, journal } = this.#options;
+    const { uuid, cluster, actor, requestHash, planHash, items } = wanted;
+    const entry = await journal.begin({
+      actor: actor.actor,
+      keyId: actor.keyId,
+      action: wanted.action,
+      cluster: cluster.key,
+      target: `run/${uuid}`,
+      details: { changes: items.length, plan_hash: planHash, run_uuid: uuid },
+    });
+    const nowMs = clock.now();
+    const run: RunRecord = {
+      run_uuid: uuid,
+      request_hash: requestHash,
+      cluster: cluster.key,
+      actor: actor.actor,
+      plan_hash: planHash,
+      state: 'running',
+      overall: null,
+      cancel_requested: 0,
+      is_paused: 0,
+      created_at_ms: nowMs,
+      ended_at_ms: null,
+      lease_owner: `${this.#options.owner}/${randomUUID()}`,
+      lease_expires_at_ms: nowMs + leaseMs,
+      audit_entry_id: entry,
+      key_id: wanted.canContinue === true ? actor.keyId : null,
+      at_once: wanted.atOnce,
+      active_at_ms: nowMs,
+      pause_reason: null,
+      drain_node: wanted.drainNode ?? null,
+      remaining_json: null,
+    };
+    if (!(await store.runs.create(run, items, planEvent({ run, items })))) {
+      await journal.complete(entry, { result: 'skipped', outcome: { note: 'the run exists already' } });
+      const other = await store.runs.find(uuid);
+      if (other === null) throw new IntentRefusal(409, 'run_uuid_reused', `Run ${uuid} exists already.`);
+      return sameRequest(other, requestHash);
+    }
+    void this.#start({ run, items }, work);
+    return { run, items };
+  }
+
+  /**
+   * Takes over a run whose lease has ended, unless another process is faster. Resolves when this process stops working on it.
+   */
+  async takeOver(uuid: string, work: RunWork): Promise<void> {
+    const { store, clock, owner } = this.#options;
+    if (this.#running.has(uuid)) return;
+    const own = { run_uuid: uuid, lease_owner: `${owner}/${randomUUID()}` };
+    if (!(await store.runs.takeOver(uuid, own.lease_owner, clock.now(), clock.now() + leaseMs))) return;
+    await renewLease(own, { runs: store.runs, clock });
+    const found = await store.runs.find(uuid);
+    if (found?.run.lease_owner === own.lease_owner) await this.#start(found, work);
+  }
+
+  /** Resolves once a run that this process works on has ended, or after so many milliseconds; at once for any other. */
+  async settledWithin(uuid: string, atMostMs: number): Promise<void> {
+    const running = this.#running.get(uuid);
+    if (running === undefined) return;
+    const { clock } = this.#options;
+    let timer: Disposable | null = null;
+    const late = new Promise<void>((resolve) => {
+      timer = clock.setTimeout(resolve, atMostMs);
+    });
+    await Promise.race([running, late]).finally(() => timer?.dispose());
+  }
+
+  /** Resolves once this process works on no run any more. */
+  async allSettled(): Promise<void> {
+    while (this.#running.size > 0) await Promise.all(this.#running.values());
+  }
+
+  /** Whether this process is at work on a run, whatever its lease says. */
+  isWorkingOn(uuid: string): boolean {
+    return this.#running.has(uuid);
+  }
+
+  /** Leaves out what has not begun. Needs no switch: it only prevents. */
+  cancel(uuid: string, actor: IntentActor): Promise<RunWithItems> {
+    return this.#change(uuid, actor, 'cancel', () =>
+      this.#options.store.runs.note(uuid, { cancel_requested: 1 }),
+    );
+  }
+
+  /** Begins nothing more until {@link resume}; what is under way comes to its end. */
+  pause(uuid: string, actor: IntentActor): Promise<RunWithItems> {
+    return this.#change(uuid, actor, 'pause', () => this.#options.store.runs.note(uuid, { is_paused: 1 }));
+  }
+
+  /** Continues a run that a user or the aggregator paused. */
+  resume(uuid: string, actor: IntentActor): Promise<RunWithItems> {
+    const { store, clock } = this.#options;
+    return this.#change(uuid, actor, 'resume', () =>
+      store.runs.note(uuid, { is_paused: 0, pause_reason: null, active_at_ms: clock.now() }),
+    );
+  }
+
+  async #change(
+    uuid: string,
+    actor: IntentActor,
+    what: 'cancel' | 'pause' | 'resume',
+    change: () => Promise<void>,
+  ): Promise<RunWithItems> {
+    const { journal, store } = this.#options;
+    const found = await store.runs.find(uuid);
+    if (found === null) throw new IntentRefusal(404, 'run_unknown', `There is no run ${uuid}.`);
+    if (found.run.state === 'done')
+      throw new IntentRefusal(409, 'run_ended', `Run ${uuid} has ended; there is nothing left to ${what}.`);
+    const entry = await journal.begin({
+      actor: actor.actor,
+      keyId: actor.keyId,
+      action: `intent_run_${what}`,
+      cluster: found.run.cluster,
+      target: `run/${uuid}`,
+      details: { run_uuid: uuid },
+    });
+    await change();
+    await journal.complete(entry, { result: 'succeeded' });
+    this.#options.onDidChangeRun(uuid);
+    return (await store.runs.find(uuid)) ?? found;
+  }
+
+  /** Stops beginning items and following tasks; resolves when the work under way has come to a stop. */
+  async dispose(): Promise<void> {
+    this.#isDisposed = true;
+    await Promise.all(this.#running.values());
+  }
+
+  #start(found: RunWithItems, work: RunWork): Promise<void> {
+    const { store, logger } = this.#options;
+    const { run_uuid: uuid } = found.run;
+    const isStopped = (): boolean => this.#isDisposed;
+    const patiently = patience({ ...this.#options, isStopped });
+    const running = new RunWorker(found, work, { ...this.#options, patiently, isStopped })
+      .run()
+      .catch(async (error: unknown) => {
+        if (error instanceof RunLost) return logger.warn(error.message, { run: uuid });
+        if (error instanceof RunStoreFailure) logger.warn(error.message, { run: uuid, error: error.cause });
+        else if (!(error instanceof RunPaused))
+          logger.error('a run ended in a defect; it is taken up again', { run: uuid, error });
+        await store.runs.change(found.run, { lease_expires_at_ms: 0 });
+      })
+      .catch((error: unknown) => logger.error('a run could not be given up', { run: uuid, error }))
+      .finally(() => this.#running.delete(uuid));
+    this.#running.set(uuid, running);
+    return running;
+  }
+}
+
+function sameRequest(found: RunWithItems, requestHash: string): RunWithItems {
+  if (found.run.request_hash !== requestHash)
+    throw new IntentRefusal(
+      409,
+      'run_uuid_reused',
+      `Run ${found.run.run_uuid} was begun with other changes, by another key or for another cluster. Nothing was changed. Use a new run_uuid.`,
+    );
+  return found;
+}

@@ -1,0 +1,96 @@
+import * as z from 'zod';
+import type { Outcome } from '../../../contract/intent/outcome.ts';
+import { type IntentRun, type RunItem, remainingGuestsSchema } from '../../../contract/intent/run.ts';
+import type { AuditCompletion } from '../../audit/auditJournal.ts';
+import { pick, seconds } from '../../database/rowOnWire.ts';
+import type { Overall, RunEvent, RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
+
+/** A run in the wire's form. */
+export function toWireRun({ run, items }: RunWithItems): IntentRun {
+  const isPaused = run.is_paused === 1 && run.state !== 'done';
+  return {
+    ...pick(run, 'run_uuid', 'state', 'overall', 'cluster', 'actor', 'plan_hash', 'drain_node'),
+    is_paused: isPaused,
+    pause_reason: isPaused ? run.pause_reason : null,
+    remaining_guests: remainingGuestsSchema.parse(JSON.parse(run.remaining_json ?? 'null')),
+    created_at: seconds(run.created_at_ms),
+    ended_at: seconds(run.ended_at_ms),
+    results: items.map(toWireItem),
+  };
+}
+
+function toWireItem(item: RunItemRecord): RunItem {
+  return {
+    ...pick(item, 'netbox_id', 'op', 'name', 'node', 'status', 'reason', 'message', 'outcome'),
+    ...pick(item, 'deletion_request_id', 'progress'),
+    index: item.item_index,
+    vmid: item.vmid ?? 0,
+    kind: item.kind ?? 'unknown',
+    target_node: migrationTargetOf(item),
+    proxmox_upid: item.upid,
+    started_at: seconds(item.started_at_ms),
+    ended_at: seconds(item.ended_at_ms),
+  };
+}
+
+const migrationOptions = z.object({ target: z.string() });
+
+/** Returns the node that an item migrates its guest to; `null` for any other item. */
+export function migrationTargetOf({ op, options_json: json }: RunItemRecord): string | null {
+  return op === 'migrate'
+    ? (migrationOptions.safeParse(JSON.parse(json ?? 'null')).data?.target ?? null)
+    : null;
+}
+
+/** The first event of a run: what it is going to do. */
+export function planEvent(run: RunWithItems): RunEvent {
+  return { name: 'plan_summary', data_json: JSON.stringify({ run: toWireRun(run) }) };
+}
+
+/** How an item of a run stands. */
+export function progressEvent(item: RunItemRecord): RunEvent {
+  return {
+    name: 'apply_progress',
+    data_json: JSON.stringify({ run_uuid: item.run_uuid, item: toWireItem(item) }),
+  };
+}
+
+/** The last event of a run. */
+export function doneEvent(run: RunWithItems): RunEvent {
+  return { name: 'done', data_json: JSON.stringify({ run: toWireRun(run) }) };
+}
+
+/** Result of a whole run (contract, overall): an item that asked for a deletion did what it can. */
+export function overallOf(items: readonly Pick<RunItemRecord, 'status'>[]): Overall {
+  if (items.length === 0) return 'no_op';
+  const good = new Set(['succeeded', 'skipped', 'delete-pending-approval']);
+  if (items.every(({ status }) => good.has(status))) return 'succeeded';
+  return items.every(({ status }) => status === 'failed') ? 'failed' : 'partial';
+}
+
+/** What is true of the guests of a run that ended, in one word for the journal; `null` where nothing was changed. */
+export function outcomeOf(items: readonly Pick<RunItemRecord, 'status' | 'outcome'>[]): Outcome | null {
+  const has = (outcome: Outcome): boolean => items.some((item) => item.outcome === outcome);
+  if (has('unknown')) return 'unknown';
+  const changed = items.some(({ status }) => status === 'succeeded');
+  if (has('partly_done') || (changed && overallOf(items) !== 'succeeded')) return 'partly_done';
+  if (!changed) return has('refused') ? 'refused' : null;
+  if (has('done_with_warnings')) return 'done_with_warnings';
+  return has('waits_for_restart') ? 'waits_for_restart' : 'done';
+}
+
+/** What the journal says of a run that ended. */
+export function runCompletion(
+  items: readonly Pick<RunItemRecord, 'status' | 'outcome'>[],
+  overall: Overall = overallOf(items),
+): AuditCompletion {
+  const outcome = outcomeOf(items);
+  const isGood = overall === 'succeeded' || overall === 'no_op';
+  const result = outcome === 'unknown' ? 'outcome_unknown' : isGood ? 'succeeded' : 'failed';
+  return { result, outcome: { overall, outcome } };
+}
+
+/** What an item says that asked for a deletion. */
+export function filedText(requestId: number): string {
+  return `Deletion request ${requestId} was filed; a second person decides.`;
+}

@@ -1,0 +1,256 @@
+import { type Clock, delay } from '../../../base/clock.ts';
+import type { Logger } from '../../../base/logger.ts';
+import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { IntentStore } from '../../store/intentStore.ts';
+import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
+import { isStoreFailure } from '../../store/storeFailure.ts';
+import { endWith } from '../judgeOutcome.ts';
+import { keepLease, maxInterruptionMs, renewLease } from './keepLease.ts';
+import type { Patiently } from './patience.ts';
+import { RunLost, RunPaused, RunStoreFailure } from '../runErrors.ts';
+import { doneEvent, overallOf, progressEvent, runCompletion } from './runView.ts';
+
+/** What the work on an item may ask of its run. */
+export interface RunControl {
+  /** Waits for a store that does not answer. */
+  readonly patiently: Patiently;
+  readonly save: (item: RunItemRecord) => Promise<void>;
+  /** Whether a user cancelled the run. */
+  readonly isCancelled: () => Promise<boolean>;
+  /** Whether this process is ending. */
+  readonly isStopped: () => boolean;
+  /** Renews the lease of the run; rejects with `RunLost` when another process took it over. */
+  readonly stillOwn: () => Promise<void>;
+}
+
+/** Does one item and returns its end; rejects only for defects, and with `RunLost` and `RunPaused`. */
+export type DoItem = (item: RunItemRecord, control: RunControl) => Promise<RunItemRecord>;
+
+/** How the items of one run are executed. */
+export interface RunWork {
+  readonly doItem: DoItem;
+  /** For a run that was taken over: returns an item's end, or the item as queued when it is safe to run. */
+  readonly recoverItem?: DoItem;
+  /** Why no item can be run or recovered at the moment; `null` when nothing prevents it. */
+  readonly blocker?: () => Promise<string | null>;
+  /** Whether an item that failed before anything was sent waits and is tried again. */
+  readonly shouldRetry?: (failed: RunItemRecord, hasTimedOut: boolean) => boolean;
+  /** What to record about the run as a whole once every item has ended. */
+  readonly conclude?: () => Promise<{ readonly remaining_json: string | null; readonly isComplete: boolean }>;
+}
+
+export interface RunWorkerOptions {
+  readonly store: IntentStore;
+  readonly journal: AuditJournal;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly patiently: Patiently;
+  readonly isStopped: () => boolean;
+  readonly onDidChangeRun: (uuid: string) => void;
+}
+
+/** How often a paused or waiting run checks whether it may continue, milliseconds. */
+const recheckMs = 1_000;
+
+/** Executes the items of one run that this process owns, and ends the run. */
+export class RunWorker {
+  readonly #run: RunRecord;
+  readonly #items: readonly RunItemRecord[];
+  readonly #work: RunWork;
+  readonly #options: RunWorkerOptions;
+  readonly #control: RunControl;
+  /** The waiting message that was last stored for each item. */
+  readonly #notices = new Map<number, string>();
+  /** Whether waiting has made the run pause once. */
+  #hasTimedOut = false;
+  #failure: unknown = null;
+
+  constructor({ run, items }: RunWithItems, work: RunWork, options: RunWorkerOptions) {
+    this.#run = run;
+    this.#items = items;
+    this.#work = work;
+    this.#options = options;
+    const { runs } = options.store;
+    const asOwner = async (write: () => Promise<boolean>): Promise<void> => {
+      if (!(await this.#stored(write))) throw new RunLost(run.run_uuid);
+    };
+    this.#control = {
+      patiently: options.patiently,
+      isStopped: options.isStopped,
+      isCancelled: async () => (await this.#current())?.cancel_requested === 1,
+      stillOwn: () => asOwner(() => renewLease(run, { runs, clock: options.clock })),
+      save: async (item) => {
+        await asOwner(() => runs.saveItem(run, item, progressEvent(item)));
+        options.onDidChangeRun(run.run_uuid);
+      },
+    };
+  }
+
+  /** Resolves when the run has ended. Rejects with `RunLost` and `RunPaused`, but only once no item is in progress here. */
+  async run(): Promise<void> {
+    const lease = keepLease(this.#run, { ...this.#options, runs: this.#options.store.runs });
+    try {
+      const ended = [...this.#items];
+      const open = [...this.#items.entries()].filter(([, item]) => item.ended_at_ms === null).values();
+      const lane = async (): Promise<void> => {
+        for (const [index, item] of open) {
+          const end = await this.#finishItem(item);
+          await this.#control.save(end);
+          ended[index] = end;
+          if (this.#failure !== null) return;
+        }
+      };
+      await Promise.all(
+        // Earlier releases did not store the concurrency, so any of their items may be in progress.
+        Array.from({ length: this.#run.at_once ?? ended.length }, () =>
+          lane().catch((error: unknown) => {
+            this.#failure ??= error;
+          }),
+        ),
+      );
+      if (this.#failure !== null) throw this.#failure;
+      await this.#finishRun(ended);
+    } finally {
+      lease.dispose();
+    }
+  }
+
+  async #finishRun(items: readonly RunItemRecord[]): Promise<void> {
+    const { store, journal, clock, onDidChangeRun } = this.#options;
+    const run = this.#run;
+    const { isComplete = true, remaining_json = null } = (await this.#work.conclude?.()) ?? {};
+    const ofItems = overallOf(items);
+    const overall = !isComplete && ofItems === 'succeeded' ? 'partial' : ofItems;
+    const { audit_entry_id: entry } = run;
+    const note =
+      this.#work.recoverItem === undefined ? {} : { message: 'The run was interrupted and taken over.' };
+    if (entry !== null)
+      await this.#stored(() => journal.complete(entry, { ...runCompletion(items, overall), ...note }));
+    const end = { state: 'done', overall, remaining_json, ended_at_ms: clock.now() } as const;
+    await this.#stored(() => store.runs.change(run, end, doneEvent({ run: { ...run, ...end }, items })));
+    onDidChangeRun(run.run_uuid);
+  }
+
+  async #finishItem(found: RunItemRecord): Promise<RunItemRecord> {
+    const { blocker, shouldRetry } = this.#work;
+    const item = await this.#recover(found);
+    if (item.ended_at_ms !== null) return item;
+    const wait = this.#waiter(item);
+    while (await this.#mayStart(item)) {
+      const why = (await blocker?.()) ?? null;
+      if (why !== null) {
+        await wait(why);
+        continue;
+      }
+      const end = await this.#attempt(item);
+      const isUnsent = end.status === 'failed' && end.audit_entry_id === null;
+      if (!isUnsent || shouldRetry?.(end, this.#hasTimedOut) !== true) return end;
+      await wait(end.message ?? '');
+    }
+    const ended_at_ms = this.#options.clock.now();
+    return {
+      ...item,
+      status: 'cancelled',
+      reason: 'cancelled',
+      message: 'Left out before it began.',
+      ended_at_ms,
+    };
+  }
+
+  async #recover(item: RunItemRecord): Promise<RunItemRecord> {
+    const { blocker, recoverItem } = this.#work;
+    if (recoverItem === undefined) return item;
+    const wait = this.#waiter(item);
+    // Looking up a step while its cluster is unreachable could only end as "unknown".
+    while (item.audit_entry_id !== null && !(await this.#control.isCancelled())) {
+      const why = (await blocker?.()) ?? null;
+      if (why === null) break;
+      await wait(why);
+    }
+    this.#notices.delete(item.item_index);
+    return recoverItem(item, this.#control);
+  }
+
+  /** Waits while the run is paused. Returns `false` when the item is to be left out. */
+  async #mayStart(item: RunItemRecord): Promise<boolean> {
+    const canContinue = this.#run.key_id !== null;
+    // Renewing detects a long interruption of this process, such as a store outage or a suspended machine.
+    if (canContinue) await this.#control.stillOwn();
+    for (;;) {
+      if (this.#options.isStopped() && !canContinue) return false;
+      this.#throwIfStopped();
+      const run = await this.#current();
+      // A run that another process ended may still be marked as paused; the next write reports it as lost.
+      if (run?.cancel_requested === 1 || run?.state === 'done') return false;
+      if (run?.is_paused !== 1) return true;
+      if (run.pause_reason !== null) await this.#notify(item, `Paused. ${run.pause_reason}`);
+      await delay(this.#options.clock, recheckMs);
+    }
+  }
+
+  /** Returns a function that shows why an item waits and sleeps briefly. It pauses the run when the wait gets too long. */
+  #waiter(item: RunItemRecord): (why: string) => Promise<void> {
+    const { store, clock, onDidChangeRun } = this.#options;
+    const { run_uuid: uuid } = this.#run;
+    let sinceMs: number | null = null;
+    return async (why) => {
+      this.#throwIfStopped();
+      await this.#notify(item, `Waiting. ${why}`);
+      sinceMs ??= clock.monotonicMs();
+      if ((await this.#current())?.is_paused === 1) sinceMs = null;
+      else if (clock.monotonicMs() - sinceMs > maxInterruptionMs) {
+        const pause_reason = `The run waited for more than ${maxInterruptionMs / 60_000} minutes. ${why}`;
+        await this.#stored(() => store.runs.change(this.#run, { is_paused: 1, pause_reason }));
+        this.#hasTimedOut = true;
+        sinceMs = null;
+        onDidChangeRun(uuid);
+      }
+      await delay(clock, recheckMs);
+    };
+  }
+
+  async #notify(item: RunItemRecord, message: string): Promise<void> {
+    if (this.#notices.get(item.item_index) === message) return;
+    await this.#control.save({ ...item, message });
+    this.#notices.set(item.item_index, message);
+  }
+
+  async #attempt(item: RunItemRecord): Promise<RunItemRecord> {
+    const { clock, logger } = this.#options;
+    const { run_uuid: uuid } = this.#run;
+    // With its task and its journal entry, as far as it came.
+    let saved = item;
+    const save = async (now: RunItemRecord): Promise<void> => {
+      await this.#control.save(now);
+      saved = now;
+    };
+    try {
+      return await this.#work.doItem(item, { ...this.#control, save });
+    } catch (error) {
+      if (error instanceof RunLost || error instanceof RunPaused) throw error;
+      if (isStoreFailure(error)) throw new RunStoreFailure(uuid, error);
+      // A defect in one change affects only that change.
+      logger.error('a change ended in a defect', { run: uuid, index: item.item_index, error });
+      const message =
+        'This ended in a defect of this server. Look at the guest and its tasks before you try again.';
+      const end = endWith('unclear', 'nothing', message, 'internal_error');
+      return { ...saved, ...end, progress: null, ended_at_ms: clock.now() };
+    }
+  }
+
+  #throwIfStopped(): void {
+    if (this.#options.isStopped() || this.#failure !== null) throw new RunPaused(`run ${this.#run.run_uuid}`);
+  }
+
+  async #current(): Promise<RunRecord | undefined> {
+    return (await this.#stored(() => this.#options.store.runs.find(this.#run.run_uuid)))?.run;
+  }
+
+  async #stored<T>(action: () => Promise<T>): Promise<T> {
+    try {
+      return await this.#options.patiently(action);
+    } catch (error) {
+      throw new RunStoreFailure(this.#run.run_uuid, error);
+    }
+  }
+}

@@ -1,0 +1,257 @@
+import { type Clock, delay } from '../../../base/clock.ts';
+import { KeyedQueue } from '../../../base/keyedQueue.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { mayHaveHappened, mayHaveStartedTask, saysTaskNotRecorded } from '../../../pve/mayHaveHappened.ts';
+import { RunPaused } from '../runErrors.ts';
+import { findTaskCandidates, type SentCall } from './findTask.ts';
+import { followTask } from './followTask.ts';
+import { listRecentTasks, type TaskQuery } from './listTasks.ts';
+import {
+  type CallResult,
+  type Dispatch,
+  maxStartDelayMs,
+  type TaskContext,
+  type TaskJob,
+} from './taskJob.ts';
+import { nodeOfUpid } from './upid.ts';
+
+export interface TaskRunnerOptions {
+  readonly clock: Clock;
+  readonly pollMs: number;
+  /** The default of {@link TaskJob.timeoutMs}. */
+  readonly timeoutMs: number;
+  /** Whether a step or request has recorded the task as its own. */
+  readonly isClaimed: (upid: string) => Promise<boolean>;
+}
+
+type Job = TaskJob<object>;
+type Unconfirmed = Extract<Dispatch, { state: 'lost' | 'interrupted' }>;
+
+/** The outcome of one search: the adopted task, or why its absence proves nothing. */
+interface Adoption {
+  readonly upid: string | null;
+  readonly uncertainty: string | null;
+}
+
+const pollsAfterLostReply = 4;
+
+/** After a restart no user is waiting, and the search may take minutes. */
+const slowPollFactor = 5;
+
+/**
+ * The only way a change reaches Proxmox: sends a call once, finds its task if the reply is lost, follows the task, and has the job
+ * verify the effect. It never repeats a call.
+ */
+export class TaskRunner {
+  readonly #options: TaskRunnerOptions;
+  /**
+   * Sending and adopting are serialized per guest, so that no search sees a task whose own step has not recorded it yet. Calls
+   * without a task are serialized per cluster, because Proxmox takes one cluster-wide lock for HA's configuration.
+   */
+  readonly #queue = new KeyedQueue();
+
+  constructor(options: TaskRunnerOptions) {
+    this.#options = options;
+  }
+
+  /** Sends a call and returns its verified result. */
+  async run<Result extends object>(
+    job: TaskJob<Result>,
+    call: () => Promise<unknown>,
+    context: TaskContext,
+  ): Promise<Result> {
+    return this.finish(job, await this.dispatch(job, call, context), context);
+  }
+
+  /** Sends a call, and returns as soon as Proxmox has accepted or refused it, or the reply is lost. */
+  async dispatch(job: Job, call: () => Promise<unknown>, context: TaskContext): Promise<Dispatch> {
+    const { task } = job;
+    const reply = await this.#serialized(task, context, () => this.#call(task, call, context));
+    if ('state' in reply) return reply;
+    const { failure, sent } = reply;
+    const lost: Dispatch = { state: 'lost', reason: failure.message, sent };
+    if (mayHaveHappened(failure)) return lost;
+    if (task === null || !mayHaveStartedTask(failure)) return { state: 'refused', failure };
+    // Proxmox starts the worker before it records the task, so an error can come with a task that runs.
+    let found = await this.#tryAdopt(job, task, sent, context);
+    if (found?.upid == null) {
+      await delay(this.#options.clock, this.#options.pollMs);
+      found = await this.#tryAdopt(job, task, sent, context);
+    }
+    if (found?.upid != null) return { state: 'accepted', upid: found.upid, isAdopted: true };
+    const isUnproven = found?.uncertainty !== null;
+    return isUnproven && saysTaskNotRecorded(failure) ? lost : { state: 'refused', failure, isUnproven };
+  }
+
+  /** Continues after {@link dispatch}, or after a restart from what was recorded. Sends nothing but a request to stop the task. */
+  async finish<Result extends object>(
+    job: TaskJob<Result>,
+    dispatch: Dispatch,
+    context: TaskContext,
+  ): Promise<Result> {
+    let known = dispatch;
+    for (;;) {
+      const next = 'sent' in known ? await this.#search(job, known, context) : known;
+      if (next.state === 'accepted') known = next;
+      const result = await this.#verify(job, await this.#resultOf(job, next, context), context);
+      if (result !== 'retry') return result;
+      await this.#pause(context);
+    }
+  }
+
+  async #call(
+    task: TaskQuery | null,
+    call: () => Promise<unknown>,
+    context: TaskContext,
+  ): Promise<Dispatch | { readonly failure: HttpFailure; readonly sent: SentCall }> {
+    const earlier = task === null ? null : await orNull(listRecentTasks(context.cluster.api, task));
+    const sent: SentCall = {
+      sentMs: this.#options.clock.now(),
+      earlierTasks: earlier?.map(({ upid }) => upid) ?? null,
+    };
+    await context.onSending?.(sent);
+    let reply: unknown;
+    try {
+      reply = await call();
+    } catch (error) {
+      if (error instanceof HttpFailure) return { failure: error, sent };
+      throw error;
+    }
+    if (task === null) return { state: 'accepted', upid: null, isAdopted: false };
+    if (nodeOfUpid(reply) === null) return { state: 'lost', reason: 'Proxmox named no task', sent };
+    await context.onTask(String(reply), null);
+    return { state: 'accepted', upid: String(reply), isAdopted: false };
+  }
+
+  /** Looks for the task of an unconfirmed call until it is found, its effect is visible, or the time is up. */
+  async #search(
+    job: Job,
+    { state, reason, sent }: Unconfirmed,
+    context: TaskContext,
+  ): Promise<Extract<Dispatch, { state: 'accepted' }> | CallResult> {
+    const { clock, pollMs } = this.#options;
+    const isInterrupted = state === 'interrupted';
+    const searchMs = job.searchMs ?? (isInterrupted ? maxStartDelayMs : pollsAfterLostReply * pollMs);
+    const beganMs = clock.monotonicMs();
+    // The clock may have been set back since the call.
+    const ageMs = isInterrupted ? Math.max(0, clock.now() - sent.sentMs) : 0;
+    let answeredMs = beganMs;
+    for (let poll = 0; ; poll += 1) {
+      const elapsedMs = ageMs + clock.monotonicMs() - beganMs;
+      try {
+        const found = job.task === null ? null : await this.#adopt(job, job.task, sent, context);
+        if (found?.upid != null) return { state: 'accepted', upid: found.upid, isAdopted: true };
+        if ((await job.isEffectVisible?.()) === true) return { state: 'unknown', message: reason };
+        answeredMs = clock.monotonicMs();
+        // One poll is not enough: the first reply may have been under way while the task started.
+        if (elapsedMs >= searchMs && (poll > 0 || searchMs === 0)) {
+          if (found === null) return { state: 'unknown', message: reason };
+          if (found.uncertainty !== null)
+            return { state: 'unknown', message: `${reason}, and ${found.uncertainty}` };
+          return isInterrupted || searchMs >= maxStartDelayMs
+            ? { state: 'no_task', message: reason }
+            : {
+                state: 'unknown',
+                message: `${reason}, and Proxmox has no task for it yet`,
+                isTaskMissing: true,
+              };
+        }
+      } catch (error) {
+        if (!(error instanceof HttpFailure)) throw error;
+        const timeoutMs = Math.max(searchMs, this.#timeoutOf(job));
+        if (clock.monotonicMs() - answeredMs >= timeoutMs)
+          return { state: 'unknown', message: `${reason}, and its tasks cannot be read (${error.message})` };
+      }
+      await this.#pause(context, isInterrupted ? slowPollFactor : 1);
+    }
+  }
+
+  #adopt(job: Job, task: TaskQuery, sent: SentCall, context: TaskContext): Promise<Adoption> {
+    return this.#serialized(task, context, async () => {
+      const search = { ...this.#options, cluster: context.cluster };
+      const { upids, uncertainty } = await findTaskCandidates(task, sent, search);
+      const [first, ...others] = upids;
+      if (first === undefined) return { upid: null, uncertainty };
+      const upid =
+        job.identify === undefined ? (others.length === 0 ? first : null) : await job.identify(upids);
+      if (upid === null) return { upid, uncertainty: 'no task can be identified as its own' };
+      await context.onTask(upid, null);
+      return { upid, uncertainty: null };
+    });
+  }
+
+  #tryAdopt(job: Job, task: TaskQuery, sent: SentCall, context: TaskContext): Promise<Adoption | null> {
+    return orNull(this.#adopt(job, task, sent, context));
+  }
+
+  async #resultOf(
+    job: Job,
+    known: Exclude<Dispatch, Unconfirmed> | CallResult,
+    context: TaskContext,
+  ): Promise<CallResult> {
+    if (known.state === 'refused') return { ...known, message: known.failure.message };
+    if (known.state !== 'accepted') return known;
+    const { upid, isAdopted } = known;
+    if (upid === null) return { state: 'ok', warnings: 0 };
+    let isCancelled = false;
+    const end = await followTask(context.cluster.api, upid, {
+      ...this.#options,
+      timeoutMs: this.#timeoutOf(job),
+      onPoll: async (progress) => {
+        await context.onTask(upid, progress);
+        await this.#checkIn(context);
+        if (isCancelled || job.stopTask === undefined || (await context.isCancelled?.()) !== true) return;
+        isCancelled = true;
+        // The task's own end shows whether it was stopped in time.
+        await orNull(job.stopTask(upid));
+      },
+    });
+    return { ...end, isAdopted, isCancelled };
+  }
+
+  async #verify<Result extends object>(
+    job: TaskJob<Result>,
+    call: CallResult,
+    context: TaskContext,
+  ): Promise<Result | 'retry'> {
+    const { clock } = this.#options;
+    let sinceMs = clock.monotonicMs();
+    for (;;) {
+      const elapsedMs = clock.monotonicMs() - sinceMs;
+      const isLate = elapsedMs >= this.#timeoutOf(job);
+      const result = await job.verify(call, { elapsedMs, isLate }).catch((error: unknown) => {
+        if (!(error instanceof HttpFailure)) throw error;
+        return isLate ? job.unverified(call, error.message) : 'pending';
+      });
+      if (result === 'progressing') sinceMs = clock.monotonicMs();
+      else if (result !== 'pending') return result;
+      await this.#pause(context);
+    }
+  }
+
+  #timeoutOf(job: Job): number {
+    return job.timeoutMs ?? this.#options.timeoutMs;
+  }
+
+  #serialized<T>(task: TaskQuery | null, { cluster }: TaskContext, work: () => Promise<T>): Promise<T> {
+    return this.#queue.run(`${cluster.key}/${task?.vmid ?? ''}`, work);
+  }
+
+  async #checkIn(context: TaskContext): Promise<void> {
+    if (context.isStopped()) throw new RunPaused(`a change in ${context.cluster.key}`);
+    await context.onPoll?.();
+  }
+
+  async #pause(context: TaskContext, polls = 1): Promise<void> {
+    await this.#checkIn(context);
+    await delay(this.#options.clock, polls * this.#options.pollMs);
+  }
+}
+
+/** Resolves to `null` if Proxmox fails to answer. */
+function orNull<T>(reply: Promise<T>): Promise<T | null> {
+  return reply.catch((error: unknown) => {
+    if (error instanceof HttpFailure) return null;
+    throw error;
+  });
+}

@@ -1,0 +1,154 @@
+import { readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { type Clock, delay } from '../../base/clock.ts';
+import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/logger.ts';
+import { plainText } from '../../base/text.ts';
+import type { NetBoxReport } from '../../contract/netboxReport.ts';
+import { HttpFailure } from '../../http/httpFailure.ts';
+import { createReaders } from '../createReaders.ts';
+import { createFleetCollector } from '../collect/fleetCollector.ts';
+import type { ResolvedConfig } from '../config.ts';
+import type { SyncProgress } from '../netbox/compareWithNetBox.ts';
+import { fleetAccess } from '../netbox/fleetAccess.ts';
+import { NetBoxRunFailure, type RunFleet, runNetBoxUpdate, SweepRefusal } from '../netbox/netboxRun.ts';
+import { openNetBox } from '../netbox/openNetBox.ts';
+import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
+import { type SyncArguments, SyncUsageError } from './syncArguments.ts';
+import { takeUpdateLock } from '../netbox/updateLock.ts';
+
+export const exitCodes = { done: 0, failed: 1, usage: 2, partLeft: 3, outOfTime: 4, busy: 5 } as const;
+export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
+
+/** The command could not do its work; the message is for the person who started it. */
+export class SyncFailure extends Error {
+  readonly exitCode: ExitCode;
+
+  constructor(message: string, exitCode: ExitCode = exitCodes.failed) {
+    super(message);
+    this.exitCode = exitCode;
+  }
+}
+
+export interface SyncCommandOptions {
+  readonly config: ResolvedConfig;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly onProgress: (progress: SyncProgress) => void;
+}
+
+/** `aggregator sync`: one comparison, and unless it is a dry run the writing of the difference. */
+export async function runSync(args: SyncArguments, options: SyncCommandOptions): Promise<NetBoxReport> {
+  const { config, clock } = options;
+  const { netbox } = config;
+  if (netbox === null) throw new SyncUsageError(`${args.config} names no netbox`);
+  for (const name of args.clusters)
+    if (!config.clusters.some((cluster) => cluster.name === name))
+      throw new SyncUsageError(`--cluster: ${args.config} has no cluster ${plainText(name, 80)}`);
+  // What is still under way when time is up ends with its connections.
+  const opened = new DisposableStore();
+  const deadline = expire(clock, args.timeoutMs);
+  try {
+    return await Promise.race([work(args, netbox, options, opened), deadline.passed]);
+  } catch (error) {
+    if (error instanceof SweepRefusal) throw new SyncFailure(error.message, exitCodes.usage);
+    // Nothing was opened: the CA file of NetBox is none.
+    if (error instanceof HttpFailure) throw new SyncFailure(`NetBox: ${error.message}`, exitCodes.usage);
+    throw error instanceof NetBoxRunFailure ? new SyncFailure(error.message) : error;
+  } finally {
+    deadline.dispose();
+    opened.dispose();
+  }
+}
+
+function expire(clock: Clock, timeoutMs: number): Disposable & { readonly passed: Promise<never> } {
+  let timer: Disposable | null = null;
+  const passed = new Promise<never>((_resolve, reject) => {
+    timer = clock.setTimeout(
+      () =>
+        reject(
+          new SyncFailure(
+            `gave up after ${timeoutMs / 1000} s. What was written stays, and the next run goes on from there.`,
+            exitCodes.outOfTime,
+          ),
+        ),
+      timeoutMs,
+    );
+  });
+  return { passed, dispose: () => (timer as Disposable | null)?.dispose() };
+}
+
+async function work(
+  args: SyncArguments,
+  netbox: ResolvedNetBox,
+  options: SyncCommandOptions,
+  opened: DisposableStore,
+): Promise<NetBoxReport> {
+  const { clock, onProgress } = options;
+  if (!args.isDryRun) await takeLock(netbox.url, args.waits, options, opened);
+  return runNetBoxUpdate({
+    client: opened.add(openNetBox(netbox, (path) => readFileSync(path))),
+    config: args.branch === null ? netbox : { ...netbox, branch: args.branch },
+    fleet: openFleet(args.clusters, options, opened),
+    request: {
+      isDryRun: args.isDryRun,
+      adopt: args.adopt,
+      subjects: null,
+      sweep: args.sweepCode === null ? null : { code: args.sweepCode, deletes: args.deletes },
+      startedBy: userInfo().username,
+    },
+    clock,
+    onProgress,
+  });
+}
+
+/** Pause between looks at whether the other update has ended, milliseconds. */
+const lockPauseMs = 1_000;
+
+async function takeLock(
+  url: string,
+  waits: boolean,
+  { clock, onProgress }: SyncCommandOptions,
+  opened: DisposableStore,
+): Promise<void> {
+  while (!opened.isDisposed) {
+    const lock = takeUpdateLock(url, clock);
+    if (lock !== null) {
+      opened.add(lock);
+      return;
+    }
+    if (!waits)
+      throw new SyncFailure(
+        'another update of this NetBox runs on this machine. --wait waits for it.',
+        exitCodes.busy,
+      );
+    onProgress({ step: 'waiting', done: 0, of: null });
+    await delay(clock, lockPauseMs);
+  }
+}
+
+function openFleet(
+  names: readonly string[],
+  { config, clock, logger, onProgress }: SyncCommandOptions,
+  opened: DisposableStore,
+): RunFleet {
+  const clusters = config.clusters.filter(({ name }) => names.length === 0 || names.includes(name));
+  const readers = createReaders({ ...config, clusters }, (path) => readFileSync(path), clock);
+  const collector = opened.add(
+    createFleetCollector({
+      readers,
+      clock,
+      logger,
+      random: Math.random,
+      pollIntervalMs: config.pollIntervalMs,
+    }),
+  );
+  return fleetAccess(collector, readers, onProgress);
+}
+
+/** What the process ends with. A dry run that found differences has done what it should. */
+export function exitCodeOf(report: NetBoxReport): ExitCode {
+  const isPartLeft =
+    report.failed.length > 0 || report.questions.length > 0 || report.unreadClusters.length > 0;
+  return isPartLeft ? exitCodes.partLeft : exitCodes.done;
+}

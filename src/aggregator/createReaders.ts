@@ -1,0 +1,163 @@
+import { authoritiesOf } from '../http/caFile.ts';
+import type { Clock } from '../base/clock.ts';
+import type { ClusterEndpoint } from '../contract/model/cluster.ts';
+import { parsePveToken } from '../contract/pveToken.ts';
+import { NoAuthorities, readAuthorities } from '../http/authorities.ts';
+import { HttpFailure } from '../http/httpFailure.ts';
+import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
+import {
+  type AnswerScanner,
+  PveClient,
+  type PveEndpoint,
+  type PveParams,
+  sendDestroy,
+} from '../pve/pveClient.ts';
+import type { ConsoleWish, PveConsole } from '../pve/pveConsole.ts';
+import type { ResolvedConfig, ResolvedEndpoint } from './config.ts';
+import { PveClusterReader } from './collect/clusterReader.ts';
+import { EndpointSet } from './collect/endpointSet.ts';
+
+/** One reader per cluster. Endpoints are numbered in the order of the configuration, from 1 unless said otherwise. */
+export function createReaders(
+  config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>,
+  readCaFile: (path: string) => Uint8Array,
+  clock: Clock,
+  firstEndpointId = 1,
+): PveClusterReader[] {
+  let endpointId = firstEndpointId - 1;
+  return config.clusters.map((cluster) => {
+    const slots = cluster.endpoints.map((endpoint) => {
+      endpointId += 1;
+      const url = new URL(endpoint.url);
+      const port = portOf(endpoint.url, url);
+      const { tls, trust } = trustOf(endpoint, url, `${url.hostname}:${port}`);
+      const origin = `${url.protocol}//${url.hostname}:${port}`;
+      return {
+        endpointId,
+        host: url.hostname.replace(/^\[|\]$/g, ''),
+        port,
+        url: origin,
+        tls,
+        locksOut: endpoint.credential.kind === 'password',
+        reader: new LateEndpoint(`${url.hostname}:${port}`, () => {
+          const { credential } = endpoint;
+          const { callDeadlineMs: deadlineMs } = config;
+          if (credential.kind === 'missing')
+            throw new HttpFailure(
+              'secretUnavailable',
+              `${url.hostname}:${port}`,
+              'no token is stored for this cluster',
+            );
+          return new PveClient({ origin, trust: trust(readCaFile), credential, clock, deadlineMs });
+        }),
+      };
+    });
+    return new PveClusterReader({
+      key: cluster.name,
+      addresses: slots.map(({ endpointId: id, host, port }) => ({ endpointId: id, host, port })),
+      users: cluster.endpoints.flatMap(userOf),
+      endpoints: new EndpointSet(slots, clock),
+      clock,
+      callDeadlineMs: config.callDeadlineMs,
+    });
+  });
+}
+
+function userOf({ credential }: ResolvedEndpoint): string[] {
+  if (credential.kind === 'password') return [credential.username];
+  const token = credential.kind === 'token' ? parsePveToken(credential.token) : null;
+  return token === null ? [] : [token.id];
+}
+
+/**
+ * Opens the client with the first call. What it needs may be missing, a file or a credential, which is the failure of this endpoint
+ * alone and is tried again with the next call.
+ */
+class LateEndpoint implements PveEndpoint {
+  readonly endpoint: string;
+  readonly #open: () => PveEndpoint;
+  #client: PveEndpoint | null = null;
+  #disposed = false;
+
+  constructor(endpoint: string, open: () => PveEndpoint) {
+    this.endpoint = endpoint;
+    this.#open = open;
+  }
+
+  get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
+    return this.#use((client) => client.get(path, deadlineMs, scan));
+  }
+
+  write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
+    return this.#use((client) => client.write(method, path, params));
+  }
+
+  [sendDestroy](path: string): Promise<unknown> {
+    return this.#use((client) => client[sendDestroy](path));
+  }
+
+  openConsole(wish: ConsoleWish): Promise<PveConsole> {
+    return this.#use((client) => client.openConsole(wish));
+  }
+
+  #use<T>(call: (client: PveEndpoint) => Promise<T>): Promise<T> {
+    if (this.#disposed) return Promise.reject(new HttpFailure('cancelled', this.endpoint, 'closed'));
+    try {
+      this.#client ??= this.#open();
+    } catch (error) {
+      return Promise.reject(error);
+    }
+    return call(this.#client);
+  }
+
+  dispose(): void {
+    this.#disposed = true;
+    this.#client?.dispose();
+  }
+}
+
+/** A pin wins over everything: it is the strictest choice. */
+function trustOf(
+  endpoint: ResolvedEndpoint,
+  url: URL,
+  /** `host:port`. */
+  address: string,
+): {
+  readonly tls: ClusterEndpoint['tls'];
+  readonly trust: (readCaFile: (path: string) => Uint8Array) => TlsTrust;
+} {
+  const { fingerprint, verifyTls, caFile, clusterCa } = endpoint;
+  if (url.protocol === 'http:') return { tls: 'plain', trust: () => ({ mode: 'verified' }) };
+  if (fingerprint !== null) {
+    const pin = normalizeFingerprint(fingerprint);
+    return { tls: 'pinned', trust: () => ({ mode: 'pinned', fingerprint: pin }) };
+  }
+  if (!verifyTls) return { tls: 'notVerified', trust: () => ({ mode: 'notVerified' }) };
+  if (caFile !== null)
+    return {
+      tls: 'customCa',
+      trust: (read) => ({ mode: 'customCa', caPem: authoritiesOf(caFile, read, address) }),
+    };
+  if (clusterCa !== null) {
+    return {
+      tls: 'customCa',
+      trust: () => ({ mode: 'clusterCa', caPem: clusterAuthorityOf(clusterCa, address) }),
+    };
+  }
+  return { tls: 'verified', trust: () => ({ mode: 'verified' }) };
+}
+
+function clusterAuthorityOf(pem: string, address: string): string {
+  try {
+    return readAuthorities(Buffer.from(pem));
+  } catch (error) {
+    const why = error instanceof NoAuthorities ? error.message : 'cannot be read';
+    throw new HttpFailure('tlsUntrusted', address, `the authority given for this cluster ${why}`);
+  }
+}
+
+/** Proxmox listens on 8006 unless a port is written; a written default port (443, 80) vanishes from parsed URLs. */
+function portOf(written: string, url: URL): number {
+  const explicit = /^[a-z]+:\/\/(?:\[[^\]]*\]|[^/:]*):(\d+)/i.exec(written)?.[1];
+  return explicit !== undefined ? Number(explicit) : url.port === '' ? 8006 : Number(url.port);
+}

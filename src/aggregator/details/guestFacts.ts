@@ -1,0 +1,104 @@
+import type { Clock } from '../../base/clock.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
+import type { GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
+import { fleetError } from '../../contract/model/plainFleetError.ts';
+import { type ReplicationState, readReplicationStates } from '../../pve/clusterRecords.ts';
+import { agentOsName, configuredParts } from '../../pve/guestParts.ts';
+import { toFleetError } from '../collect/toFleetError.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
+import { readGuestInside, readHostName } from './guestInside.ts';
+
+type Inside = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
+type Replications = Pick<GuestFacts, 'replications' | 'replicationError'>;
+
+/** Reads addresses, agent and replication of one guest; each part fails alone. */
+export async function readGuestFacts(
+  { key, get }: ClusterPaths,
+  records: FleetRecords,
+  vmid: number,
+  clock: Clock,
+): Promise<GuestFacts> {
+  const guest = records.guests.find((candidate) => candidate.vmid === vmid);
+  const node = records.nodes.find(({ name }) => name === guest?.node);
+  const unaskable =
+    node?.online === false
+      ? fleetError('nodeUnreachable', `${node.name} is offline.`, { sinceMs: node.lostSinceMs })
+      : (guest?.node ?? null) === null
+        ? fleetError('nodeUnreachable', 'The node that the guest is on is not known.')
+        : null;
+  const path = `/nodes/${encodeURIComponent(guest?.node ?? '')}`;
+  const kind = guest?.kind === 'lxc' ? 'lxc' : 'qemu';
+  const [inside, replication] = await Promise.all([
+    unaskable === null
+      ? readInside(kind, `${path}/${kind}/${vmid}`, guest?.status === 'running', get, clock)
+      : { ...nothingInside, insideError: unaskable },
+    unaskable === null
+      ? readReplication(`${path}/replication?guest=${vmid}`, vmid, get, clock)
+      : { replications: null, replicationError: unaskable },
+  ]);
+  return { serverTimeMs: clock.now(), cluster: key, vmid, ...inside, ...replication };
+}
+
+const nothingInside: Inside = { nics: [], agent: null, hostName: null, osName: null, insideError: null };
+
+async function readInside(
+  kind: 'qemu' | 'lxc',
+  path: string,
+  isRunning: boolean,
+  get: ClusterPaths['get'],
+  clock: Clock,
+): Promise<Inside> {
+  try {
+    const configured = configuredParts(kind, await get(`${path}/config?current=1`));
+    if (configured === null) return { ...nothingInside, insideError: notUnderstood };
+    const inside = await readGuestInside(kind, path, configured, isRunning, get);
+    const { nics, agent } = inside;
+    const [hostName, os] = await Promise.all([
+      readHostName(path, configured, inside, get),
+      agent === 'answering' ? get(`${path}/agent/get-osinfo`).catch(() => null) : null,
+    ]);
+    return {
+      nics: nics.map(({ name, mac, addresses }) => ({ name, mac, addresses })),
+      agent,
+      hostName,
+      osName: agentOsName(os),
+      insideError: null,
+    };
+  } catch (error) {
+    return { ...nothingInside, insideError: toFleetError(error, clock.now(), null) };
+  }
+}
+
+const notUnderstood: FleetError = fleetError('unexpectedShape', 'the answer has another form than expected');
+
+async function readReplication(
+  path: string,
+  vmid: number,
+  get: ClusterPaths['get'],
+  clock: Clock,
+): Promise<Replications> {
+  try {
+    const states = readReplicationStates(await get(path));
+    if (states === null) return { replications: null, replicationError: notUnderstood };
+    const own = states.filter(({ guest }) => guest === vmid).map(toReplication);
+    return { replications: own, replicationError: null };
+  } catch (error) {
+    return { replications: null, replicationError: toFleetError(error, clock.now(), null) };
+  }
+}
+
+function toReplication(state: ReplicationState): GuestReplication {
+  const { id, target, schedule, disable, last_sync, next_sync, fail_count, error } = state;
+  return {
+    id,
+    target,
+    schedule,
+    isOff: disable === true,
+    // Proxmox says zero for "never".
+    lastSyncS: last_sync === 0 ? null : last_sync,
+    nextSyncS: next_sync === 0 ? null : next_sync,
+    failures: fail_count,
+    error,
+  };
+}

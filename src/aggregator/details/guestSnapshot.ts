@@ -1,0 +1,43 @@
+import type { Clock } from '../../base/clock.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
+import type { GuestSnapshot } from '../../contract/model/guestSnapshot.ts';
+import { fleetError } from '../../contract/model/plainFleetError.ts';
+import { readableConfig } from '../../pve/guestDetail.ts';
+import { toFleetError } from '../collect/toFleetError.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
+
+/** Reads the configuration that a snapshot of a guest keeps. Never rejects for what Proxmox answers. */
+export async function readGuestSnapshot(
+  { key, get }: ClusterPaths,
+  records: FleetRecords,
+  { vmid, snapshot }: { readonly vmid: number; readonly snapshot: string },
+  clock: Clock,
+): Promise<GuestSnapshot> {
+  const reply = (config: GuestSnapshot['config'], error: FleetError | null): GuestSnapshot => ({
+    ...{ serverTimeMs: clock.now(), cluster: key, vmid, snapshot },
+    ...{ config, error },
+  });
+  const guest = records.guests.find((candidate) => candidate.vmid === vmid);
+  if (guest === undefined || guest.node === null)
+    return reply(null, fleetError('httpError', `${key} lists no guest ${vmid}.`, { httpStatus: 404 }));
+  const node = records.nodes.find(({ name }) => name === guest.node);
+  if (node?.online === false)
+    return reply(
+      null,
+      fleetError('nodeUnreachable', `${node.name} is offline.`, { sinceMs: node.lostSinceMs }),
+    );
+  const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';
+  const path = `/nodes/${encodeURIComponent(guest.node)}/${kind}/${vmid}/snapshot/${encodeURIComponent(snapshot)}/config`;
+  try {
+    const config = readableConfig(await get(path));
+    return reply(
+      config,
+      config === null
+        ? fleetError('unexpectedShape', 'the configuration of the snapshot has another form than expected')
+        : null,
+    );
+  } catch (error) {
+    return reply(null, toFleetError(error, clock.now(), null));
+  }
+}

@@ -1,0 +1,105 @@
+import type { Clock } from '../../base/clock.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { FleetError } from '../../contract/model/fleetError.ts';
+import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
+import { fleetError } from '../../contract/model/plainFleetError.ts';
+import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { StorageDetail, ThinPool } from '../../contract/model/storageDetail.ts';
+import { readStorageFills, readThinPlaces, readThinPools } from '../../pve/clusterRecords.ts';
+import { toFleetError } from '../collect/toFleetError.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
+import type { GuestBook } from './guestBook.ts';
+
+/** How long the configurations of guests are waited for; those that are late come with the next reading, milliseconds. */
+const guestsWaitMs = 2_000;
+
+interface Part<T> {
+  readonly value: T | null;
+  readonly error: FleetError | null;
+}
+
+/** Reads how full a storage is and was, its thin pool, and which guests have disks there; each part fails alone. */
+export async function readStorageDetail(
+  { get }: ClusterPaths,
+  records: FleetRecords,
+  book: GuestBook,
+  wanted: { readonly storage: ClusterStorage; readonly timeframe: LoadTimeframe },
+  clock: Clock,
+): Promise<StorageDetail> {
+  const { storage, timeframe } = wanted;
+  const able = records.nodes.filter(({ name, online }) => storage.nodes.includes(name) && online === true);
+  // One that reports nothing of the storage would wait for it.
+  const node = able.find(({ name }) => !storage.silentNodes.includes(name)) ?? able[0];
+  const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<Part<T>> => {
+    if (node === undefined)
+      return {
+        value: null,
+        error: fleetError('nodeUnreachable', 'No node that has this storage is online.'),
+      };
+    try {
+      const value = parse(await get(path));
+      return { value, error: value === null ? notUnderstood : null };
+    } catch (error) {
+      return { value: null, error: toFleetError(error, clock.now(), null) };
+    }
+  };
+  const ownPath = `/nodes/${encodeURIComponent(node?.name ?? '')}`;
+  const path = `${ownPath}/storage/${encodeURIComponent(storage.name)}`;
+  const near = records.guests.filter(({ node: at }) => at !== null && storage.nodes.includes(at));
+  const [fill, growth, thinPool] = await Promise.all([
+    read(`${path}/status`, (data) => readStorageFills([data])?.[0] ?? null),
+    read(`${path}/rrddata?timeframe=${timeframe}&cf=AVERAGE`, readStorageFills),
+    storage.type === 'lvmthin' ? readThinPool(storage.name, ownPath, read) : { value: null, error: null },
+    book.caughtUp(guestsWaitMs),
+  ]);
+  const entries = near.flatMap(({ vmid }) => {
+    const entry = book.entries.get(vmid);
+    return entry === undefined ? [] : [{ vmid, disks: entry.value.disks }];
+  });
+  return {
+    serverTimeMs: clock.now(),
+    storage,
+    usedBytes: fill.value?.used ?? null,
+    totalBytes: fill.value?.total ?? null,
+    statusError: fill.error,
+    thinPool: thinPool.value,
+    thinPoolError: thinPool.error,
+    growth: (growth.value ?? []).flatMap(({ time, used, total }) =>
+      time === null ? [] : [{ timeS: time, usedBytes: used, totalBytes: total }],
+    ),
+    growthTimeframe: timeframe,
+    growthError: growth.error,
+    guests: entries.flatMap(({ vmid, disks }) =>
+      disks.has(storage.name) ? [{ vmid, sizeBytes: disks.get(storage.name) ?? null }] : [],
+    ),
+    guestsAsked: near.length,
+    guestsRead: entries.length,
+  };
+}
+
+const notUnderstood = fleetError('unexpectedShape', 'the answer has another form than expected');
+
+async function readThinPool(
+  name: string,
+  ownPath: string,
+  read: <T>(path: string, parse: (data: unknown) => T | null) => Promise<Part<T>>,
+): Promise<Part<ThinPool>> {
+  const [places, pools] = await Promise.all([
+    read('/storage', readThinPlaces),
+    read(`${ownPath}/disks/lvmthin`, readThinPools),
+  ]);
+  const error = places.error ?? pools.error;
+  const place = places.value?.find(({ storage }) => storage === name);
+  const pool = pools.value?.find(({ vg, lv }) => vg === place?.vgname && lv === place.thinpool);
+  if (error !== null || pool === undefined) return { value: null, error };
+  return {
+    value: {
+      name: `${pool.vg}/${pool.lv}`,
+      usedBytes: pool.used,
+      totalBytes: pool.lv_size,
+      metadataUsedBytes: pool.metadata_used,
+      metadataTotalBytes: pool.metadata_size,
+    },
+    error: null,
+  };
+}

@@ -1,0 +1,210 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { optionForms } from '../../../../src/aggregator/changes/guest/deviceOptions.ts';
+import { isPublicKey } from '../../../../src/aggregator/changes/guest/publicKey.ts';
+import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
+import { publicKey } from '../../../support/publicKey.ts';
+import { itWith, referenceData } from '../../../support/referenceData.ts';
+import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
+
+type Kind = 'qemu' | 'lxc';
+
+interface Option {
+  readonly type?: string;
+  readonly enum?: readonly string[];
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly 'x-pve-alias'?: string;
+}
+/** What the schema says of a configuration. */
+interface Body {
+  readonly schema: {
+    readonly properties: Readonly<
+      Record<string, { readonly 'x-pve-format'?: Readonly<Record<string, Option>> }>
+    >;
+  };
+}
+
+describe('the form of disks, cards and addresses', () => {
+  const planned = async (kind: Kind, payload: object) => {
+    const cluster = new FakeCluster();
+    const made =
+      kind === 'lxc' ? { ostemplate: 'local:vztmpl/debian.tar.zst', storage: 'ceph', disk_gb: 4 } : {};
+    const diff: IntentDiff = {
+      op: 'create',
+      kind,
+      payload: { vmid: 140, node: 'pve1', name: 'web-4', ...made, ...payload },
+    };
+    const plan = await makePlan([diff], {
+      cluster,
+      actor: actorNamed('mira'),
+      settings: settingsWith(),
+      openRequest: () => Promise.resolve(null),
+    });
+    const [change] = plan.changes;
+    assert.ok(change);
+    return { ...change.verdict, calls: change.prepared.calls };
+  };
+  const card = (options: object) => ({ nics: [{ bridge: 'vmbr0', ...options }] });
+  const disk = (options: object, key = 'scsi1') => ({
+    disks: [{ key, storage: 'ceph', size_gib: 8, ...options }],
+  });
+
+  const refused: readonly (readonly [string, Kind, object, RegExp])[] = [
+    [
+      'a model that is none',
+      'qemu',
+      card({ model: 'fast' }),
+      /model=fast does not fit. model is one of e1000|virtio/,
+    ],
+    ['a broken MAC address', 'qemu', card({ macaddr: 'BC:24:11:00:01' }), /MAC address/],
+    ['a MAC address of many', 'qemu', card({ virtio: 'BD:24:11:00:00:01' }), /MAC address of one card/],
+    [
+      'a MAC address of a container that is none',
+      'lxc',
+      card({ hwaddr: 'BC-24-11-00-00-01' }),
+      /MAC address/,
+    ],
+    ['two models', 'qemu', card({ model: 'virtio', e1000: 'BC:24:11:00:00:01' }), /model is given twice/],
+    ['VLAN 0', 'lxc', card({ tag: 0 }), /tag is a whole number from 1 to 4094/],
+    ['a large MTU', 'qemu', card({ mtu: 100_000 }), /mtu/],
+    ['a name with a blank', 'lxc', card({ name: 'eth 0' }), /name such as eth0/],
+    ['an empty option', 'qemu', { nics: [{ value: 'virtio,bridge=vmbr0,tag=' }] }, /tag is empty/],
+    ['a cache that is none', 'qemu', disk({ cache: 'fast' }), /cache is one of none, writethrough/],
+    ['an option of another bus', 'qemu', disk({ ssd: true }, 'virtio1'), /virtio1 has no option ssd/],
+    ['a volume without a place', 'lxc', disk({}, 'mp0'), /mounted in the container, as mp=/],
+    ['an empty drive that is a disk', 'qemu', { disks: [{ key: 'ide0', value: 'none' }] }, /none/],
+    ['a new disk as CD', 'qemu', disk({ media: 'cdrom' }), /no CD drive/],
+    [
+      'a DNS server that is none',
+      'qemu',
+      { cloud_init: { dns_servers: ['10.0.0.533'] } },
+      /no address of a DNS/,
+    ],
+    [
+      'half a public key',
+      'qemu',
+      { cloud_init: { ssh_keys: [publicKey.slice(0, 40).concat(' me')] } },
+      /key 1 is not whole/,
+    ],
+    [
+      'half a public key in a container',
+      'lxc',
+      { cloud_init: { ssh_keys: ['ssh-rsa AAAA me'] } },
+      /key 1 is not whole/,
+    ],
+    ['a short prefix', 'qemu', { cloud_init: { network: { ip: '10.0.0.5/7' } } }, /with prefix/],
+    ['an address with an interface', 'lxc', card({ ip6: 'fe80::1%eth0/64' }), /with prefix/],
+    [
+      'two cards of one name',
+      'lxc',
+      { nics: [{ bridge: 'vmbr0', name: 'eth1' }, { bridge: 'vmbr0' }] },
+      /both called eth1/,
+    ],
+  ];
+  for (const [what, kind, payload, message] of refused)
+    it(`blocks ${what}, which Proxmox or the guest would refuse`, async () => {
+      const { verdict, findings } = await planned(kind, payload);
+      assert.equal(verdict, 'blocked');
+      assert.ok(
+        findings.some((finding) => finding.verdict === 'blocked' && message.test(finding.message)),
+        JSON.stringify(findings),
+      );
+    });
+
+  it('gives the card of a container the name that Proxmox asks for', async () => {
+    const { verdict, calls } = await planned('lxc', {
+      nics: [{ bridge: 'vmbr0' }, { bridge: 'vmbr0', name: 'lan' }],
+    });
+    assert.equal(verdict, 'permitted');
+    const [call] = calls;
+    assert.deepEqual(
+      [call?.params.net0, call?.params.net1],
+      ['name=eth0,bridge=vmbr0', 'bridge=vmbr0,name=lan'],
+    );
+  });
+
+  it('warns of a DNS server by name, which Proxmox takes', async () => {
+    const { reason } = await planned('qemu', {
+      cloud_init: { dns_servers: ['dns.example.org'] },
+      ...disk({}, 'scsi0'),
+    });
+    assert.equal(reason, 'dns_server_by_name');
+  });
+
+  it('tells whole public keys from pieces', () => {
+    assert.ok(isPublicKey(publicKey));
+    assert.ok(isPublicKey(`${publicKey} and a comment`));
+    for (const line of [
+      publicKey.replace('ssh-ed25519', 'ssh-rsa'),
+      'ssh-rsa AAAA me',
+      'ssh-rsa',
+      'ssh-rsa ==== me',
+    ])
+      assert.ok(!isPublicKey(line), line);
+  });
+
+  const schema = referenceData('pve-ha/pve-api-9.1.json');
+  itWith(schema)('agrees with the published schema on every option that a document may set', () => {
+    const { paths } = JSON.parse(readFileSync(schema, 'utf8')) as {
+      paths: Record<string, { put: { requestBody: { content: Record<string, Body> } } }>;
+    };
+    const differences: string[] = [];
+    let seen = 0;
+    for (const kind of ['qemu', 'lxc'] as const) {
+      const [body] = Object.values(
+        paths[`/nodes/{node}/${kind}/{vmid}/config`]?.put.requestBody.content ?? {},
+      );
+      for (const key of [
+        'scsi0',
+        'virtio0',
+        'sata0',
+        'ide0',
+        'efidisk0',
+        'tpmstate0',
+        'mp0',
+        'rootfs',
+        'net0',
+      ]) {
+        const properties = body?.schema.properties ?? {};
+        const reported = (properties[key] ?? properties[key.replace('0', '[n]')])?.['x-pve-format'];
+        if (reported === undefined) continue;
+        for (const [name, form] of Object.entries(optionForms(kind, key))) {
+          const { type, enum: words, minimum, maximum, 'x-pve-alias': alias } = reported[name] ?? {};
+          // These came after 9.1.
+          if (name === 'ms-cert') continue;
+          seen += 1;
+          const samples: [string, boolean][] = [
+            ...(words ?? []).map((word) => [word, true]),
+            ...(words === undefined ? [] : [['nonsense', false]]),
+            ...(type === 'boolean'
+              ? [
+                  ['1', true],
+                  ['perhaps', false],
+                ]
+              : []),
+            ...(minimum === undefined
+              ? []
+              : [
+                  [String(minimum), true],
+                  [String(minimum - 1), false],
+                ]),
+            ...(maximum === undefined
+              ? []
+              : [
+                  [String(maximum), true],
+                  [String(maximum + 1), false],
+                ]),
+          ] as [string, boolean][];
+          if (reported[name] === undefined) differences.push(`${kind} ${key}: ${name} is unknown`);
+          if (alias !== undefined) continue;
+          for (const [value, isRight] of samples)
+            if (form.takes(value) !== isRight) differences.push(`${kind} ${key}: ${name}=${value}`);
+        }
+      }
+    }
+    assert.ok(seen > 100, String(seen));
+    assert.deepEqual(differences, []);
+  });
+});

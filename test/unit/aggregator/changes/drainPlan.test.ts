@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { planDrain } from '../../../../src/aggregator/changes/operations/drainPlan.ts';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { FakeCluster } from './fakeCluster.ts';
+
+describe('the plan of a drain', () => {
+  const free = { local_disks: [], local_resources: [] };
+  const silent = new HttpFailure('httpError', 'pve1:8006', 'no answer', { httpStatus: 500 });
+  const three = () => {
+    const cluster = new FakeCluster();
+    for (const vmid of [105, 106, 107]) {
+      cluster.change(vmid, { status: 'running', maxmem: 1024 ** 3 });
+      cluster.set(`/nodes/pve1/qemu/${vmid}/migrate`, free);
+    }
+    return cluster;
+  };
+  const verbs = (plan: Awaited<ReturnType<typeof planDrain>>) =>
+    plan?.steps.map(({ vmid, verb, target }) => [vmid, verb, target]);
+
+  it('reads the cluster once, and asks for each guest only where it may go', async () => {
+    const cluster = three();
+    cluster.set('/nodes/pve1/qemu/107/migrate', { local_disks: [], local_resources: ['usb0'] });
+    const plan = await planDrain(cluster.api, 'pve1', new FakeClock());
+    assert.deepEqual(verbs(plan), [
+      [105, 'maintenance', null],
+      [106, 'migrate', 'pve2'],
+      [107, 'shutdown', null],
+    ]);
+    assert.match(plan?.steps.at(-1)?.reason ?? '', /uses usb0 of its node/);
+    const asked = cluster.gets.filter((path) => !path.endsWith('/migrate'));
+    assert.deepEqual(asked, [...new Set(asked)]);
+    assert.equal(cluster.gets.length - asked.length, 3);
+  });
+
+  it('avoids a node that lacks the bridge of a guest that HA moves along', async () => {
+    const cluster = three();
+    cluster.set('/nodes/pve1/qemu/106/migrate', { ...free, 'dependent-ha-resources': ['vm:107'] });
+    cluster.set('/nodes/pve1/qemu/107/config', { net0: 'virtio,bridge=vmbr1' });
+    const target = async () =>
+      (await planDrain(cluster.api, 'pve1', new FakeClock()))?.steps.find(({ vmid }) => vmid === 106)?.target;
+    assert.equal(await target(), 'pve2');
+    cluster.set('/nodes/pve2/network?type=any_bridge', [{ iface: 'vmbr0' }]);
+    assert.equal(await target(), null);
+  });
+
+  it('says a reason once, however many nodes it holds for', async () => {
+    const cluster = three();
+    const nodes = ['pve1', 'pve2', 'pve3', 'pve4'];
+    cluster.set('/cluster/status', [
+      { type: 'cluster', name: 'lab', quorate: 1, nodes: 4 },
+      ...nodes.map((name) => ({ type: 'node', name, online: Number(name !== 'pve3') })),
+    ]);
+    const lacking = { unavailable_storages: ['fast'] };
+    cluster.set('/nodes/pve1/qemu/107/migrate', {
+      ...free,
+      not_allowed_nodes: { pve2: lacking, pve4: lacking },
+    });
+    const plan = await planDrain(cluster.api, 'pve1', new FakeClock());
+    assert.equal(plan?.steps.at(-1)?.reason, 'pve2 has no storage fast (the same for pve4); pve3 is offline');
+  });
+
+  it('shuts nothing down because an answer was lost: it asks again, and then leaves the guest to a person', async () => {
+    const cluster = three();
+    const clock = new FakeClock();
+    const path = '/nodes/pve1/qemu/107/migrate';
+    cluster.set(path, silent);
+    const asked = () => cluster.gets.filter((one) => one === path).length;
+    const once = planDrain(cluster.api, 'pve1', clock);
+    await settle();
+    assert.equal(asked(), 1);
+    cluster.set(path, free);
+    await clock.advance(1_000);
+    assert.equal(verbs(await once)?.find(([vmid]) => vmid === 107)?.[1], 'migrate');
+
+    cluster.set(path, silent);
+    const before = asked();
+    const never = planDrain(cluster.api, 'pve1', clock);
+    await clock.advance(60_000);
+    const plan = await never;
+    assert.deepEqual(verbs(plan)?.at(-1), [107, 'undecided', null]);
+    assert.match(plan?.steps.at(-1)?.reason ?? '', /no answer/);
+    assert.equal(asked() - before, 3);
+  });
+
+  it('is refused for a node that is offline, whose guests nobody can move', async () => {
+    await assert.rejects(planDrain(new FakeCluster().api, 'pve3', new FakeClock()), {
+      reason: 'node_offline',
+      status: 409,
+    });
+  });
+});

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import { followTask } from '../../../../src/aggregator/changes/tasks/followTask.ts';
+import { taskProgress } from '../../../../src/aggregator/changes/tasks/taskLog.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
+
+const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
+
+describe('the end of a task', () => {
+  const endOf = (exitstatus: string | null | undefined) =>
+    followTask(
+      {
+        get: async () => ({ status: 'stopped', ...(exitstatus === undefined ? {} : { exitstatus }) }),
+        write: () => Promise.reject(new Error('following writes nothing')),
+      },
+      upid,
+      { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 },
+    );
+
+  it('is good with OK and with warnings', async () => {
+    assert.deepEqual(await endOf('OK'), { state: 'ok', warnings: 0 });
+    assert.deepEqual(await endOf('WARNINGS: 2'), { state: 'ok', warnings: 2 });
+  });
+
+  it('is not known where the worker died, which Proxmox itself reports as no status or an unexpected one', async () => {
+    for (const none of [undefined, null, 'unexpected status'])
+      assert.deepEqual(await endOf(none), { state: 'abandoned', message: 'the worker of its task died' });
+  });
+
+  it('is a failure with anything else', async () => {
+    for (const status of ['', 'ok', 'interrupted by signal', 'command failed: OK'])
+      assert.equal((await endOf(status)).state, 'failed', status);
+  });
+
+  it('has the reason of a failed migration, which stands in its log alone', async () => {
+    const scanning = "Problem found while scanning volumes - can't migrate VM - check log";
+    const failed = (exitstatus: string, lines: readonly string[]) =>
+      followTask(
+        {
+          get: async (path) =>
+            path.includes('/log?')
+              ? lines.map((t, n) => ({ n: n + 1, t }))
+              : { status: 'stopped', exitstatus },
+          write: () => Promise.reject(new Error('following writes nothing')),
+        },
+        upid,
+        { clock: new FakeClock(), pollMs: 1_000, timeoutMs: 1_000 },
+      );
+    const at = '2026-12-18 23:42:21';
+    for (const [exitstatus, lines, message] of [
+      [
+        'migration aborted',
+        [
+          `${at} ERROR: migration aborted (duration 00:00:00): can't migrate VM which uses local devices: usb0`,
+        ],
+        "migration aborted: can't migrate VM which uses local devices: usb0",
+      ],
+      [
+        'migration aborted',
+        [
+          `${at} can't migrate local disk 'local:iso/install.iso': local cdrom image`,
+          `${at} ERROR: ${scanning}`,
+          `${at} ERROR: migration aborted (duration 00:00:01): ${scanning}`,
+          'TASK ERROR: migration aborted',
+        ],
+        "migration aborted: can't migrate local disk 'local:iso/install.iso': local cdrom image",
+      ],
+      [
+        'migration problems',
+        [
+          `${at} ERROR: online migrate failure - interrupted by signal`,
+          `${at} ERROR: migration finished with problems (duration 00:00:04)`,
+        ],
+        'migration problems: online migrate failure - interrupted by signal',
+      ],
+      ['migration aborted', [], 'migration aborted'],
+    ] as const)
+      assert.deepEqual(await failed(exitstatus, lines), { state: 'failed', message });
+  });
+});
+
+describe('the progress of a task', () => {
+  const progressOf = (lines: readonly string[]) =>
+    taskProgress(
+      {
+        get: async (path) => {
+          const query = new URL(path, 'https://pve1').searchParams;
+          const start = Number(query.get('start'));
+          return lines
+            .map((t, index) => ({ n: index + 1, t }))
+            .slice(start, start + Number(query.get('limit')));
+        },
+        write: () => Promise.reject(new Error('following writes nothing')),
+      },
+      upid,
+    );
+  const copying = (count: number) =>
+    Array.from({ length: count }, (_, index) => `transferred (${(index + 1) / 20}%)`);
+
+  it('is that of the last line, however long its log is', async () => {
+    assert.equal(await progressOf(copying(1_500)), 0.75);
+    assert.equal(await progressOf(copying(1_600)), 0.8);
+  });
+
+  it('is not lost where a new page of the log begins with other lines', async () => {
+    assert.equal(await progressOf([...copying(1_000), 'drive-scsi0: mirror-job finished']), 0.5);
+  });
+});

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { failedHaTask } from '../../../../src/aggregator/changes/tasks/haTasks.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
+import { FakeCluster } from './fakeCluster.ts';
+
+const upid = 'UPID:pve1:0001:0002:69200000:hamigrate:105:root@pam:';
+
+describe('the task that HA began for an order', () => {
+  const guest = { node: 'pve1', vmid: 105 };
+  let cluster: FakeCluster;
+  let clock: FakeClock;
+
+  beforeEach(() => {
+    cluster = new FakeCluster();
+    clock = new FakeClock();
+    cluster.tellsTime('pve1', clock, 3_600);
+    const status = `/nodes/pve1/tasks/${encodeURIComponent(upid)}/status`;
+    cluster.set(status, { status: 'stopped', exitstatus: 'no route to host' });
+  });
+
+  /** A migration that failed, begun so many seconds ago by the clock of its node. */
+  const failedAgo = (seconds: number): void => {
+    const starttime = Math.floor(clock.now() / 1000) + 3_600 - seconds;
+    cluster.set('/nodes/pve1/tasks', [{ upid, type: 'qmigrate', starttime, endtime: starttime + 2 }]);
+  };
+
+  it('is not one that failed shortly before', async () => {
+    failedAgo(25);
+    assert.equal(await failedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 5 }), null);
+  });
+
+  it('is found although the node answers slowly', async () => {
+    const sentMs = clock.now();
+    failedAgo(0);
+    const api = {
+      ...cluster.api,
+      get: async (path: string) => {
+        await clock.advance(3_000);
+        return cluster.api.get(path);
+      },
+    };
+    const sent = {
+      get sinceS() {
+        return (clock.now() - sentMs) / 1000;
+      },
+    };
+    assert.equal((await failedHaTask(api, guest, ['qmigrate'], sent))?.upid, upid);
+  });
+
+  it('is one that failed since, also when HA took the order up late', async () => {
+    failedAgo(5);
+    assert.match(
+      (await failedHaTask(cluster.api, guest, ['qmigrate'], { sinceS: 35 }))?.message ?? '',
+      /no route to host/,
+    );
+  });
+});

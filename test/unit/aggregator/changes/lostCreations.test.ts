@@ -1,0 +1,185 @@
+import assert from 'node:assert/strict';
+import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
+import { nullLogger } from '../../../../src/base/logger.ts';
+import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
+import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';
+import { MemoryJournal, MemoryStore } from './memoryStore.ts';
+
+const clone: IntentDiff = {
+  op: 'create',
+  kind: 'qemu',
+  payload: { vmid: 140, node: 'pve1', name: 'web-4', template_vmid: 9000, cores: 4 },
+};
+const create: IntentDiff = {
+  op: 'create',
+  kind: 'qemu',
+  payload: { vmid: 140, node: 'pve1', name: 'web-4', cores: 2 },
+};
+const taskOf = (pid: string, type: string, id: number): string =>
+  `UPID:pve1:${pid}:0002:69200000:${type}:${id}:root@pam:`;
+const ours = taskOf('0001', 'qmclone', 9000);
+const theirs = taskOf('0002', 'qmclone', 9000);
+
+describe('a creation whose answer is lost', () => {
+  let cluster: FakeCluster;
+  let store: MemoryStore;
+  let clock: FakeClock;
+
+  beforeEach(() => {
+    cluster = new FakeCluster();
+    store = new MemoryStore();
+    clock = new FakeClock();
+    cluster.tellsTime('pve1', clock);
+    cluster.set('/nodes/pve1/tasks', []);
+    cluster.tasksStartWithNextCall = true;
+    cluster.onWrite = async (write) => {
+      if (write.method === 'POST') throw lost();
+      return cluster.take(write);
+    };
+  });
+
+  /** Tasks in the list, with what they write and how they stand. */
+  const tasksAre = (...tasks: (readonly [upid: string, log: string, isRunning: boolean])[]): void => {
+    const row = ([upid, , isRunning]: (typeof tasks)[number]) => ({
+      upid,
+      type: upid.split(':')[5],
+      starttime: clock.now() / 1000,
+      ...(isRunning ? {} : { endtime: clock.now() / 1000 + 1, status: 'OK' }),
+    });
+    cluster.set('/nodes/pve1/tasks', tasks.map(row));
+    for (const [upid, log, isRunning] of tasks) {
+      const path = `/nodes/pve1/tasks/${encodeURIComponent(upid)}`;
+      cluster.set(`${path}/log`, [{ n: 1, t: log }]);
+      cluster.set(
+        `${path}/status`,
+        isRunning ? { status: 'running' } : { status: 'stopped', exitstatus: 'OK' },
+      );
+    }
+  };
+  const apply = async (diff: IntentDiff, waitMs = 30_000) => {
+    const service = new IntentService({
+      mayAct: () => Promise.resolve(true),
+      clusters: [cluster],
+      store,
+      journal: new MemoryJournal(),
+      settings: () => Promise.resolve(settingsWith()),
+      clock,
+      logger: nullLogger,
+      owner: 'one',
+    });
+    await service.apply.start(cluster, actorNamed('mira'), {
+      runUuid: 'run-1',
+      planHash: null,
+      diffs: [diff],
+    });
+    await clock.advance(waitMs);
+    const item = (await store.runs.find('run-1'))?.items[0];
+    assert.ok(item);
+    return item;
+  };
+  const sent = (): string[] => cluster.writes.map(({ method, path }) => `${method} ${path}`);
+  const cloneCall = 'POST /nodes/pve1/qemu/9000/clone';
+  const settingsCall = 'PUT /nodes/pve1/qemu/140/config';
+
+  it('is found among clones of that template by the number in its log', async () => {
+    tasksAre(
+      [theirs, 'create full clone of drive scsi0: vm-150-disk-0', true],
+      [ours, 'Logical volume "vm-140-disk-0" created.', false],
+    );
+    cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4' });
+    const item = await apply(clone);
+    assert.deepEqual([item.status, item.upid], ['succeeded', ours], String(item.message));
+    assert.deepEqual(sent(), [cloneCall, settingsCall]);
+  });
+
+  it("is never another's clone of that moment", async () => {
+    tasksAre([theirs, 'create full clone of drive scsi0: vm-150-disk-0', false]);
+    const item = await apply(clone);
+    assert.deepEqual([item.status, item.upid], ['outcome_unknown', null]);
+    assert.match(item.message ?? '', /no task can be identified as its own.*Look at the guest/);
+    assert.deepEqual(
+      sent(),
+      [cloneCall],
+      'nothing is sent again, and nothing to a guest that may be foreign',
+    );
+  });
+
+  for (const log of ['vm-1400-disk-0 created', 'vm-2140-disk-0', 'with ID 1401', 'with PID 140', 'to 1400'])
+    it(`is not found in "${log}"`, async () => {
+      tasksAre([theirs, log, false]);
+      const item = await apply(clone);
+      assert.deepEqual([item.status, item.upid], ['outcome_unknown', null]);
+    });
+
+  it('is the lone clone that runs while our number is being made, where the log names no volume', async () => {
+    tasksAre([ours, 'transferred 1 GiB of 8 GiB (12.5%)', true]);
+    cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
+    const item = await apply(clone, 3_000);
+    assert.deepEqual([item.status, item.upid], ['running', ours]);
+    tasksAre([ours, 'TASK OK', false]);
+    cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4' });
+    await clock.advance(5_000);
+    assert.equal((await store.runs.find('run-1'))?.items[0]?.status, 'succeeded');
+    assert.deepEqual(sent(), [cloneCall, settingsCall]);
+  });
+
+  it('is not told between two clones that run, where no log names a volume', async () => {
+    tasksAre([theirs, 'transferred', true], [ours, 'transferred', true]);
+    cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
+    assert.deepEqual([(await apply(clone)).status, sent()], ['outcome_unknown', [cloneCall]]);
+  });
+
+  for (const [what, config] of [
+    ['has another name', { name: 'payroll' }],
+    ['is still locked', { name: 'web-4', lock: 'clone' }],
+    ['has no name', {}],
+  ] as const)
+    it(`is not called ours when the guest ${what} at the end, and nothing is written to it`, async () => {
+      tasksAre([ours, 'transferred', true]);
+      cluster.setConfig('pve1', 'qemu', 140, { lock: 'clone' });
+      await apply(clone, 3_000);
+      tasksAre([ours, 'TASK OK', false]);
+      cluster.setConfig('pve1', 'qemu', 140, config);
+      await clock.advance(5_000);
+      const item = (await store.runs.find('run-1'))?.items[0];
+      assert.equal(item?.status, 'outcome_unknown');
+      assert.deepEqual(sent(), [cloneCall]);
+    });
+
+  it('is not called ours when whose it is cannot be read', async () => {
+    tasksAre([ours, 'vm-140-disk-0', false]);
+    cluster.set('/nodes/pve1/qemu/140/config', lost());
+    assert.deepEqual([(await apply(clone)).status, sent()], ['outcome_unknown', [cloneCall]]);
+  });
+
+  describe('of a new guest', () => {
+    const made = taskOf('0003', 'qmcreate', 140);
+
+    it('is ours under its number and name', async () => {
+      tasksAre([made, 'TASK OK', false]);
+      cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
+      assert.equal((await apply(create)).status, 'succeeded');
+    });
+
+    it('is not ours when another took the number a moment before', async () => {
+      tasksAre([made, 'TASK OK', false]);
+      cluster.setConfig('pve1', 'qemu', 140, { name: 'payroll', cores: 2 });
+      const item = await apply(create);
+      assert.equal(item.status, 'outcome_unknown');
+      assert.match(item.message ?? '', /called payroll/);
+    });
+
+    it('is not told between two tasks for its number', async () => {
+      tasksAre([made, 'TASK OK', false], [taskOf('0004', 'qmcreate', 140), 'TASK OK', false]);
+      cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
+      assert.equal((await apply(create)).status, 'outcome_unknown');
+    });
+
+    it('is not found in a clone of a template that has its number', async () => {
+      tasksAre([taskOf('0005', 'qmclone', 140), 'TASK OK', false]);
+      cluster.setConfig('pve1', 'qemu', 140, { name: 'web-4', cores: 2 });
+      assert.equal((await apply(create)).status, 'outcome_unknown');
+    });
+  });
+});

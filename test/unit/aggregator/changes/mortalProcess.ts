@@ -1,0 +1,125 @@
+import type { AuditJournal } from '../../../../src/aggregator/audit/auditJournal.ts';
+import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
+import type { DeletionStore } from '../../../../src/aggregator/store/deletionRepository.ts';
+import type { IntentStore } from '../../../../src/aggregator/store/intentStore.ts';
+import type { RunStore, RunWithItems } from '../../../../src/aggregator/store/runRepository.ts';
+import { nullLogger } from '../../../../src/base/logger.ts';
+import { type FakeClock, settle } from '../../../support/fakeClock.ts';
+import { actorNamed, type FakeCluster, settingsWith } from './fakeCluster.ts';
+import type { MemoryJournal, MemoryStore } from './memoryStore.ts';
+
+/**
+ * A process that dies at its nth contact with the world, before it or right after it: from then on nothing that it
+ * awaits ever comes, as for a process that was killed.
+ */
+export class Mortal {
+  #left: number;
+  readonly #diesAfter: boolean;
+  isDead = false;
+
+  constructor(contacts: number, diesAfter: boolean) {
+    this.#left = contacts;
+    this.#diesAfter = diesAfter;
+  }
+
+  readonly touch = async <T>(contact: () => Promise<T>): Promise<T> => {
+    if (this.isDead) return forever();
+    this.#left -= 1;
+    if (this.#left >= 0) return contact();
+    this.isDead = true;
+    if (this.#diesAfter) await contact().catch(() => undefined);
+    return forever();
+  };
+
+  /** The same object with every method going through {@link touch}. */
+  wrap<T extends object>(inner: T): T {
+    return new Proxy(inner, {
+      get: (from, name) => {
+        const value: unknown = Reflect.get(from, name);
+        if (typeof value !== 'function') return value;
+        return (...args: unknown[]) => this.touch(() => Promise.resolve(Reflect.apply(value, from, args)));
+      },
+    });
+  }
+}
+
+function forever<T>(): Promise<T> {
+  return new Promise<T>(() => undefined);
+}
+
+/** What outlives a process. */
+export interface World {
+  readonly cluster: FakeCluster;
+  readonly store: MemoryStore;
+  readonly journal: MemoryJournal;
+  readonly clock: FakeClock;
+}
+
+/** A process over a world; with a {@link Mortal} it dies when that one does. */
+export function startProcess(
+  owner: string,
+  world: World,
+  mortal: Mortal | null = null,
+  taskPauseMs = 1_000,
+): IntentService {
+  const wrap = <T extends object>(inner: T): T => (mortal === null ? inner : mortal.wrap(inner));
+  const store: IntentStore = {
+    plans: wrap(world.store.plans),
+    runs: wrap<RunStore>(world.store.runs),
+    deletions: wrap<DeletionStore>(world.store.deletions),
+  };
+  const journal = wrap<AuditJournal>(world.journal);
+  return new IntentService({
+    mayAct: () => Promise.resolve(true),
+    actorOfKey: (_keyId, name) => Promise.resolve(actorNamed(name)),
+    clusters: [
+      {
+        key: world.cluster.key,
+        endpointIds: world.cluster.endpointIds,
+        users: world.cluster.users,
+        api: wrap(world.cluster.api),
+        destroyer: wrap(world.cluster.destroyer),
+      },
+    ],
+    store,
+    journal,
+    settings: () => Promise.resolve(settingsWith()),
+    clock: world.clock,
+    logger: nullLogger,
+    taskPauseMs,
+    owner,
+  });
+}
+
+interface KilledOptions {
+  readonly contacts: number;
+  readonly diesAfter: boolean;
+  /** Of the keeper of the second process, 15 s apart. */
+  readonly rounds: number;
+  readonly taskPauseMs?: number;
+}
+
+/**
+ * Begins something in a process with so many contacts to live, then lets another one take over.
+ */
+export async function killedStory(
+  world: World,
+  { contacts, diesAfter, rounds, taskPauseMs }: KilledOptions,
+  begin: (service: IntentService) => Promise<unknown>,
+): Promise<{ readonly died: boolean; readonly world: World; readonly run: RunWithItems | null }> {
+  const { clock, store } = world;
+  const mortal = new Mortal(contacts, diesAfter);
+  void begin(startProcess('first', world, mortal, taskPauseMs)).catch(() => undefined);
+  await settle();
+  await clock.advance(30_000);
+  const second = startProcess('second', world, null, taskPauseMs);
+  for (let round = 0; round < rounds; round += 1) {
+    await clock.advance(15_000);
+    void second.keeper.round();
+  }
+  // What was announced and never begun is forgotten after a while.
+  await clock.advance(10 * 60_000);
+  void second.keeper.round();
+  await clock.advance(10_000);
+  return { died: mortal.isDead, world, run: await store.runs.find('run-1') };
+}

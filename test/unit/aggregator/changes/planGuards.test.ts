@@ -1,0 +1,218 @@
+import assert from 'node:assert/strict';
+import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
+import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
+
+describe('what a plan checks before it permits', () => {
+  let cluster: FakeCluster;
+  beforeEach(() => {
+    cluster = new FakeCluster();
+  });
+  const judge = async (op: IntentDiff['op'], kind: IntentDiff['kind'], payload: Record<string, unknown>) => {
+    const [change] = (
+      await makePlan([{ op, kind, payload }], {
+        cluster,
+        actor: actorNamed('mira'),
+        settings: settingsWith(),
+        openRequest: () => Promise.resolve(null),
+      })
+    ).changes;
+    assert.ok(change);
+    return { ...change.verdict, calls: change.prepared.calls };
+  };
+  const create = (payload: Record<string, unknown>, kind: IntentDiff['kind'] = 'qemu') =>
+    judge('create', kind, { vmid: 140, node: 'pve1', name: 'web-4', ...payload });
+  const rows = () => cluster.answers.get('/cluster/resources') as Record<string, unknown>[];
+  const changeRow = (id: string, fields: object): void =>
+    cluster.set(
+      '/cluster/resources',
+      rows().map((row) => (row.id === id ? { ...row, ...fields } : row)),
+    );
+  const memberIs = (name: string, fields: object): void =>
+    cluster.set(
+      '/cluster/status',
+      (cluster.answers.get('/cluster/status') as Record<string, unknown>[]).map((row) =>
+        row.name === name && row.type === 'node' ? { type: 'node', name, ...fields } : row,
+      ),
+    );
+
+  describe('of storages', () => {
+    for (const status of ['unknown', 'inactive', undefined])
+      it(`blocks a new disk on one that is ${status ?? 'not told to be'} available`, async () => {
+        changeRow('storage/pve1/local-lvm', { status });
+        const verdict = await create({ storage: 'local-lvm', disk_gb: 8 });
+        assert.deepEqual([verdict.verdict, verdict.reason], ['blocked', 'storage_unavailable']);
+      });
+
+    it('blocks a container, a full clone and a disk of an update there, too', async () => {
+      changeRow('storage/pve1/local-lvm', { status: 'unknown' });
+      const container = await create(
+        { storage: 'local-lvm', disk_gb: 8, ostemplate: 'local:vztmpl/debian.tar.zst' },
+        'lxc',
+      );
+      assert.equal(container.reason, 'storage_unavailable');
+      assert.equal((await create({ template_vmid: 9000 })).reason, 'storage_unavailable');
+      const grown = await judge('update', 'qemu', {
+        vmid: 105,
+        node: 'pve1',
+        disks: [{ key: 'scsi1', value: 'local-lvm:8' }],
+      });
+      assert.equal(grown.reason, 'storage_unavailable');
+    });
+
+    it('asks the node that the guest is made on, not another that has it', async () => {
+      changeRow('storage/pve2/ceph', { status: 'unknown' });
+      assert.equal((await create({ storage: 'ceph', disk_gb: 8 })).verdict, 'permitted');
+      assert.equal(
+        (await create({ node: 'pve2', storage: 'ceph', disk_gb: 8 })).findings[0]?.code,
+        'storage_unavailable',
+      );
+    });
+  });
+
+  describe('of templates', () => {
+    it('blocks a virtual machine cloned from a container, and a container from a virtual machine', async () => {
+      cluster.change(201, { template: 1, node: 'pve1' });
+      cluster.setConfig('pve1', 'lxc', 201, { hostname: 'dns', digest: 'd201' });
+      cluster.setConfig('pve1', 'qemu', 201, { name: 'dns', digest: 'd201' });
+      cluster.setConfig('pve1', 'lxc', 9000, { hostname: 'debian', digest: 'd9000' });
+      const machine = await create({ template_vmid: 201 });
+      assert.deepEqual([machine.verdict, machine.reason], ['blocked', 'template_kind']);
+      assert.deepEqual(machine.calls, []);
+      const container = await create({ template_vmid: 9000 }, 'lxc');
+      assert.deepEqual([container.verdict, container.reason], ['blocked', 'template_kind']);
+      assert.deepEqual(container.calls, []);
+    });
+  });
+
+  describe('of a running container', () => {
+    const update = (payload: Record<string, unknown>) =>
+      judge('update', 'lxc', { vmid: 201, node: 'pve2', ...payload });
+
+    for (const [key, payload] of [
+      ['mp0', { disks: [{ key: 'mp0', value: 'local-lvm:subvol-201-disk-1,ro=1' }] }],
+      ['rootfs', { disks: [{ key: 'rootfs', value: 'local-lvm:subvol-201-disk-0,ro=1' }] }],
+    ] as const)
+      it(`blocks ${key}, which it takes only when it is off`, async () => {
+        cluster.setConfig('pve2', 'lxc', 201, {
+          hostname: 'dns',
+          cores: 1,
+          memory: 512,
+          rootfs: 'local-lvm:subvol-201-disk-0,size=8G',
+          mp0: 'local-lvm:subvol-201-disk-1,mp=/srv,size=8G',
+          digest: 'd201',
+        });
+        const running = await update(payload);
+        assert.deepEqual([running.verdict, running.reason], ['blocked', 'update_requires_vm_stop']);
+        assert.match(running.message ?? '', new RegExp(`^${key} can be changed only`));
+        cluster.change(201, { status: 'stopped' });
+        assert.notEqual((await update(payload)).verdict, 'blocked');
+      });
+
+    it('does not block what it takes while it runs', async () => {
+      const verdict = await update({
+        cores: 2,
+        memory_mib: 1024,
+        swap: 256,
+        tags: ['infra'],
+        nics: [{ key: 'net0', bridge: 'vmbr1' }],
+        disks: [{ key: 'mp0', value: 'local-lvm:8,mp=/srv' }],
+      });
+      assert.deepEqual(
+        [verdict.verdict, verdict.changes.map(({ key }) => key)],
+        ['permitted', ['cores', 'memory', 'swap', 'tags', 'net0', 'mp0']],
+      );
+    });
+  });
+
+  describe('of a new disk for a running virtual machine', () => {
+    const added = (key: string) =>
+      judge('update', 'qemu', { vmid: 106, node: 'pve1', disks: [{ key, value: 'ceph:8' }] });
+
+    it('permits what Proxmox attaches while it runs', async () => {
+      for (const key of ['scsi1', 'virtio0']) assert.equal((await added(key)).verdict, 'permitted');
+      for (const key of ['sata0', 'ide0']) assert.equal((await added(key)).reason, 'update_requires_vm_stop');
+    });
+
+    it('blocks it where the guest takes no disks while it runs', async () => {
+      for (const [hotplug, verdict] of [
+        ['0', 'blocked'],
+        ['network,usb', 'blocked'],
+        ['disk,network', 'permitted'],
+        ['1', 'permitted'],
+      ] as const) {
+        cluster.setConfig('pve1', 'qemu', 106, { name: 'web-01', hotplug, digest: 'd106' });
+        assert.equal((await added('scsi1')).verdict, verdict, hotplug);
+      }
+      // What the guest takes from its next start on says nothing of now.
+      cluster.set('/nodes/pve1/qemu/106/pending', [{ key: 'hotplug', value: '0', pending: 'disk' }]);
+      assert.equal((await added('scsi1')).verdict, 'blocked');
+    });
+  });
+
+  describe('of a name', () => {
+    it('changes the hostname of a container, whichever of both words the wish has', async () => {
+      for (const wish of [{ hostname: 'dns2' }, { name: 'dns2' }]) {
+        const verdict = await judge('update', 'lxc', { vmid: 201, node: 'pve2', ...wish });
+        assert.deepEqual(verdict.changes, [{ key: 'hostname', before: 'dns', after: 'dns2' }]);
+        assert.deepEqual(verdict.calls[0]?.params, { hostname: 'dns2', digest: 'd201' });
+      }
+    });
+
+    it('changes the name of a virtual machine, and nothing when it has it', async () => {
+      const verdict = await judge('update', 'qemu', { vmid: 105, node: 'pve1', name: 'db-02' });
+      assert.deepEqual(verdict.changes, [{ key: 'name', before: 'db-01', after: 'db-02' }]);
+      assert.equal(
+        (await judge('update', 'lxc', { vmid: 201, node: 'pve2', hostname: 'dns' })).no_change,
+        true,
+      );
+    });
+  });
+
+  describe('of a node whose state was not reported', () => {
+    beforeEach(() => {
+      memberIs('pve1', {});
+      changeRow('node/pve1', { status: undefined });
+      cluster.set(
+        '/cluster/resources',
+        rows().filter(({ id }) => id !== 'node/pve1'),
+      );
+    });
+
+    it('blocks a creation, an update and a deletion', async () => {
+      for (const verdict of [
+        await create({}),
+        await judge('update', 'qemu', { vmid: 105, node: 'pve1', tags: ['x'] }),
+        await judge('delete', 'qemu', { vmid: 105, node: 'pve1' }),
+      ]) {
+        assert.equal(verdict.verdict, 'blocked', verdict.op);
+        assert.ok(
+          verdict.findings.some(({ code }) => code === 'node_state_unknown'),
+          verdict.op,
+        );
+      }
+    });
+  });
+
+  describe('of cloud-init snippets', () => {
+    const customOf = async (userData: string) =>
+      (await create({ cloud_init: { user_data: userData }, storage: 'local-lvm', disk_gb: 8 })).calls[0]
+        ?.params.cicustom;
+
+    it('names the part of a bare snippet, because Proxmox takes no other', async () => {
+      assert.equal(await customOf('local:snippets/web.yaml'), 'user=local:snippets/web.yaml');
+    });
+
+    for (const part of ['user', 'network', 'vendor', 'meta'])
+      it(`leaves ${part}= as it is`, async () => {
+        assert.equal(await customOf(`${part}=local:snippets/web.yaml`), `${part}=local:snippets/web.yaml`);
+      });
+
+    it('takes no other word for a part', async () => {
+      assert.equal(
+        (await create({ cloud_init: { user_data: 'other=local:snippets/x' } })).verdict,
+        'blocked',
+      );
+    });
+  });
+});

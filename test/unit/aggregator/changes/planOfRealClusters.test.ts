@@ -1,0 +1,604 @@
+import assert from 'node:assert/strict';
+import { asNetBoxMeans } from '../../../../src/aggregator/changes/netBoxWish.ts';
+import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
+
+/* What Proxmox refuses only after it has made a part, or takes and then cannot start. */
+describe('a plan', () => {
+  let cluster: FakeCluster;
+
+  beforeEach(() => {
+    cluster = new FakeCluster();
+    cluster.setConfig('pve1', 'qemu', 9000, {
+      name: 'debian',
+      template: 1,
+      memory: 'current=2048',
+      scsi0: 'ceph:base-9000-disk-0,size=8G',
+      digest: 'd9000',
+    });
+  });
+
+  const plan = async (...diffs: IntentDiff[]) => {
+    const { changes } = await makePlan(diffs, {
+      cluster,
+      actor: actorNamed('mira'),
+      settings: settingsWith(),
+      openRequest: () => Promise.resolve(null),
+    });
+    return changes.map(({ verdict, prepared }) => ({ ...verdict, calls: prepared.calls }));
+  };
+  const clone = (payload: Record<string, unknown>): IntentDiff => ({
+    op: 'create',
+    kind: 'qemu',
+    payload: { vmid: 140, node: 'pve1', name: 'web-4', template_vmid: 9000, ...payload },
+  });
+  const update = (payload: Record<string, unknown>): IntentDiff => ({
+    op: 'update',
+    kind: 'qemu',
+    payload: { vmid: 105, node: 'pve1', ...payload },
+  });
+  const codesOf = async (diff: IntentDiff): Promise<string[]> =>
+    (await plan(diff)).flatMap(({ findings }) =>
+      findings.flatMap(({ code }) => (code === 'memory_tight' ? [] : [code])),
+    );
+
+  it('knows a number that is taken by a guest the token may not see', async () => {
+    cluster.hidden.add(140);
+    assert.deepEqual(await codesOf(clone({})), ['vmid_taken']);
+  });
+
+  it('is blocked alone where Proxmox does not say whether its number is free', async () => {
+    const failure = new HttpFailure('httpError', 'pve1:8006', 'Internal Server Error', { httpStatus: 500 });
+    cluster.set('/cluster/nextid?vmid=140', failure);
+    const [unread, other] = await plan(clone({}), clone({ vmid: 141, name: 'web-5' }));
+    assert.deepEqual([unread?.reason, other?.verdict], ['not_readable', 'permitted']);
+    assert.match(unread?.message ?? '', /Plan again when Proxmox answers/);
+  });
+
+  it('takes for a template what its configuration calls one, although its node reports no figures', async () => {
+    cluster.change(9000, { template: undefined, name: undefined, status: 'unknown' });
+    assert.deepEqual(await codesOf(clone({})), []);
+  });
+
+  describe('of a clone to another node', () => {
+    for (const [what, config] of [
+      ['a local cloud-init drive', { ide2: 'local-lvm:vm-9000-cloudinit,media=cdrom' }],
+      ['an image on local storage in its drive', { ide2: 'local:iso/debian-13.iso,media=cdrom,size=700M' }],
+    ] as const)
+      it(`is blocked by ${what}`, async () => {
+        cluster.setConfig('pve1', 'qemu', 9000, {
+          template: 1,
+          memory: 2048,
+          scsi0: 'ceph:base-9000-disk-0,size=8G',
+          ...config,
+        });
+        assert.deepEqual(await codesOf(clone({ node: 'pve2' })), ['template_not_reachable']);
+        assert.deepEqual(await codesOf(clone({})), []);
+      });
+
+    it('is blocked when its disks are to lie on local storage there', async () => {
+      assert.deepEqual(await codesOf(clone({ node: 'pve2', storage: 'local-lvm' })), [
+        'clone_target_not_shared',
+      ]);
+    });
+  });
+
+  describe('of network settings', () => {
+    const ip = (network: object) => plan(clone({ cloud_init: { network } }));
+    for (const [network, sent] of [
+      [{ ip: '10.0.0.5', cidr: '/24' }, 'ip=10.0.0.5/24'],
+      [{ ip: '2001:db8::5', cidr: 64, gw: '2001:db8::1' }, 'ip6=2001:db8::5/64,gw6=2001:db8::1'],
+      [{ ip: 'dhcp' }, 'ip=dhcp'],
+    ] as const)
+      it(`sends ${sent}`, async () => {
+        const [change] = await ip(network);
+        assert.deepEqual(
+          change?.findings.filter(({ verdict }) => verdict === 'blocked'),
+          [],
+        );
+        assert.equal(change?.calls[1]?.params.ipconfig0, sent);
+      });
+
+    for (const network of [
+      { ip: '10.0.0.5', gw: '10.0.0.1' },
+      { ip: '10.0.0.5', cidr: 33 },
+      { ip: '10.0.0.500/24' },
+      { ip: '10.0.0.5/24', gw: '10.0.0.1/24' },
+      { ipconfig0: 'ip=10.0.0.5' },
+      { ipconfig0: '10.0.0.5/24' },
+      { ipconfig0: 'ip=dhcp,dns=10.0.0.1' },
+      { ipconfig0: 'ip=10.0.0.5/24,ip=10.0.0.6/24' },
+      { ip: 'dhcp', gw: '10.0.0.1' },
+      { ip: '2001:db8::5/64', gw: '10.0.0.1' },
+    ])
+      it(`blocks ${JSON.stringify(network)}`, async () => {
+        const [change] = await ip(network);
+        assert.deepEqual([change?.verdict, change?.reason], ['blocked', 'network_invalid']);
+      });
+
+    it('gives a new card the model that Proxmox asks for', async () => {
+      const [change] = await plan(clone({ nics: [{ bridge: 'vmbr0' }] }));
+      assert.equal(change?.calls[1]?.params.net0, 'virtio,bridge=vmbr0');
+      const [added] = await plan(update({ nics: [{ key: 'net1', bridge: 'vmbr0' }] }));
+      assert.equal(added?.calls[0]?.params.net1, 'virtio,bridge=vmbr0');
+    });
+
+    it('blocks a card with a larger MTU than its bridge has, which Proxmox refuses or cannot start', async () => {
+      const bridge = { type: 'bridge', bridge_ports: 'bond0.5' };
+      cluster.set(
+        '/nodes/pve1/network?type=any_bridge',
+        ['vmbr0', 'vmbr1', 'vmbr2', 'vnet7'].map((iface) => ({ iface })),
+      );
+      cluster.set('/nodes/pve1/network', [
+        { iface: 'vmbr0', type: 'bridge', bridge_ports: 'eno1' },
+        { iface: 'vmbr1', ...bridge },
+        { iface: 'vmbr2', ...bridge, mtu: '1400' },
+        { iface: 'eno1', type: 'eth' },
+        { iface: 'eno2', type: 'eth', mtu: '9000' },
+        { iface: 'bond0', type: 'bond', slaves: 'eno2' },
+        { iface: 'bond0.5', type: 'vlan', 'vlan-raw-device': 'bond0' },
+      ]);
+      cluster.change(201, { node: 'pve1' });
+      cluster.setConfig('pve1', 'lxc', 201, {
+        hostname: 'dns',
+        digest: 'd',
+        net0: 'name=eth0,bridge=vmbr1,hwaddr=BC:24:11:00:00:07,mtu=9000',
+      });
+      const card = (kind: 'qemu' | 'lxc', nic: object): IntentDiff => ({
+        op: 'update',
+        kind,
+        payload: { vmid: kind === 'lxc' ? 201 : 105, nics: [{ key: 'net1', ...nic }] },
+      });
+      for (const kind of ['lxc', 'qemu'] as const) {
+        const [change] = await plan(card(kind, { bridge: 'vmbr0', mtu: 9000 }));
+        assert.match(change?.message ?? '', /net1: an MTU of 9000 is more than the 1500 of vmbr0 on pve1/);
+        assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr0', mtu: 1500 })), []);
+        assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr1', mtu: 9000 })), []);
+        assert.deepEqual(await codesOf(card(kind, { bridge: 'vmbr2', mtu: 1500 })), ['mtu_too_large']);
+        assert.deepEqual(await codesOf(card(kind, { bridge: 'vnet7', mtu: 1400 })), ['mtu_unknown']);
+      }
+      assert.deepEqual(await codesOf(card('qemu', { bridge: 'vmbr0', mtu: 1 })), []);
+      assert.deepEqual(await codesOf(card('qemu', { bridge: 'vmbr0', model: 'e1000', mtu: 9000 })), []);
+      const moved = card('lxc', { key: 'net0', bridge: 'vmbr0' });
+      assert.deepEqual(await codesOf(moved), ['mtu_too_large'], 'it keeps what the card has');
+    });
+
+    it('blocks a VLAN tag out of range and a bridge that the node does not have', async () => {
+      assert.deepEqual(await codesOf(clone({ nics: [{ bridge: 'vmbr0', tag: 5000 }] })), [
+        'device_option_invalid',
+      ]);
+      for (const diff of [clone({ nics: [{ bridge: 'vmbr7' }] }), update({ nics: [{ bridge: 'vmbr7' }] })])
+        assert.deepEqual(await codesOf(diff), ['bridge_unknown']);
+    });
+
+    it('says that bridges could not be checked', async () => {
+      cluster.set('/nodes/pve1/network?type=any_bridge', []);
+      assert.deepEqual(await codesOf(clone({ nics: [{ bridge: 'vmbr7' }] })), ['bridges_unknown']);
+    });
+  });
+
+  describe('of room on a storage', () => {
+    const disk = (vmid: number, size: number): IntentDiff => ({
+      op: 'create',
+      kind: 'qemu',
+      payload: { vmid, node: 'pve1', name: `n${vmid}`, storage: 'local-lvm', disk_gb: size },
+    });
+    const storage = (fields: object): void => {
+      const rows = cluster.answers.get('/cluster/resources') as { storage?: string }[];
+      cluster.set(
+        '/cluster/resources',
+        rows.map((row) => (row.storage === 'local-lvm' ? { ...row, ...fields } : row)),
+      );
+    };
+
+    it('warns on thin storage, where Proxmox makes the disk', async () => {
+      storage({ plugintype: 'lvmthin' });
+      const plans = await plan(disk(141, 900), disk(142, 10));
+      assert.deepEqual(
+        plans.map(({ reason }) => reason),
+        ['storage_overcommitted', 'default_permit'],
+      );
+    });
+
+    it('asks whether ZFS reserves room, as it does not where Proxmox was installed on it', async () => {
+      storage({ plugintype: 'zfspool' });
+      assert.equal((await plan(disk(141, 900)))[0]?.reason, 'storage_full');
+      const container = { vmid: 142, node: 'pve1', name: 'n142', storage: 'local-lvm', disk_gb: 900 };
+      const ostemplate = 'local:vztmpl/debian.tar.zst';
+      const [made] = await plan({ op: 'create', kind: 'lxc', payload: { ...container, ostemplate } });
+      assert.equal(made?.reason, 'storage_overcommitted');
+      cluster.set('/storage', [{ storage: 'local-lvm', type: 'zfspool', sparse: 1 }]);
+      assert.equal((await plan(disk(141, 900)))[0]?.reason, 'storage_overcommitted');
+    });
+
+    it('blocks on thin storage that is full', async () => {
+      storage({ plugintype: 'lvmthin', maxdisk: 10 * 1024 ** 3, disk: 10 * 1024 ** 3 });
+      assert.equal((await plan(disk(141, 8)))[0]?.reason, 'storage_full');
+    });
+
+    it('counts no disk that is not made', async () => {
+      const plans = await plan(disk(141, 900), disk(142, 10), disk(143, 95));
+      assert.deepEqual(
+        plans.map(({ reason }) => reason),
+        ['storage_full', 'default_permit', 'storage_full'],
+      );
+    });
+
+    it('takes a size of 0 for one that was not reported', async () => {
+      storage({ maxdisk: 0 });
+      assert.equal((await plan(disk(141, 8)))[0]?.reason, 'storage_room_unknown');
+    });
+  });
+
+  it('makes the disk of a clone as large as it says, however small that of its template is', async () => {
+    const [change] = await plan(clone({ disk_gb: 8192 }));
+    assert.deepEqual(change?.calls[1]?.params, { disk: 'scsi0', size: '8192G' });
+  });
+
+  describe('of disk_gb for a guest that exists', () => {
+    const booting = (config: object) =>
+      cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', digest: 'd', ...config });
+
+    it('means the disk that the guest boots from', async () => {
+      booting({
+        boot: 'order=ide2;virtio0',
+        ide2: 'none,media=cdrom',
+        virtio0: 'ceph:vm-105-disk-0,size=32G',
+        scsi0: 'ceph:vm-105-disk-1,size=8G',
+      });
+      assert.equal((await plan(update({ disk_gb: 32 })))[0]?.no_change, true);
+      const [larger] = await plan(update({ disk_gb: 64 }));
+      assert.deepEqual(larger?.calls[0]?.params, { disk: 'virtio0', size: '64G' });
+    });
+
+    it('takes the sum of all disks in megabytes, as NetBox keeps it', async () => {
+      booting({ sata0: 'ceph:vm-105-disk-0,size=32G' });
+      for (const sum of [32_000, 32_768])
+        assert.equal((await plan(update({ disk_gb: sum })))[0]?.no_change, true);
+    });
+
+    it('is refused where it is unclear which disk is meant', async () => {
+      booting({ scsi0: 'ceph:a,size=1G', scsi1: 'ceph:b,size=2G' });
+      assert.deepEqual(await codesOf(update({ disk_gb: 4 })), ['disk_unclear']);
+    });
+  });
+
+  describe('of what Proxmox refuses about a guest as it is', () => {
+    it('blocks less memory than the minimum that the guest has', async () => {
+      cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', memory: 4096, balloon: 2048, digest: 'd' });
+      assert.ok((await codesOf(update({ memory_mib: 1024 }))).includes('memory_below_balloon'));
+      assert.ok(!(await codesOf(update({ memory_mib: 2048 }))).includes('memory_below_balloon'));
+    });
+
+    it('blocks what a clone could not be set to, because of what it takes over from its template', async () => {
+      cluster.setConfig('pve1', 'qemu', 9000, { template: 1, memory: 4096, balloon: 2048 });
+      assert.deepEqual(await codesOf(clone({ memory_mib: 1024 })), ['memory_below_balloon']);
+      assert.deepEqual(await codesOf(clone({ memory_mib: 2048 })), []);
+      assert.deepEqual(await codesOf(clone({})), []);
+      cluster.setConfig('pve1', 'qemu', 9000, { template: 1, memory: 4096, lock: 'backup' });
+      assert.deepEqual(await codesOf(clone({})), ['template_locked']);
+    });
+
+    describe('with a container', () => {
+      beforeEach(() => {
+        const rows = cluster.answers.get('/cluster/resources') as object[];
+        const row = { type: 'lxc', node: 'pve1', status: 'stopped' };
+        cluster.set('/cluster/resources', [
+          ...rows,
+          { ...row, id: 'lxc/202', vmid: 202, template: 0 },
+          { ...row, id: 'lxc/9001', vmid: 9001, template: 1 },
+        ]);
+        const config = { memory: 512, rootfs: 'local-lvm:subvol-1,size=8G', protection: 1, digest: 'd' };
+        for (const vmid of [202, 9001]) cluster.setConfig('pve1', 'lxc', vmid, config);
+      });
+      const disks = [{ key: 'mp0', value: 'ceph:1,mp=/srv' }];
+      const larger = [{ key: 'rootfs', size_gib: 16 }];
+      const small = (payload: object): IntentDiff => ({
+        ...clone({ template_vmid: 9001, ...payload }),
+        kind: 'lxc',
+      });
+
+      it('lets volumes of a protected one grow, and adds none to it nor to its clone', async () => {
+        const existing = (payload: object): IntentDiff => ({
+          op: 'update',
+          kind: 'lxc',
+          payload: { vmid: 202, ...payload },
+        });
+        for (const wish of [existing, small]) {
+          assert.deepEqual(await codesOf(wish({ disks })), ['guest_protected']);
+          assert.deepEqual(await codesOf(wish({ disks: larger })), []);
+        }
+      });
+
+      it('copies a local one to another node where the copy lies on shared storage', async () => {
+        assert.deepEqual(await codesOf(small({ node: 'pve2' })), ['template_not_reachable']);
+        assert.deepEqual(await codesOf(small({ node: 'pve2', storage: 'ceph' })), []);
+        const rows = cluster.answers.get('/cluster/resources') as { id?: string }[];
+        cluster.set(
+          '/cluster/resources',
+          rows.filter(({ id }) => id !== 'storage/pve1/ceph'),
+        );
+        assert.deepEqual(await codesOf(small({ node: 'pve2', storage: 'ceph' })), ['storage_unknown']);
+      });
+    });
+
+    it('blocks a snippet that the node does not have, without which the guest does not start', async () => {
+      const path = '/nodes/pve1/storage/local/content?content=snippets';
+      const named = update({ cloud_init: { user_data: 'user=local:snippets/web.yaml' } });
+      cluster.set(path, [{ volid: 'local:snippets/web.yaml' }]);
+      assert.ok(!(await codesOf(named)).includes('snippet_missing'));
+      cluster.set(path, [{ volid: 'local:snippets/other.yaml' }]);
+      assert.ok((await codesOf(named)).includes('snippet_missing'));
+    });
+
+    it('does not take snippets for missing that the token may not see', async () => {
+      cluster.set('/nodes/pve1/storage/local/content?content=snippets', []);
+      const [change] = await plan(update({ cloud_init: { user_data: 'user=local:snippets/web.yaml' } }));
+      assert.deepEqual([change?.verdict, change?.reason], ['warning', 'snippet_unknown']);
+      assert.match(change?.message ?? '', /Datastore\.Allocate/);
+    });
+
+    it('blocks user data that names no snippet, which is refused once the clone is made', async () => {
+      cluster.set('/nodes/pve1/storage/local/content?content=snippets', [{ volid: 'local:snippets/a.yaml' }]);
+      const user = 'user=local:snippets/a.yaml';
+      for (const user_data of [
+        'user=hello',
+        `${user},vendor=x`,
+        `${user},other=local:snippets/a.yaml`,
+        `${user},${user}`,
+      ])
+        assert.ok(
+          (await codesOf(clone({ cloud_init: { user_data } }))).includes('snippet_invalid'),
+          user_data,
+        );
+    });
+
+    it('warns of what Proxmox takes and the guest cannot use or start with', async () => {
+      const cloud_init = { user: 'ops' };
+      assert.deepEqual(await codesOf(clone({ cloud_init })), ['no_cloud_init_drive']);
+      assert.deepEqual(await codesOf(update({ cloud_init })), ['no_cloud_init_drive']);
+      const drive = [{ key: 'ide0', value: 'ceph:cloudinit' }];
+      for (const diff of [clone({ cloud_init, disks: drive }), update({ cloud_init, disks: drive })])
+        assert.deepEqual(await codesOf(diff), []);
+      const rows = cluster.answers.get('/cluster/resources') as { id?: string }[];
+      cluster.set(
+        '/cluster/resources',
+        rows.map((row) => (row.id === 'node/pve1' ? { ...row, maxcpu: 8 } : row)),
+      );
+      cluster.setConfig('pve1', 'qemu', 9000, {
+        template: 1,
+        sockets: 2,
+        cores: 2,
+        net0: 'virtio,bridge=vmbr7',
+      });
+      const nics = [{ bridge: 'vmbr0' }];
+      assert.deepEqual(await codesOf(clone({ cores: 4 })), ['template_bridge_unknown']);
+      assert.deepEqual(await codesOf(clone({ cores: 5, nics })), ['cores_exceed_node']);
+      assert.deepEqual(await codesOf(update({ cores: 9 })), ['cores_exceed_node']);
+    });
+
+    it('blocks tags that the datacenter keeps from the token', async () => {
+      const tagged = (...tags: string[]) => codesOf(update({ tags }));
+      cluster.set('/access/permissions', { '/': { 'Sys.Audit': 1 } });
+      // Guest 105 has the tags db and prod.
+      cluster.set('/cluster/options', { 'registered-tags': ['gold', 'db'], 'allowed-tags': ['prod'] });
+      assert.deepEqual(await tagged('db', 'prod', 'new'), []);
+      assert.deepEqual(await tagged('db', 'prod', 'gold'), ['tag_not_allowed']);
+      assert.deepEqual(await tagged('prod'), ['tag_not_allowed']);
+      assert.deepEqual(await codesOf(clone({ tags: ['gold'] })), ['tag_not_allowed']);
+      cluster.set('/cluster/options', {
+        'user-tag-access': { 'user-allow': 'list' },
+        'allowed-tags': ['web'],
+      });
+      assert.deepEqual(await tagged('db', 'prod', 'web'), []);
+      assert.deepEqual(await tagged('db', 'prod', 'new'), ['tag_not_allowed']);
+      cluster.set('/access/permissions', { '/': { 'Sys.Modify': 1 } });
+      assert.deepEqual(await tagged('new'), []);
+    });
+
+    it('blocks new disks that cannot be replicated with their guest', async () => {
+      const added = (value: string) => codesOf(update({ disks: [{ key: 'scsi1', value }] }));
+      assert.deepEqual(await added('local-lvm:8'), []);
+      cluster.set('/cluster/replication', [{ id: '105-0', guest: 105, target: 'pve2' }]);
+      assert.deepEqual(await added('local-lvm:8'), ['disk_not_replicable']);
+      for (const value of ['ceph:8', 'local-lvm:8,replicate=0']) assert.deepEqual(await added(value), []);
+    });
+
+    it('blocks what its token may not do, above all after a clone was made', async () => {
+      const usual = [
+        'VM.Allocate',
+        'VM.Clone',
+        'VM.Config.CPU',
+        'VM.Config.Options',
+        'Datastore.AllocateSpace',
+      ];
+      const grant = (privileges: readonly string[], more: object = {}) => {
+        const given = Object.fromEntries(privileges.map((name) => [name, 1]));
+        cluster.set('/access/permissions', {
+          '/': given,
+          '/vms': given,
+          '/storage': given,
+          '/sdn': given,
+          ...more,
+        });
+      };
+      const wanted = clone({ cores: 4, nics: [{ bridge: 'vmbr0', tag: 5 }] });
+      grant(usual);
+      const [change] = await plan(wanted);
+      assert.equal(change?.reason, 'token_lacks_privilege');
+      const lacks = change?.findings.map(({ message }) => message).join(' ') ?? '';
+      assert.match(lacks, /lacks VM\.Config\.Network on \/vms\/140, which it needs for net0/);
+      assert.match(lacks, /lacks SDN\.Use on \/sdn\/zones\/localnetwork\/vmbr0/);
+      grant([...usual, 'VM.Config.Network'], { '/sdn/zones/localnetwork/vmbr0/5': { 'SDN.Use': 0 } });
+      assert.deepEqual(await codesOf(wanted), [], 'the VLAN alone is enough');
+      grant(usual, { '/storage/ceph': { 'Datastore.Audit': 1 } });
+      assert.deepEqual(await codesOf(clone({})), ['token_lacks_privilege'], 'no room for its disks');
+      grant(['VM.Config.Disk'], { '/storage/local-lvm': { 'Datastore.Audit': 1 } });
+      const larger = update({ disks: [{ key: 'scsi0', size_gib: 64 }] });
+      assert.deepEqual(await codesOf(larger), ['token_lacks_privilege'], 'no room for a larger disk');
+      const gone: IntentDiff = { op: 'delete', kind: 'qemu', payload: { vmid: 105, node: 'pve1' } };
+      assert.ok(
+        (await codesOf(gone)).includes('token_lacks_privilege'),
+        'a request that could never be done',
+      );
+    });
+
+    it('blocks a linked clone where the storage has none', async () => {
+      const path = '/nodes/pve1/qemu/9000/feature?feature=clone';
+      const linked = clone({ full_clone: false });
+      for (const [hasFeature, isBlocked] of [
+        [1, false],
+        [0, true],
+      ] as const) {
+        cluster.set(path, { hasFeature, nodes: [] });
+        assert.equal((await codesOf(linked)).includes('linked_clone_not_supported'), isBlocked);
+      }
+    });
+  });
+
+  describe('that comes from the plugin of NetBox', () => {
+    const meant = (op: 'create' | 'update', payload: object): IntentDiff =>
+      asNetBoxMeans({
+        op,
+        kind: 'qemu',
+        payload: { vmid: op === 'create' ? 140 : 105, node: 'pve1', ...payload },
+      });
+
+    it('has the size of its disks in MB, and in GB before NetBox 4.1', async () => {
+      const made = { name: 'web-4', storage: 'ceph', memory: null, iso: null };
+      for (const [disk_gb, size] of [
+        [32_768, 'ceph:32'],
+        [32_000, 'ceph:32'],
+        [10_000, 'ceph:10'],
+        [32, 'ceph:32'],
+      ] as const) {
+        const [change] = await plan(meant('create', { ...made, disk_gb }));
+        assert.equal(change?.calls[0]?.params.scsi0, size);
+      }
+      cluster.setConfig('pve1', 'qemu', 105, {
+        name: 'db-01',
+        digest: 'd',
+        virtio0: 'ceph:vm-105-disk-0,size=32G',
+        efidisk0: 'ceph:vm-105-disk-1,size=528K',
+      });
+      for (const disk_gb of [32_768, 32_769, 32_000, 33_296])
+        assert.equal((await plan(meant('update', { disk_gb })))[0]?.no_change, true, String(disk_gb));
+      const [larger] = await plan(meant('update', { disk_gb: 65_537 }));
+      assert.deepEqual(larger?.calls[0]?.params, { disk: 'virtio0', size: '65G' });
+    });
+
+    it('may repeat what the sync wrote there: processors of all sockets, and the first line of the notes', async () => {
+      cluster.setConfig('pve1', 'qemu', 105, {
+        name: 'db-01',
+        sockets: 2,
+        cores: 4,
+        description: 'Orders\n\nAsk Mira before a restart.\n',
+        digest: 'd',
+      });
+      const repeated = { cores: 8, description: 'Orders' };
+      assert.equal((await plan(meant('update', repeated)))[0]?.no_change, true);
+      const [changed] = await plan(meant('update', { cores: 16, description: 'Invoices' }));
+      assert.deepEqual(changed?.calls[0]?.params, {
+        cores: 8,
+        description: 'Invoices\n\nAsk Mira before a restart.',
+        digest: 'd',
+      });
+      assert.deepEqual(await codesOf(meant('update', { cores: 9 })), ['cores_unclear']);
+      cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', digest: 'd' });
+      const without = { cores: 1, description: 'Synced from Proxmox node pve2' };
+      assert.equal((await plan(meant('update', without)))[0]?.no_change, true);
+    });
+
+    it('may call the guest as NetBox does, and another one is no reason to refuse what else is wanted', async () => {
+      cluster.setConfig('pve1', 'qemu', 105, { name: 'db', memory: 2048, digest: 'd' });
+      for (const name of ['db', 'db (2)'])
+        assert.equal((await plan(meant('update', { name, memory: 2048 })))[0]?.no_change, true, name);
+      const short = { ...meant('update', {}), name: 'db (2)' };
+      assert.equal((await plan(asNetBoxMeans(short)))[0]?.no_change, true);
+      const params = { memory: 4096, digest: 'd' };
+      const [larger] = await plan(meant('update', { name: 'db (2)', memory: 4096 }));
+      assert.deepEqual([larger?.verdict, larger?.calls[0]?.params], ['permitted', params]);
+      const [labelled] = await plan(meant('update', { name: 'Orders, old', memory: 4096 }));
+      assert.deepEqual([labelled?.reason, labelled?.calls[0]?.params], ['name_kept', params]);
+      const [renamed] = await plan(meant('update', { name: 'db-new' }));
+      assert.deepEqual(renamed?.calls[0]?.params, { name: 'db-new', digest: 'd' });
+      cluster.setConfig('pve1', 'qemu', 105, { digest: 'd' });
+      assert.equal((await plan(meant('update', { name: 'vm-105' })))[0]?.no_change, true, 'without a name');
+      const [gone] = await plan(
+        asNetBoxMeans({ op: 'delete', kind: 'qemu', name: 'db (2)', payload: { vmid: 105, name: 'db (2)' } }),
+      );
+      assert.equal(gone?.reason, 'delete_routed_to_deletion_request');
+      const [made] = await plan(meant('create', { name: 'db (2)' }));
+      assert.match(made?.message ?? '', /Proxmox takes letters, digits, dash and dot in a name, as in db-2/);
+    });
+
+    it('limits no container that may use all processors of its node', async () => {
+      cluster.change(201, { maxcpu: 16 });
+      cluster.setConfig('pve2', 'lxc', 201, { hostname: 'dns', digest: 'd' });
+      const cores = async (wanted: number) => {
+        const diff: IntentDiff = { op: 'update', kind: 'lxc', payload: { vmid: 201, cores: wanted } };
+        return (await plan(asNetBoxMeans(diff)))[0]?.changes.map(({ after }) => after);
+      };
+      assert.deepEqual([await cores(16), await cores(2)], [[], ['2']]);
+    });
+
+    it('may repeat how the guest was made, and has tags as people wrote them', async () => {
+      const [change] = await plan(
+        meant('update', {
+          iso: 'local:iso/debian-13.iso',
+          storage: 'ceph',
+          template_vmid: 9000,
+          tags: ['Proxbox', 'web server', 'Büro'],
+        }),
+      );
+      assert.equal(change?.verdict, 'permitted', change?.message ?? '');
+      assert.equal(change?.calls[0]?.params.tags, 'web-server;Buro');
+      cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', tags: 'proxbox;web', digest: 'd' });
+      const [same] = await plan(meant('update', { tags: ['Proxbox', 'proxbox-discovered-qemu', 'web'] }));
+      assert.equal(same?.no_change, true, 'and keeps the tag where the guest has it');
+      const [made] = await plan(meant('create', { name: 'web-4', tags: ['Proxbox', 'web'] }));
+      assert.equal(made?.calls[0]?.params.tags, 'web');
+    });
+  });
+
+  it('compares memory in either form, and takes fields that the plugin sends as null', async () => {
+    cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', memory: 'current=4096', digest: 'd' });
+    const [change] = await plan(update({ memory_mib: 4096, iso: null, description: null }));
+    assert.equal(change?.no_change, true);
+  });
+
+  it('knows what Proxmox takes for settings that are not there', async () => {
+    cluster.setConfig('pve1', 'qemu', 105, { name: 'db-01', digest: 'd' });
+    cluster.change(105, { status: 'running' });
+    const [same] = await plan(update({ cores: 1, memory_mib: 512, onboot: false }));
+    assert.equal(same?.no_change, true);
+    assert.deepEqual(await codesOf(update({ cores: 2 })), ['update_requires_vm_stop']);
+  });
+
+  describe('of a guest whose earlier change waits for the next start', () => {
+    beforeEach(() => {
+      cluster.set('/nodes/pve1/qemu/105/pending', [
+        { key: 'name', value: 'db-01' },
+        { key: 'cores', value: 2, pending: 4 },
+      ]);
+    });
+
+    it('does not say that the guest has it already', async () => {
+      const [change] = await plan(update({ cores: 4 }));
+      assert.deepEqual([change?.no_change, change?.reason], [true, 'waits_for_restart']);
+      assert.match(change?.message ?? '', /cores is saved already and applies at the next start/);
+    });
+
+    it('shows what is in force beside what waits when that is taken back', async () => {
+      const [change] = await plan(update({ cores: 2 }));
+      assert.deepEqual(change?.changes, [{ key: 'cores', before: '2 (4 from the next start)', after: '2' }]);
+    });
+  });
+
+  it('asks the guest itself whether it runs', async () => {
+    cluster.set('/nodes/pve1/qemu/105/status/current', { status: 'running' });
+    assert.deepEqual(await codesOf(update({ cores: 8 })), ['update_requires_vm_stop']);
+  });
+});

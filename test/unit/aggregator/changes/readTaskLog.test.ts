@@ -1,0 +1,113 @@
+import assert from 'node:assert/strict';
+import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { readTaskLog } from '../../../../src/aggregator/changes/readTaskLog.ts';
+import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { FakeCluster, lost } from './fakeCluster.ts';
+
+const upid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
+const base = `/nodes/pve1/tasks/${encodeURIComponent(upid)}`;
+
+describe('reading the log of a task', () => {
+  let cluster: FakeCluster;
+  let clock: FakeClock;
+  beforeEach(() => {
+    cluster = new FakeCluster();
+    clock = new FakeClock();
+    cluster.set(`${base}/status`, { status: 'stopped', exitstatus: 'OK' });
+  });
+  const logIs = (texts: readonly string[]): void => {
+    for (let start = 0; start <= texts.length; start += 1_000)
+      cluster.set(
+        `${base}/log?start=${start}&limit=1000`,
+        texts.slice(start, start + 1_000).map((t, index) => ({ n: start + index + 1, t })),
+      );
+  };
+  const refusedWith = async (work: Promise<unknown>, status: number): Promise<void> => {
+    await assert.rejects(work, (error) => {
+      assert.ok(error instanceof IntentRefusal);
+      assert.equal(error.status, status);
+      assert.match(error.detail, /^lab: .* not affected/);
+      return true;
+    });
+  };
+
+  it('tells its lines and how it ended', async () => {
+    logIs(['one', 'TASK OK']);
+    const log = await readTaskLog(cluster, upid, clock);
+    assert.deepEqual(
+      [log.cluster, log.state, log.exit_status, log.lines, log.left_out],
+      ['lab', 'stopped', 'OK', ['one', 'TASK OK'], 'none'],
+    );
+  });
+
+  it('tells the end of a long one', async () => {
+    logIs(Array.from({ length: 3_500 }, (_, index) => `line ${index}`));
+    const log = await readTaskLog(cluster, upid, clock);
+    assert.deepEqual([log.lines.length, log.lines.at(-1), log.left_out], [2_000, 'line 3499', 'beginning']);
+  });
+
+  it('takes out secrets, also those of several lines, and what steers a terminal', async () => {
+    logIs([
+      'qm set 140 --cipassword: hunter2secret',
+      'PVEAPIToken=root@pam!x=11111111-2222-3333-4444-555555555555',
+      '-----BEGIN OPENSSH PRIVATE KEY-----',
+      'b3BlbnNzaC1rZXktdjEAAAAABG5vbmU',
+      '-----END OPENSSH PRIVATE KEY-----',
+      'a\u001b[31mred',
+      'TASK ERROR: password=hunter2secret',
+    ]);
+    cluster.set(`${base}/status`, { status: 'stopped', exitstatus: 'failed: password=hunter2secret' });
+    const text = JSON.stringify(await readTaskLog(cluster, upid, clock));
+    for (const secret of ['hunter2', '555555', 'b3BlbnNz', '\\u001b'])
+      assert.ok(!text.includes(secret), secret);
+  });
+
+  it('does not call a task ended whose state was not understood', async () => {
+    logIs(['one']);
+    cluster.set(`${base}/status`, { status: 'dancing', exitstatus: null });
+    assert.equal((await readTaskLog(cluster, upid, clock)).state, 'unknown');
+  });
+
+  it('says who does not tell, and that the task is not affected', async () => {
+    logIs(['one']);
+    cluster.set(`${base}/status`, lost());
+    await refusedWith(readTaskLog(cluster, upid, clock), 502);
+    cluster.set(`${base}/status`, { status: 'running' });
+    cluster.set(`${base}/log?start=0&limit=1000`, 'no list');
+    await refusedWith(readTaskLog(cluster, upid, clock), 502);
+  });
+
+  it('has a deadline', async () => {
+    const silent = {
+      ...cluster,
+      key: 'lab',
+      api: { ...cluster.api, get: () => new Promise<never>(() => undefined) },
+    };
+    const reading = refusedWith(readTaskLog(silent, upid, clock), 504);
+    await clock.advance(10_000);
+    await reading;
+  });
+
+  it('stops reading a log that has no end', async () => {
+    const rows = Array.from({ length: 1_000 }, (_, n) => ({ n, t: 'again' }));
+    let isLogAsked = false;
+    const endless = {
+      ...cluster,
+      key: 'lab',
+      api: {
+        ...cluster.api,
+        get: async (path: string): Promise<unknown> => {
+          if (path.endsWith('/status')) return { status: 'running' };
+          isLogAsked = true;
+          return new Promise((resolve) => clock.setTimeout(() => resolve(rows), 1_000));
+        },
+      },
+    };
+    const reading = readTaskLog(endless, upid, clock);
+    await clock.advance(6_000);
+    await settle();
+    const log = await reading;
+    assert.ok(isLogAsked);
+    assert.deepEqual([log.left_out, log.state, log.exit_status], ['end', 'running', null]);
+  });
+});

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
+import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { NetBoxDeletions } from '../../../../src/aggregator/plugin/netboxDeletions.ts';
+import { permissions } from '../../../../src/contract/intent/permissions.ts';
+import { DeletionHarness, target, wish } from './deletionHarness.ts';
+import { actorNamed } from './fakeCluster.ts';
+
+/** Tries every way to an approval with one key, and returns whether one of them worked. */
+async function approvesAlone(actor: IntentActor): Promise<boolean> {
+  const { service, cluster, store } = new DeletionHarness();
+  const netbox = new NetBoxDeletions({
+    intent: service,
+    clusterOf: async () => cluster,
+  });
+  // An approval is what is looked for, so the guest need not be destroyed.
+  service.executor.execute = () => Promise.reject(new IntentRefusal(409, 'not_executed', ''));
+  for (const attempt of [
+    () => netbox.carryOut(77, target, actor),
+    () => service.deletions.request(cluster, actor, wish),
+    () => service.deletions.approve(1, actor, target),
+    () => netbox.carryOut(1, target, actor),
+  ])
+    await attempt().catch((error: unknown) => assert.ok(error instanceof IntentRefusal, String(error)));
+  await service.dispose();
+  return (await store.deletions.find(1))?.authorizer != null;
+}
+
+/**
+ * Returns every set of permissions with which a key of this name approves its own request. The search branches on each permission
+ * that the code checks, so it covers all combinations without running those that differ only in permissions that are never read.
+ */
+async function selfApprovingSets(name: string): Promise<string[][]> {
+  const found: string[][] = [];
+  let covered = 0;
+  for (const left = [new Map<string, boolean>()]; left.length > 0; ) {
+    const answers = left.pop() ?? assert.fail();
+    const has = (permission: string): boolean => {
+      if (!answers.has(permission)) {
+        left.push(new Map([...answers, [permission, true]]));
+        answers.set(permission, false);
+      }
+      return answers.get(permission) === true;
+    };
+    if (await approvesAlone({ ...actorNamed(name), has }))
+      found.push(permissions.filter((one) => answers.get(one) === true));
+    covered += 2 ** (permissions.length - answers.size);
+  }
+  assert.equal(covered, 2 ** permissions.length);
+  return found;
+}
+
+describe('the two-person rule', () => {
+  it("holds for a person's key with any combination of permissions", async () => {
+    assert.deepEqual(await selfApprovingSets('mira'), []);
+  });
+
+  it('is delegated to NetBox only by the documented permissions of a key named netbox', async () => {
+    assert.deepEqual(await selfApprovingSets('netbox'), [
+      ['intent_delete_vm', 'authorize_deletion_request', 'netbox_plugin'],
+    ]);
+  });
+});

@@ -1,0 +1,261 @@
+import assert from 'node:assert/strict';
+import { EventEmitter } from 'node:events';
+import type { WebSocket } from 'ws';
+import { type ConsoleActor, ConsoleService } from '../../../../src/aggregator/consoleProxy/consoleService.ts';
+import type { IntentCluster } from '../../../../src/aggregator/changes/intentCluster.ts';
+import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { nullLogger } from '../../../../src/base/logger.ts';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import type { PveConsole } from '../../../../src/pve/pveConsole.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
+
+/** A websocket that nobody is behind. */
+class FakeSocket extends EventEmitter {
+  readonly readyState = 1;
+  readonly bufferedAmount = 0;
+  readonly isPaused = false;
+  closedWith: readonly unknown[] | null = null;
+  isTerminated = false;
+  pings = 0;
+
+  ping(): void {
+    this.pings += 1;
+  }
+
+  close(...reason: readonly unknown[]): void {
+    this.closedWith ??= reason;
+    this.emit('close');
+  }
+
+  terminate(): void {
+    this.isTerminated = true;
+    this.emit('close');
+  }
+}
+
+interface Written {
+  readonly action: string;
+  readonly result?: string;
+  readonly message?: string | null;
+}
+
+function harness() {
+  const clock = new FakeClock();
+  const written: Written[] = [];
+  const sockets: FakeSocket[] = [];
+  const answers: Record<string, unknown> = {
+    '/cluster/resources?type=vm': [
+      { type: 'lxc', vmid: 201, node: 'n1', name: 'dns', status: 'running' },
+      { type: 'qemu', vmid: 105, node: 'n1', name: 'db', status: 'running' },
+    ],
+    '/nodes': [
+      { node: 'n1', status: 'online' },
+      { node: 'n2', status: 'offline' },
+    ],
+    '/nodes/n1/lxc/201/status/current': { status: 'running' },
+    '/nodes/n1/qemu/105/status/current': { status: 'running' },
+    '/nodes/n1/qemu/105/config?current=1': { name: 'db' },
+  };
+  const state = {
+    answers,
+    /** What Proxmox makes of a console, while set. */
+    refusal: null as HttpFailure | null,
+    /** Resolves before a console is open. */
+    opening: Promise.resolve(),
+    isJournalAway: false,
+    allowsWrites: true,
+  };
+  const cluster = {
+    key: 'lab',
+    endpointIds: [1],
+    api: {
+      get: async (path: string) => {
+        const answer = state.answers[path];
+        if (answer instanceof Error) throw answer;
+        return answer;
+      },
+    },
+  } as unknown as IntentCluster;
+  const service = new ConsoleService({
+    intent: {
+      chooseCluster: () => cluster,
+      settings: async () => ({
+        writesEnabled: true,
+        selfApprovalAllowed: false,
+        warnPlaintextPassword: false,
+        deletionTtlDays: 7,
+        allowsWrites: () => state.allowsWrites,
+      }),
+    },
+    consolesOf: () => ({
+      async openConsole() {
+        await state.opening;
+        if (state.refusal !== null) throw state.refusal;
+        const socket = new FakeSocket();
+        sockets.push(socket);
+        return {
+          socket: socket as unknown as WebSocket,
+          receive: () => undefined,
+          password: null,
+          upid: 'UPID:n1:',
+        } satisfies PveConsole;
+      },
+    }),
+    journal: {
+      async begin({ action }) {
+        written.push({ action });
+        return action;
+      },
+      async complete(action, { result, message }) {
+        written.push({ action, result, message: message ?? null });
+      },
+      async event({ action, result, message }) {
+        if (state.isJournalAway) throw new Error('the store is away');
+        written.push({ action, result, message: message ?? null });
+      },
+    },
+    clock,
+    logger: nullLogger,
+  });
+  const refusal = async (body: Parameters<ConsoleService['open']>[0]): Promise<IntentRefusal> => {
+    try {
+      await service.open(body, mira);
+    } catch (error) {
+      if (error instanceof IntentRefusal) return error;
+      throw error;
+    }
+    return assert.fail('it was opened');
+  };
+  return { clock, written, sockets, state, service, refusal };
+}
+
+const mira: ConsoleActor = { actor: 'mira', keyId: 'k1' };
+
+describe('opening consoles', () => {
+  it('says plainly that Proxmox opens one for users only, not for API tokens', async () => {
+    const { state, refusal, written } = harness();
+    state.refusal = new HttpFailure(
+      'httpError',
+      'n1:8006',
+      "value 'ops@pve!console' does not look like a valid user name",
+      { httpStatus: 500 },
+    );
+    const { reason, detail } = await refusal({ node: 'n1' });
+    assert.equal(reason, 'token_not_allowed');
+    assert.match(detail, /pve-manager 9\.0\.13.*n1:8006.*password/);
+    assert.deepEqual(written.at(-1)?.result, 'failed');
+  });
+
+  it('names the right that the token of the cluster lacks', async () => {
+    const { state, refusal } = harness();
+    const lacking = 'Permission check failed (/vms/201, VM.Console)';
+    state.refusal = new HttpFailure('forbidden', 'n1:8006', lacking, { httpStatus: 403 });
+    const { reason, detail } = await refusal({ vmid: 201 });
+    assert.equal(reason, 'proxmox_permission_missing');
+    assert.match(detail, /VM\.Console\)\. Give the token of this cluster VM\.Console on guests/);
+  });
+
+  it('tells a guest that moved from a node that does not answer', async () => {
+    const { state, refusal } = harness();
+    const path = '/nodes/n1/lxc/201/status/current';
+    state.answers[path] = new HttpFailure(
+      'httpError',
+      'n1:8006',
+      "Configuration file 'nodes/n1/lxc/201.conf' does not exist",
+      { httpStatus: 500 },
+    );
+    assert.equal((await refusal({ vmid: 201 })).reason, 'guest_moved');
+    state.answers[path] = new HttpFailure('nodeUnreachable', 'n1:8006', 'No route to host', {
+      httpStatus: 595,
+    });
+    const { reason, detail } = await refusal({ vmid: 201 });
+    assert.equal(reason, 'node_unreachable');
+    assert.match(
+      detail,
+      /^lab\/ct 201 dns is on n1 of lab, which does not answer for it: No route to host\./,
+    );
+    assert.equal((await refusal({ node: 'n2' })).reason, 'node_offline');
+    state.answers['/cluster/resources?type=vm'] = new HttpFailure(
+      'timeout',
+      'n1:8006',
+      'no answer within 5 s',
+    );
+    assert.equal((await refusal({ vmid: 201 })).reason, 'cluster_unreachable');
+  });
+
+  it('closes one that nobody comes to see', async () => {
+    const { clock, service, sockets, written } = harness();
+    const { console_id } = await service.open({ vmid: 201 }, mira);
+    assert.ok(service.awaits(console_id, 'k1') && !service.awaits(console_id, 'k2'));
+    await clock.advance(10_000);
+    assert.ok(!service.awaits(console_id, 'k1'));
+    assert.ok(sockets[0]?.closedWith !== null);
+    assert.deepEqual(written.at(-1), {
+      action: 'console_close',
+      result: 'succeeded',
+      message: 'Nobody came to see it. It was open for 10 s.',
+    });
+  });
+
+  it('closes one whose visitor no longer answers', async () => {
+    const { clock, service, written } = harness();
+    const visitor = new FakeSocket();
+    service.join((await service.open({ vmid: 201 }, mira)).console_id, visitor as unknown as WebSocket);
+    visitor.emit('pong');
+    await clock.advance(30_000);
+    assert.deepEqual([visitor.pings, visitor.isTerminated], [2, false]);
+    await clock.advance(30_000);
+    assert.ok(visitor.isTerminated);
+    assert.equal(written.at(-1)?.action, 'console_close');
+  });
+
+  it('closes those of a cluster to which writes are turned off', async () => {
+    const { clock, service, state, sockets, written } = harness();
+    const visitor = new FakeSocket();
+    service.join((await service.open({ vmid: 201 }, mira)).console_id, visitor as unknown as WebSocket);
+    await clock.advance(5_000);
+    assert.equal(visitor.closedWith, null);
+    state.allowsWrites = false;
+    clock.set(-3_600_000);
+    await clock.advance(5_000);
+    assert.deepEqual(visitor.closedWith, [4002, 'Writes were turned off.']);
+    assert.ok(sockets[0]?.closedWith !== null);
+    assert.equal(written.at(-1)?.message, 'Writes were turned off. It was open for 10 s.');
+  });
+
+  it('opens none for a key that is revoked meanwhile', async () => {
+    const { service, state, sockets, written } = harness();
+    let open = (): void => undefined;
+    state.opening = new Promise((resolve) => {
+      open = resolve;
+    });
+    const opening = service.open({ vmid: 201 }, mira);
+    const refused = assert.rejects(opening, /console_closed/);
+    await new Promise(setImmediate);
+    service.endConsolesOfKey('k1');
+    open();
+    await refused;
+    assert.ok(sockets[0]?.closedWith !== null);
+    await service.dispose();
+    assert.deepEqual(
+      written.map(({ action, result }) => [action, result]),
+      [
+        ['console_open', undefined],
+        ['console_open', 'succeeded'],
+        ['console_close', 'succeeded'],
+      ],
+    );
+  });
+
+  it('writes down that it was closed once the store is back', async () => {
+    const { clock, service, state, written } = harness();
+    await service.open({ vmid: 201 }, mira);
+    state.isJournalAway = true;
+    service.endConsolesOfKey('k1');
+    await clock.advance(15_000);
+    assert.ok(!written.some(({ action }) => action === 'console_close'));
+    state.isJournalAway = false;
+    await clock.advance(10_000);
+    assert.equal(written.at(-1)?.message, 'The key was revoked. It was open for 0 s.');
+  });
+});
