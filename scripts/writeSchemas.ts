@@ -2,7 +2,7 @@
 // Usage: node scripts/writeSchemas.ts
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { intentJsonSchema } from '../src/console/intent/documentSchema.ts';
+import { intentJsonSchema } from '../src/ui/documents/documentSchema.ts';
 
 const file = fileURLToPath(new URL('../schemas/proxbox-intent.schema.json', import.meta.url));
 writeFileSync(file, `${JSON.stringify(intentJsonSchema(), null, 2)}\n`);

@@ -6,7 +6,7 @@ import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { summarizeQuorum } from '../../src/console/quorum/quorumSummary.ts';
+import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { startSimulator } from '../../src/simulator/simulator.ts';
 import { incidents, readableStatus } from '../e2e/support/incidents.ts';
 import { launchWorkbench, type Workbench } from '../e2e/support/workbench.ts';

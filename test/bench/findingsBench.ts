@@ -1,5 +1,5 @@
-import { haDocument } from '../../src/console/findings/haDocument.ts';
-import { problemsOf } from '../../src/console/findings/problems.ts';
+import { haDocument } from '../../src/ui/checks/haDocument.ts';
+import { problemsOf } from '../../src/ui/checks/problems.ts';
 import { findFindings } from '../../src/ha/findings/findFindings.ts';
 import type { ClusterPicture } from '../../src/ha/foresight/clusterPicture.ts';
 import {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { Emitter } from '../../src/base/event.ts';
-import type { ConsolePage, PageContent } from '../../src/console/pages/consolePage.ts';
+import type { ConsolePage, PageContent } from '../../src/ui/pages/consolePage.ts';
 import { ShownPage } from '../../src/extension/webviews/shownPage.ts';
 import { access, closePages, eventually } from './support/access.ts';
 

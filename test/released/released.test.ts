@@ -5,7 +5,7 @@ import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import pg from 'pg';
 import { parseConfigText, resolveConfig } from '../../src/aggregator/config.ts';
-import { readIntent } from '../../src/console/intent/readIntent.ts';
+import { readIntent } from '../../src/ui/documents/readIntent.ts';
 import { deletionRequestSchema } from '../../src/contract/intent/deletionRequest.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { findDuplicates, markedCluster } from '../../src/aggregator/model/duplicates.ts';
 import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
-import { createFleetTree } from '../../src/console/tree/fleetTree.ts';
+import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';
 import {
@@ -11,7 +11,7 @@ import {
   healthyLists,
   rowsOf,
 } from './aggregator/collect/harness.ts';
-import { openModel } from './console/support.ts';
+import { openModel } from './ui/support.ts';
 
 type Lists = ReturnType<typeof healthyLists> & Record<string, unknown>;
 

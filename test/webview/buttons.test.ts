@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { PageContent } from '../../src/console/pages/consolePage.ts';
+import type { PageContent } from '../../src/ui/pages/consolePage.ts';
 import type { ActionButton } from '../../src/contract/panels.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { Emitter } from '../../src/base/event.ts';
-import { openCapacityPage } from '../../src/console/capacity/capacityPage.ts';
-import { openGuestPage } from '../../src/console/guest/guestPage.ts';
-import type { ConsolePage, OpenPage } from '../../src/console/pages/consolePage.ts';
-import { aboutFailedTasks, openTasksPage } from '../../src/console/tasks/tasksPage.ts';
+import { openCapacityPage } from '../../src/ui/capacity/capacityPage.ts';
+import { openGuestPage } from '../../src/ui/guest/guestPage.ts';
+import type { ConsolePage, OpenPage } from '../../src/ui/pages/consolePage.ts';
+import { aboutFailedTasks, openTasksPage } from '../../src/ui/tasks/tasksPage.ts';
 import { settle } from '../support/fakeClock.ts';
 import {
   buildDetail,
@@ -13,7 +13,7 @@ import {
   buildStorage,
   builtAtMs,
 } from '../support/fleetBuilders.ts';
-import { only, openModel } from '../unit/console/support.ts';
+import { only, openModel } from '../unit/ui/support.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { type DeletionFacts, deletionContent } from '../../src/console/intent/deletionPage.ts';
+import { type DeletionFacts, deletionContent } from '../../src/ui/approvals/deletionPage.ts';
 import { deletionComparisonSchema } from '../../src/contract/intent/deletionRequest.ts';
-import { meWith, nowMs, ownRequest, requestWith } from '../unit/console/intent/deletionSupport.ts';
+import { meWith, nowMs, ownRequest, requestWith } from '../unit/ui/changes/deletionSupport.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 

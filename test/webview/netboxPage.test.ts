@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { differenceOfAllKinds, openBench, type PageBench } from '../unit/console/inventory/pageBench.ts';
+import { differenceOfAllKinds, openBench, type PageBench } from '../unit/ui/netbox/pageBench.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { guestContent } from '../../src/console/guest/guestContent.ts';
-import { GuestView } from '../../src/console/guest/guestView.ts';
+import { guestContent } from '../../src/ui/guest/guestContent.ts';
+import { GuestView } from '../../src/ui/guest/guestView.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { FakeClock } from '../support/fakeClock.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { planContent } from '../../src/console/intent/planContent.ts';
-import { buildPlan, buildRun, openSession, wireVerdict } from '../unit/console/intent/support.ts';
+import { planContent } from '../../src/ui/plans/planContent.ts';
+import { buildPlan, buildRun, openSession, wireVerdict } from '../unit/ui/changes/support.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 

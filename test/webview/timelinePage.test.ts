@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { ListedTable } from '../../src/console/table/listedTable.ts';
-import { eventTable, type TimelineFacts } from '../../src/console/timeline/eventTable.ts';
-import { feedSources } from '../../src/console/timeline/feedSources.ts';
-import { rangeMs, type TimelineChoice } from '../../src/console/timeline/timelineChoice.ts';
-import { timelineContent } from '../../src/console/timeline/timelineContent.ts';
-import { TimelineFeed } from '../../src/console/timeline/timelineFeed.ts';
+import { ListedTable } from '../../src/ui/table/listedTable.ts';
+import { eventTable, type TimelineFacts } from '../../src/ui/timeline/eventTable.ts';
+import { feedSources } from '../../src/ui/timeline/feedSources.ts';
+import { rangeMs, type TimelineChoice } from '../../src/ui/timeline/timelineChoice.ts';
+import { timelineContent } from '../../src/ui/timeline/timelineContent.ts';
+import { TimelineFeed } from '../../src/ui/timeline/timelineFeed.ts';
 import { type FleetEvent, fleetEventKinds } from '../../src/contract/model/fleetEvent.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../support/fleetBuilders.ts';
-import { only, openModel } from '../unit/console/support.ts';
+import { only, openModel } from '../unit/ui/support.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 

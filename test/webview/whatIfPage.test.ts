@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { failureAnswer } from '../../src/console/foresight/failureAnswer.ts';
-import { foresightContent } from '../../src/console/foresight/foresightPage.ts';
-import { maintenanceAnswer } from '../../src/console/foresight/maintenanceAnswer.ts';
+import { failureAnswer } from '../../src/ui/prediction/failureAnswer.ts';
+import { foresightContent } from '../../src/ui/prediction/foresightPage.ts';
+import { maintenanceAnswer } from '../../src/ui/prediction/maintenanceAnswer.ts';
 import { stateView } from '../../src/domain/states/states.ts';
 import { guest, pictureWith, rule, service } from '../unit/ha/pictureBuilders.ts';
 import { assertLooksGood } from './support/looks.ts';

@@ -1,4 +1,4 @@
-import type { Order } from '../../console/operate/whyOff.ts';
+import type { Order } from '../../ui/operations/whyOff.ts';
 import type { Services } from '../services.ts';
 import { knownRecordId } from './knownRecord.ts';
 

@@ -1,6 +1,6 @@
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { iconFreeText } from '../../console/text/markdown.ts';
+import { iconFreeText } from '../../ui/text/markdown.ts';
 import { chooseOne } from '../pick.ts';
 import { knownRecordId } from './knownRecord.ts';
 

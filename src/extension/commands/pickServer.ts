@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
-import { intentSentence } from '../../console/intent/intentErrors.ts';
+import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import type { WriteViews } from '../deletion/writeViews.ts';
 import { chooseOne } from '../pick.ts';
 import { OperatorError } from './commandRegistry.ts';

@@ -1,8 +1,8 @@
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { everyCluster } from '../../domain/fleet/clusterNames.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
-import { type GuestGrouping, parseGuestGrouping } from '../../console/tree/guestGrouping.ts';
-import { emptyFilter } from '../../console/tree/treeFilter.ts';
+import { type GuestGrouping, parseGuestGrouping } from '../../ui/tree/guestGrouping.ts';
+import { emptyFilter } from '../../ui/tree/treeFilter.ts';
 import type { WriteFeature } from '../deletion/writeFeature.ts';
 import type { IntentFeature } from '../intent/intentFeature.ts';
 import type { NetBoxFeature } from '../inventory/netboxFeature.ts';
@@ -93,7 +93,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   on('proxbox.cluster.failedTasks', async (argument) => {
     const id = knownRecordId(model, argument);
     const place = id === null || model.node(id) !== undefined ? id : model.clusterIdOf(id);
-    const { aboutFailedTasks } = await import('../../console/tasks/tasksPage.ts');
+    const { aboutFailedTasks } = await import('../../ui/tasks/tasksPage.ts');
     await pages.open('proxbox.tasks', aboutFailedTasks(place ?? null));
   });
   on('proxbox.cluster.exportTimeline', async (argument) =>

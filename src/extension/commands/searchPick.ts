@@ -2,11 +2,11 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { OperateRefusal } from '../../console/operate/operateGate.ts';
-import { gateOf, type Order } from '../../console/operate/whyOff.ts';
-import { AddressSearch } from '../../console/search/addressSearch.ts';
-import { activeAfter, chosenHit, sameHits } from '../../console/search/renewedSearch.ts';
-import { type SearchHit, type SearchResult, searchFleet } from '../../console/search/search.ts';
+import type { OperateRefusal } from '../../ui/operations/operateGate.ts';
+import { gateOf, type Order } from '../../ui/operations/whyOff.ts';
+import { AddressSearch } from '../../ui/search/addressSearch.ts';
+import { activeAfter, chosenHit, sameHits } from '../../ui/search/renewedSearch.ts';
+import { type SearchHit, type SearchResult, searchFleet } from '../../ui/search/search.ts';
 
 /** Results are renewed at most this often; a search over a large fleet takes a tenth of it. */
 const renewEveryMs = 1_000;

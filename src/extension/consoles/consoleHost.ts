@@ -1,5 +1,5 @@
 import type { JoinedConsole } from '../../client/consoleClient.ts';
-import type { ConsoleSubject } from '../../console/consoles/consoleSubject.ts';
+import type { ConsoleSubject } from '../../ui/consoles/consoleSubject.ts';
 
 /** Opens one console, and opens it again after it ended. */
 export interface OpenConsole {

@@ -4,8 +4,8 @@ import {
   type ConsoleSubject,
   consoleRefusal,
   consoleSubject,
-} from '../../console/consoles/consoleSubject.ts';
-import { intentSentence } from '../../console/intent/intentErrors.ts';
+} from '../../ui/consoles/consoleSubject.ts';
+import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
 import { OperatorError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';

@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
-import { comparisonTexts } from '../../console/intent/deletionComparison.ts';
-import type { DeletionAddress } from '../../console/intent/deletionRows.ts';
-import { intentSentence } from '../../console/intent/intentErrors.ts';
-import type { WriteDesk } from '../../console/intent/writeDesk.ts';
+import { comparisonTexts } from '../../ui/approvals/deletionComparison.ts';
+import type { DeletionAddress } from '../../ui/approvals/deletionRows.ts';
+import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import type { WriteDesk } from '../../ui/changes/writeDesk.ts';
 import { deletionScheme } from '../documentSchemes.ts';
 
 /** Comparisons of deletion requests with their guests, in the editor's own view of differences. */

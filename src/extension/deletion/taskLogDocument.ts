@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
-import { intentSentence } from '../../console/intent/intentErrors.ts';
-import { taskLogText, taskTitle } from '../../console/intent/taskLogText.ts';
+import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { taskLogText, taskTitle } from '../../ui/changes/taskLogText.ts';
 import { type TaskAddress } from '../../domain/model/taskAddress.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { taskLogScheme } from '../documentSchemes.ts';

@@ -3,13 +3,13 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { FindingsWatch } from '../../domain/prediction/findingsWatch.ts';
-import { type HaDocument, haDocument } from '../../console/findings/haDocument.ts';
+import { type HaDocument, haDocument } from '../../ui/checks/haDocument.ts';
 import {
   alarmProblems,
   type Problem,
   type ProblemRange,
   problemsOf,
-} from '../../console/findings/problems.ts';
+} from '../../ui/checks/problems.ts';
 import { pictureOf } from '../../domain/prediction/pictureOf.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { planDiff } from '../../console/intent/planDiff.ts';
+import { planDiff } from '../../ui/plans/planDiff.ts';
 import { planScheme } from '../documentSchemes.ts';
 import type { OpenIntent } from './openIntent.ts';
 

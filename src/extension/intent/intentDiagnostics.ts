@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
-import { intentLanguageOf } from '../../console/intent/intentFile.ts';
-import type { IntentFinding } from '../../console/intent/readIntent.ts';
+import { intentLanguageOf } from '../../ui/documents/intentFile.ts';
+import type { IntentFinding } from '../../ui/documents/readIntent.ts';
 import type { OpenIntent } from './openIntent.ts';
 import type { OpenIntents } from './openIntents.ts';
 

@@ -1,6 +1,6 @@
 import { RefusedByServer } from '../../client/contractCalls.ts';
-import { intentSentence } from '../../console/intent/intentErrors.ts';
-import { IntentRefused, type OperatePort } from '../../console/intent/intentPort.ts';
+import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { IntentRefused, type OperatePort } from '../../ui/changes/intentPort.ts';
 import type { Services } from '../services.ts';
 
 /** The server behind a connection, with its failures in words; `null` while the connection is off. */

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import type { SchemaNode } from '../../console/intent/documentSchema.ts';
+import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import type { Services } from '../services.ts';
 import type { ConsolePages } from '../webviews/consolePages.ts';
 import { comparedText } from './comparison.ts';

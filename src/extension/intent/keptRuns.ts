@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as z from 'zod';
-import type { RunPlace } from '../../console/intent/intentSession.ts';
+import type { RunPlace } from '../../ui/plans/intentSession.ts';
 import type { Services } from '../services.ts';
 import type { OpenIntent } from './openIntent.ts';
 

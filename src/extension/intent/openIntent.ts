@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { IntentSession } from '../../console/intent/intentSession.ts';
+import type { IntentSession } from '../../ui/plans/intentSession.ts';
 
 /** A document that is open, or was and still has a page or a run. */
 export interface OpenIntent {

@@ -1,5 +1,5 @@
-import type { IntentSession } from '../../console/intent/intentSession.ts';
-import { aboutRun, type RunAddress } from '../../console/intent/planPage.ts';
+import type { IntentSession } from '../../ui/plans/intentSession.ts';
+import { aboutRun, type RunAddress } from '../../ui/plans/planPage.ts';
 import type { ConsolePages } from '../webviews/consolePages.ts';
 import type { OpenIntent } from './openIntent.ts';
 import type { OpenIntents } from './openIntents.ts';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Confirmation } from '../../console/intent/applyConfirmation.ts';
+import type { Confirmation } from '../../ui/changes/applyConfirmation.ts';
 import { askModal, putWords } from '../messages.ts';
 
 /**

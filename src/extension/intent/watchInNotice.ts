@@ -7,7 +7,7 @@ import {
   longWatchSentence,
   watchLimitMs,
   watchLong,
-} from '../../console/intent/longWatch.ts';
+} from '../../ui/changes/longWatch.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { showWarning, withNotice } from '../messages.ts';
 

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import { type DriftDocument, driftDocument } from '../../console/inventory/driftDocument.ts';
-import type { NetBoxPicture } from '../../console/inventory/netboxDesk.ts';
-import { hostOf } from '../../console/inventory/netboxRows.ts';
+import { type DriftDocument, driftDocument } from '../../ui/netbox/driftDocument.ts';
+import type { NetBoxPicture } from '../../ui/netbox/netboxDesk.ts';
+import { hostOf } from '../../ui/netbox/netboxRows.ts';
 import { netboxScheme } from '../documentSchemes.ts';
 
 /** Shows what differs in NetBox among the editor's problems, each at its line of a document of the whole difference. */

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { noticeEnd } from '../../domain/notifications/noticeEnd.ts';
 import type { Notice } from '../../domain/notifications/noticeKinds.ts';
-import { editorCommandLink } from '../../console/text/markdown.ts';
+import { editorCommandLink } from '../../ui/text/markdown.ts';
 import { showUntil } from '../messages.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { type ProtectionLevel, protectionLevels } from '../../console/intent/applyConfirmation.ts';
+import { type ProtectionLevel, protectionLevels } from '../../ui/changes/applyConfirmation.ts';
 import { setUserValue, userValue } from './userValue.ts';
 
 /**

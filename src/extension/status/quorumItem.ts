@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import { DataNeed } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { type QuorumSummary, summarizeQuorum } from '../../console/quorum/quorumSummary.ts';
+import { type QuorumSummary, summarizeQuorum } from '../../ui/quorum/quorumSummary.ts';
 import { userValue } from '../settings/userValue.ts';
 
 const backgrounds = {

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { FleetTree, RowTarget, TreeRow } from '../../console/tree/treeRow.ts';
+import type { FleetTree, RowTarget, TreeRow } from '../../ui/tree/treeRow.ts';
 import { iconColor } from '../themeTones.ts';
 import { rowUri } from './rowDecorations.ts';
 

@@ -3,7 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import { DataNeed } from '../../base/dataNeed.ts';
 import type { Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import type { FleetTree } from '../../console/tree/treeRow.ts';
+import type { FleetTree } from '../../ui/tree/treeRow.ts';
 import { FleetTreeProvider, type RowElement } from './fleetTreeProvider.ts';
 
 const revealAttempts = 3;

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import type { ListRow } from '../../console/intent/listRow.ts';
+import type { ListRow } from '../../ui/changes/listRow.ts';
 import { iconColor } from '../themeTones.ts';
 
 export interface ListViewOptions {

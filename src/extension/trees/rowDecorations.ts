@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { EdgeLetter } from '../../console/tree/rowWords.ts';
+import type { EdgeLetter } from '../../ui/text/rowWords.ts';
 import { type Tone, tones } from '../../contract/stateView.ts';
 
 const scheme = 'proxbox-row';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import type { ConsolePage, PageSurroundings } from '../../console/pages/consolePage.ts';
+import type { ConsolePage, PageSurroundings } from '../../ui/pages/consolePage.ts';
 import type { Services } from '../services.ts';
 import { type PageSources, type PageType, pageKinds } from './pageKinds.ts';
 import type { ShownPage } from './shownPage.ts';

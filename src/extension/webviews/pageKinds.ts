@@ -1,7 +1,7 @@
-import type { PlanSources } from '../../console/intent/planPage.ts';
-import type { WriteDesk } from '../../console/intent/writeDesk.ts';
-import type { NetBoxDesk } from '../../console/inventory/netboxDesk.ts';
-import type { OpenPage } from '../../console/pages/consolePage.ts';
+import type { PlanSources } from '../../ui/plans/planPage.ts';
+import type { WriteDesk } from '../../ui/changes/writeDesk.ts';
+import type { NetBoxDesk } from '../../ui/netbox/netboxDesk.ts';
+import type { OpenPage } from '../../ui/pages/consolePage.ts';
 
 /** What some pages need beside the fleet, loaded when the first of them is opened. */
 export interface PageSources {
@@ -19,19 +19,19 @@ export interface PageSources {
  */
 export const pageKinds = {
   'proxbox.haStatus': async (sources: PageSources): Promise<OpenPage> => {
-    const { openHaStatusPage } = await import('../../console/haStatus/haStatusPage.ts');
+    const { openHaStatusPage } = await import('../../ui/haStatus/haStatusPage.ts');
     return (about, surroundings) => openHaStatusPage(about, surroundings, sources.desk());
   },
   'proxbox.guest': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openGuestPage }, desk] = await Promise.all([
-      import('../../console/guest/guestPage.ts'),
+      import('../../ui/guest/guestPage.ts'),
       sources.desk(),
     ]);
     return (about, surroundings) => openGuestPage(about, surroundings, desk);
   },
   'proxbox.plan': async (sources: PageSources, about: string): Promise<OpenPage> => {
     const [{ openPlanPage }, plans, desk] = await Promise.all([
-      import('../../console/intent/planPage.ts'),
+      import('../../ui/plans/planPage.ts'),
       sources.plans(about),
       sources.desk(),
     ]);
@@ -39,25 +39,25 @@ export const pageKinds = {
   },
   'proxbox.deletion': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openDeletionPage }, desk] = await Promise.all([
-      import('../../console/intent/deletionPage.ts'),
+      import('../../ui/approvals/deletionPage.ts'),
       sources.desk(),
     ]);
     return (about, surroundings) => openDeletionPage(about, surroundings, desk);
   },
   'proxbox.difference': async (sources: PageSources): Promise<OpenPage> => {
     const [{ openNetBoxPage }, desk] = await Promise.all([
-      import('../../console/inventory/netboxPage.ts'),
+      import('../../ui/netbox/netboxPage.ts'),
       sources.netbox(),
     ]);
     return (about, surroundings) => openNetBoxPage(about, surroundings, desk);
   },
   'proxbox.timeline': async (): Promise<OpenPage> =>
-    (await import('../../console/timeline/timelinePage.ts')).openTimelinePage,
+    (await import('../../ui/timeline/timelinePage.ts')).openTimelinePage,
   'proxbox.capacity': async (): Promise<OpenPage> =>
-    (await import('../../console/capacity/capacityPage.ts')).openCapacityPage,
+    (await import('../../ui/capacity/capacityPage.ts')).openCapacityPage,
   'proxbox.tasks': async (): Promise<OpenPage> =>
-    (await import('../../console/tasks/tasksPage.ts')).openTasksPage,
+    (await import('../../ui/tasks/tasksPage.ts')).openTasksPage,
   'proxbox.whatIf': async (): Promise<OpenPage> =>
-    (await import('../../console/foresight/foresightPage.ts')).openForesightPage,
+    (await import('../../ui/prediction/foresightPage.ts')).openForesightPage,
 };
 export type PageType = keyof typeof pageKinds;

@@ -7,8 +7,8 @@ import { createHttpTransport } from '../../../src/client/httpTransport.ts';
 import { FindingsWatch } from '../../../src/domain/prediction/findingsWatch.ts';
 import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
-import { summarizeQuorum } from '../../../src/console/quorum/quorumSummary.ts';
-import { createFleetTree } from '../../../src/console/tree/fleetTree.ts';
+import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
+import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { beginUsage } from './usage.ts';
 
 const [baseUrl = '', wanted = '0'] = process.argv.slice(2);

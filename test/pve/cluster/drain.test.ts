@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { drainSteps } from '../../../src/console/operate/drainWords.ts';
-import { returnSteps } from '../../../src/console/operate/returnSteps.ts';
+import { drainSteps } from '../../../src/ui/operations/drainWords.ts';
+import { returnSteps } from '../../../src/ui/operations/returnSteps.ts';
 import { runListSchema } from '../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../src/contract/operate/drain.ts';
 import { runningGuests } from '../support/clusterState.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { RunPlace } from '../../../src/console/intent/intentSession.ts';
+import type { RunPlace } from '../../../src/ui/plans/intentSession.ts';
 import { KeptRuns } from '../../../src/extension/intent/keptRuns.ts';
 
 type Open = Parameters<KeptRuns['note']>[0];

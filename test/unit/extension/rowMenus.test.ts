@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { withVerbMenus } from '../../../scripts/lib/verbMenus.ts';
-import { menuWords, unfitOnPage } from '../../../src/console/operate/unfitVerbs.ts';
+import { menuWords, unfitOnPage } from '../../../src/ui/operations/unfitVerbs.ts';
 import { verbWords } from '../../../src/domain/text/verbWords.ts';
-import { createFleetTree } from '../../../src/console/tree/fleetTree.ts';
+import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestVerbNames } from '../../../src/contract/operate/guest/guestVerbs.ts';
 import { buildCluster, buildFleet, buildGuest, buildResource } from '../../support/fleetBuilders.ts';
-import { openModel } from '../console/support.ts';
+import { openModel } from '../ui/support.ts';
 
 interface MenuItem {
   readonly command?: string;

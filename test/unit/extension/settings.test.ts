@@ -4,7 +4,7 @@ import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
 import { noticeKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import { verbWords } from '../../../src/domain/text/verbWords.ts';
-import { guestGroupingLabels, guestGroupings } from '../../../src/console/tree/guestGrouping.ts';
+import { guestGroupingLabels, guestGroupings } from '../../../src/ui/tree/guestGrouping.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
 import {
   chooseTls,

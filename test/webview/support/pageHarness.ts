@@ -6,8 +6,8 @@ import { build } from 'esbuild';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../../../scripts/lib/browser.ts';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
-import type { PageContent } from '../../../src/console/pages/consolePage.ts';
-import { PageChanges } from '../../../src/console/pages/pageChanges.ts';
+import type { PageContent } from '../../../src/ui/pages/consolePage.ts';
+import { PageChanges } from '../../../src/ui/pages/pageChanges.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 

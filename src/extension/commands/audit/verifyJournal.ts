@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import { intentSentence } from '../../../console/intent/intentErrors.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { showError, showInfo } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';

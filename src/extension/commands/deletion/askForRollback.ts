@@ -1,8 +1,8 @@
 import { plainText } from '../../../base/text.ts';
-import { aboutDeletion } from '../../../console/intent/deletionPage.ts';
-import { guestLabel } from '../../../console/intent/guestLabel.ts';
-import { intentSentence } from '../../../console/intent/intentErrors.ts';
-import { snapshotChoices } from '../../../console/intent/snapshotChoices.ts';
+import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
+import { guestLabel } from '../../../ui/changes/guestLabel.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
 import { errorSentence } from '../../../domain/text/errorText.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';

@@ -6,13 +6,13 @@ import {
   approveConfirmation,
   deletionObstacle,
   executeConfirmation,
-} from '../../../console/intent/deletionConfirmations.ts';
-import { aboutDeletion } from '../../../console/intent/deletionPage.ts';
-import type { DeletionAddress } from '../../../console/intent/deletionRows.ts';
-import { endSentence } from '../../../console/intent/deletionStates.ts';
-import { asShown, guestLabel } from '../../../console/intent/guestLabel.ts';
-import { wordsOf } from '../../../console/intent/requestWords.ts';
-import { taskOfRequest } from '../../../console/intent/taskLogText.ts';
+} from '../../../ui/approvals/deletionConfirmations.ts';
+import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
+import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
+import { endSentence } from '../../../ui/changes/deletionStates.ts';
+import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
+import { wordsOf } from '../../../ui/changes/requestWords.ts';
+import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
 import type { DeletionRequest, DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';

@@ -1,4 +1,4 @@
-import { rejectionQuestion, rejectionReport } from '../../../console/intent/rejection.ts';
+import { rejectionQuestion, rejectionReport } from '../../../ui/approvals/rejection.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { askLine, showInfo } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';

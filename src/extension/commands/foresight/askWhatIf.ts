@@ -1,4 +1,4 @@
-import { aboutForesight } from '../../../console/foresight/foresightPage.ts';
+import { aboutForesight } from '../../../ui/prediction/foresightPage.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { chooseSome } from '../../pick.ts';
 import type { Services } from '../../services.ts';

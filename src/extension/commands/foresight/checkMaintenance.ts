@@ -1,4 +1,4 @@
-import { aboutForesight } from '../../../console/foresight/foresightPage.ts';
+import { aboutForesight } from '../../../ui/prediction/foresightPage.ts';
 import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { knownRecordId } from '../knownRecord.ts';

@@ -6,7 +6,7 @@ import {
   type RuleRow,
   selfApprovalConfirmation,
   ttlFault,
-} from '../../../console/intent/approvalRules.ts';
+} from '../../../ui/approvals/approvalRules.ts';
 import type { IntentSettings, IntentSettingsPatch } from '../../../contract/intent/settings.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { intentSentence } from '../../../console/intent/intentErrors.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { OperatorError } from '../commandRegistry.ts';
 

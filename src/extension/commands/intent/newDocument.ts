@@ -1,6 +1,6 @@
-import { serverOf } from '../../../console/serverOf.ts';
+import { serverOf } from '../../../ui/serverOf.ts';
 import * as vscode from 'vscode';
-import { changeGuestText, newIntentPlace, newIntentText } from '../../../console/intent/newIntent.ts';
+import { changeGuestText, newIntentPlace, newIntentText } from '../../../ui/documents/newIntent.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntents } from '../../intent/openIntents.ts';
 import type { Services } from '../../services.ts';

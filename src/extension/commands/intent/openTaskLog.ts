@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { knownTasks } from '../../../console/intent/taskLogText.ts';
+import { knownTasks } from '../../../ui/changes/taskLogText.ts';
 import { type TaskAddress } from '../../../domain/model/taskAddress.ts';
 import { taskAddressSchema, taskLogUri } from '../../deletion/taskLogDocument.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { intentFileGlob, intentLanguageOf } from '../../../console/intent/intentFile.ts';
+import { intentFileGlob, intentLanguageOf } from '../../../ui/documents/intentFile.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntent } from '../../intent/openIntent.ts';
 import { chooseOne } from '../../pick.ts';

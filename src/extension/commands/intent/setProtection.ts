@@ -1,4 +1,4 @@
-import { type ProtectionLevel, protectionLevels } from '../../../console/intent/applyConfirmation.ts';
+import { type ProtectionLevel, protectionLevels } from '../../../ui/changes/applyConfirmation.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';

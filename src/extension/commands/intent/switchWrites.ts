@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import { writesConfirmation, writesPhrase } from '../../../console/intent/applyConfirmation.ts';
-import { intentSentence } from '../../../console/intent/intentErrors.ts';
+import { writesConfirmation, writesPhrase } from '../../../ui/changes/applyConfirmation.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';

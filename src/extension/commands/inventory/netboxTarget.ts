@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { NetBoxPicture } from '../../../console/inventory/netboxDesk.ts';
-import { hostOf, type NetBoxTarget, targetOfRow } from '../../../console/inventory/netboxRows.ts';
+import type { NetBoxPicture } from '../../../ui/netbox/netboxDesk.ts';
+import { hostOf, type NetBoxTarget, targetOfRow } from '../../../ui/netbox/netboxRows.ts';
 import type { NetBoxReport } from '../../../contract/netboxReport.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { withNotice } from '../../messages.ts';

@@ -1,10 +1,10 @@
 import { plural } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
-import { intentSentence } from '../../../console/intent/intentErrors.ts';
-import { driftByCluster } from '../../../console/inventory/clusterDrift.ts';
-import type { NetBoxPicture } from '../../../console/inventory/netboxDesk.ts';
-import { hostOf } from '../../../console/inventory/netboxRows.ts';
-import { adoptionText, deletionText } from '../../../console/inventory/previewText.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { driftByCluster } from '../../../ui/netbox/clusterDrift.ts';
+import type { NetBoxPicture } from '../../../ui/netbox/netboxDesk.ts';
+import { hostOf } from '../../../ui/netbox/netboxRows.ts';
+import { adoptionText, deletionText } from '../../../ui/netbox/previewText.ts';
 import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { askModal, withNotice } from '../../messages.ts';

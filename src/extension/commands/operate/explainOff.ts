@@ -1,4 +1,4 @@
-import { offSentences } from '../../../console/operate/offWords.ts';
+import { offSentences } from '../../../ui/operations/offWords.ts';
 import { showWarning } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { knownRecordId } from '../knownRecord.ts';

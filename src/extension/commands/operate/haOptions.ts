@@ -1,8 +1,8 @@
 import type * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import { changeLabel } from '../../../console/intent/planWords.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { resourceFor, wishWords } from '../../../console/operate/haMeaning.ts';
+import { resourceFor, wishWords } from '../../../ui/operations/haMeaning.ts';
 import { verbWords } from '../../../domain/text/verbWords.ts';
 import { groupWords } from '../../../domain/states/placementStates.ts';
 import type { Guest } from '../../../contract/model/guest.ts';

@@ -1,6 +1,6 @@
 import { compareNatural, plainText } from '../../../base/text.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { nodesText, parseNodes } from '../../../console/operate/haSections.ts';
+import { nodesText, parseNodes } from '../../../ui/operations/haSections.ts';
 import { resourceLabel } from '../../../domain/text/labels.ts';
 import type { HaGroupOptions } from '../../../contract/operate/haConfigVerbs.ts';
 import { haSectionName } from '../../../contract/operate/haVerbs.ts';

@@ -1,7 +1,7 @@
 import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { type HaChange, outlookOf } from '../../../console/operate/haOutlook.ts';
+import { type HaChange, outlookOf } from '../../../ui/operations/haOutlook.ts';
 import {
   draftOfGroup,
   draftOfRule,
@@ -13,7 +13,7 @@ import {
   ruleKinds,
   ruleOfDraft,
   ruleOptions,
-} from '../../../console/operate/haSections.ts';
+} from '../../../ui/operations/haSections.ts';
 import { verbWords } from '../../../domain/text/verbWords.ts';
 import { groupWords, ruleWords } from '../../../domain/states/placementStates.ts';
 import type { HaGroup, HaRule } from '../../../contract/model/placement.ts';

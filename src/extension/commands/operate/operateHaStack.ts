@@ -1,6 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { disarmLines, disarmModes } from '../../../console/operate/haMeaning.ts';
+import { disarmLines, disarmModes } from '../../../ui/operations/haMeaning.ts';
 import { verbWords } from '../../../domain/text/verbWords.ts';
 import type { HaStackVerb } from '../../../contract/operate/haVerbs.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';

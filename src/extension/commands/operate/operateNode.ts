@@ -1,15 +1,15 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import { intentSentence } from '../../../console/intent/intentErrors.ts';
-import { changeLabel } from '../../../console/intent/planWords.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import {
   drainLines,
   drainSteps,
   leftoverLines,
   undecidedSteps,
-} from '../../../console/operate/drainWords.ts';
-import { nodeOffLines } from '../../../console/operate/nodeOffWords.ts';
+} from '../../../ui/operations/drainWords.ts';
+import { nodeOffLines } from '../../../ui/operations/nodeOffWords.ts';
 import { verbWords } from '../../../domain/text/verbWords.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { NodeVerb } from '../../../contract/operate/nodeVerbs.ts';

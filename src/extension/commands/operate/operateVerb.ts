@@ -1,6 +1,6 @@
 import { formatBytes } from '../../../base/format.ts';
-import { changeLabel } from '../../../console/intent/planWords.ts';
-import { isHaVerb } from '../../../console/operate/operateGate.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { isHaVerb } from '../../../ui/operations/operateGate.ts';
 import { verbWords } from '../../../domain/text/verbWords.ts';
 import { declarationOf, type GuestVerb, isGuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
 import { haGroupVerbs, haRuleVerbs } from '../../../contract/operate/haConfigVerbs.ts';

@@ -1,18 +1,18 @@
 import * as vscode from 'vscode';
 import { forEachBounded } from '../../../base/boundedWork.ts';
-import { intentSentence } from '../../../console/intent/intentErrors.ts';
-import { changeLabel } from '../../../console/intent/planWords.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { taskAt } from '../../../domain/model/taskAddress.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { operateConfirmation } from '../../../console/operate/operateConfirmation.ts';
+import { operateConfirmation } from '../../../ui/operations/operateConfirmation.ts';
 import {
   type FailedResource,
   failedTask,
   nothingToRecover,
   recoverLines,
   recoverSteps,
-} from '../../../console/operate/recoverWords.ts';
+} from '../../../ui/operations/recoverWords.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';

@@ -1,12 +1,12 @@
-import { intentSentence } from '../../../console/intent/intentErrors.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { type KnownGuests, returnSteps } from '../../../console/operate/returnSteps.ts';
+import { type KnownGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
 import {
   haFollowers,
   isInMaintenance,
   returnLines,
   stepLabel,
-} from '../../../console/operate/returnWords.ts';
+} from '../../../ui/operations/returnWords.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';

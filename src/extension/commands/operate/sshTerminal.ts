@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { sshCommand } from '../../../console/operate/sshCommand.ts';
+import { sshCommand } from '../../../ui/operations/sshCommand.ts';
 import { OperatorError } from '../commandRegistry.ts';
 
 /** A command for a node's shell. */

@@ -1,6 +1,6 @@
 import { plainText } from '../../../base/text.ts';
-import { changeLabel } from '../../../console/intent/planWords.ts';
-import { lockReason } from '../../../console/operate/lockReason.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { lockReason } from '../../../ui/operations/lockReason.ts';
 import { askModal } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';

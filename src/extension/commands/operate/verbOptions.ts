@@ -1,6 +1,6 @@
 import { systemClock } from '../../../base/clock.ts';
-import { changeLabel } from '../../../console/intent/planWords.ts';
-import { type OptionRow, optionRows } from '../../../console/operate/optionRows.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { declarationOf, type GuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
 import { textFault, type VerbOption } from '../../../contract/operate/verbOption.ts';

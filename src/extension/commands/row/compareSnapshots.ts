@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
-import { sideName } from '../../../console/guest/snapshotComparison.ts';
-import { changeLabel } from '../../../console/intent/planWords.ts';
-import { snapshotChoices } from '../../../console/intent/snapshotChoices.ts';
+import { sideName } from '../../../ui/guest/snapshotComparison.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
-import { clusterSummary, copyId, copyJson, copyMarkdown, copyName } from '../../../console/text/copyText.ts';
+import { clusterSummary, copyId, copyJson, copyMarkdown, copyName } from '../../../ui/tree/copyText.ts';
 import type { Services } from '../../services.ts';
 import { rowIdsOf } from '../commandRegistry.ts';
 import { pickClusterId } from '../pickRow.ts';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { hasInterface, proxmoxUrl } from '../../../console/proxmoxUrl.ts';
+import { hasInterface, proxmoxUrl } from '../../../ui/proxmoxUrl.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';

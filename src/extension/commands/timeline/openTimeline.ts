@@ -1,4 +1,4 @@
-import { aboutTimeline } from '../../../console/timeline/timelinePage.ts';
+import { aboutTimeline } from '../../../ui/timeline/timelinePage.ts';
 import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { knownRecordId } from '../knownRecord.ts';

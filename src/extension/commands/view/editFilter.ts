@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { TreeFilter } from '../../../console/tree/treeRow.ts';
+import type { TreeFilter } from '../../../ui/tree/treeRow.ts';
 import type { Services } from '../../services.ts';
 import { setFilter } from './setFilter.ts';
 

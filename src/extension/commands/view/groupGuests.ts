@@ -4,7 +4,7 @@ import {
   guestGroupingLabels,
   guestGroupings,
   parseGuestGrouping,
-} from '../../../console/tree/guestGrouping.ts';
+} from '../../../ui/tree/guestGrouping.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 

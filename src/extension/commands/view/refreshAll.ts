@@ -1,4 +1,4 @@
-import { serverOf } from '../../../console/serverOf.ts';
+import { serverOf } from '../../../ui/serverOf.ts';
 import * as vscode from 'vscode';
 import { toFleetError } from '../../../client/clientError.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { isFiltering } from '../../../console/tree/treeFilter.ts';
-import type { TreeFilter } from '../../../console/tree/treeRow.ts';
+import { isFiltering } from '../../../ui/tree/treeFilter.ts';
+import type { TreeFilter } from '../../../ui/tree/treeRow.ts';
 import type { Services } from '../../services.ts';
 
 /** Narrows the tree, and tells menus and the view's message about it. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
-import { journalState } from '../../../../src/console/intent/journalStates.ts';
+import { journalState } from '../../../../src/ui/activity/journalStates.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { haDocument } from '../../../../src/console/findings/haDocument.ts';
-import { alarmProblems } from '../../../../src/console/findings/problems.ts';
+import { haDocument } from '../../../../src/ui/checks/haDocument.ts';
+import { alarmProblems } from '../../../../src/ui/checks/problems.ts';
 import { pictureOf } from '../../../../src/domain/prediction/pictureOf.ts';
 import { buildGuest, buildLostNode } from '../../../support/fleetBuilders.ts';
 import { openAlarms } from './support.ts';

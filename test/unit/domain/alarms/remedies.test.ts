@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
-import { alarmBanners } from '../../../../src/console/banners/alarmBanners.ts';
-import { guestRefusal } from '../../../../src/console/operate/operateGate.ts';
+import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
+import { guestRefusal } from '../../../../src/ui/operations/operateGate.ts';
 import { guestVerbNames } from '../../../../src/contract/operate/guest/guestVerbs.ts';
 import type { Finding, FindingCode } from '../../../../src/ha/findings/finding.ts';
 import { buildGuest, buildNode, buildNodeRule, buildResource } from '../../../support/fleetBuilders.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { alarmBanners } from '../../../../src/console/banners/alarmBanners.ts';
+import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { alarmBrief } from '../../../../src/domain/notifications/alarmBrief.ts';
-import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
+import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
   buildGuest,
   buildLostNode,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { FleetModel, type ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
-import { summarizeQuorum } from '../../../../src/console/quorum/quorumSummary.ts';
-import { searchFleet } from '../../../../src/console/search/search.ts';
-import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
+import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
+import { searchFleet } from '../../../../src/ui/search/search.ts';
+import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildFleet,

@@ -8,7 +8,7 @@ import {
   buildResource,
   type ClusterOverrides,
 } from '../../../support/fleetBuilders.ts';
-import { only, openModel } from '../../console/support.ts';
+import { only, openModel } from '../../ui/support.ts';
 
 /** Three nodes: a database, a licence server and two web servers under HA, and a build machine that nobody restarts. */
 export const guestNames = { 101: 'db', 102: 'cad-licence', 103: 'web-1', 104: 'web-2', 105: 'ci-runner' };

@@ -21,7 +21,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../../../support/fleetBuilders.ts';
-import { only, openModel } from '../../console/support.ts';
+import { only, openModel } from '../../ui/support.ts';
 
 function recordChanges(model: FleetModel): ModelChange[] {
   const changes: ModelChange[] = [];

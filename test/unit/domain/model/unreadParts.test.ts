@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { cardGroup } from '../../../../src/console/haStatus/haCards.ts';
-import { createFleetTree } from '../../../../src/console/tree/fleetTree.ts';
+import { cardGroup } from '../../../../src/ui/haStatus/haCards.ts';
+import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import type { Section, SectionName } from '../../../../src/contract/model/cluster.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
@@ -13,7 +13,7 @@ import {
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
 import { ShownHaStatus } from '../../../support/shownHaStatus.ts';
-import { openModel } from '../../console/support.ts';
+import { openModel } from '../../ui/support.ts';
 
 const failed: Partial<Section> = { state: 'failed', error: buildError({ code: 'httpError' }) };
 

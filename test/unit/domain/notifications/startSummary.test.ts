@@ -11,7 +11,7 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
-import { openModel } from '../../console/support.ts';
+import { openModel } from '../../ui/support.ts';
 
 /** What is reported at the start over one server. */
 async function atStart(

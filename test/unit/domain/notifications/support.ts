@@ -10,7 +10,7 @@ import {
   buildResource,
   type ClusterOverrides,
 } from '../../../support/fleetBuilders.ts';
-import { openModel } from '../../console/support.ts';
+import { openModel } from '../../ui/support.ts';
 
 export interface NoticeBenchOptions {
   readonly connections?: readonly string[];

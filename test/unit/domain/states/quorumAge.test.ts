@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { pageBanners } from '../../../../src/console/banners/pageBanners.ts';
-import { summarizeQuorum } from '../../../../src/console/quorum/quorumSummary.ts';
+import { pageBanners } from '../../../../src/ui/banners/pageBanners.ts';
+import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import type { Section } from '../../../../src/contract/model/cluster.ts';
 import { buildError, buildFleet, builtAtMs, type ClusterOverrides } from '../../../support/fleetBuilders.ts';
-import { only, openModel } from '../../console/support.ts';
+import { only, openModel } from '../../ui/support.ts';
 
 /** Three minutes after the cluster was last read whole: one list hangs, the rest is read every 5 s. */
 const nowMs = builtAtMs + 180_000;

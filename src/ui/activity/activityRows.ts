@@ -1,0 +1,156 @@
+import { formatAge, formatDuration, plural } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
+import type { AuditEntry } from '../../contract/intent/audit.ts';
+import type { IntentRun } from '../../contract/intent/run.ts';
+import { itemLabel, operateTitle, opWord } from '../changes/operateWords.ts';
+import { stateView } from '../../domain/states/states.ts';
+import { nameOf } from '../../domain/text/actorName.ts';
+import { itemStanding } from '../changes/itemStanding.ts';
+import { journalDeed, journalState, taskOfEntry } from './journalStates.ts';
+import { type ListRow, wordRow } from '../changes/listRow.ts';
+import { runState } from '../changes/runStates.ts';
+import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
+import { type TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { DeskPicture } from '../changes/writeDesk.ts';
+
+/**
+ * Rows of the Activity view: runs with their items, then what the journal tells, newest first.
+ *
+ * @param serverNowMs the time by the clock of a connection's server, which wrote the times shown.
+ */
+export function activityRows(
+  pictures: readonly DeskPicture[],
+  serverNowMs: (connectionId: string) => number,
+): ListRow[] {
+  const offered = pictures.filter(({ isOffered }) => isOffered !== false);
+  const runs = offered
+    .flatMap((picture) => picture.runs.map((run) => ({ picture, run })))
+    .sort((a, b) => (b.run.created_at ?? 0) - (a.run.created_at ?? 0));
+  const entries = offered
+    .flatMap((picture) => picture.entries.map((entry) => ({ picture, entry })))
+    .sort((a, b) => (b.entry.at ?? 0) - (a.entry.at ?? 0));
+  const failures = offered.flatMap(({ connectionId, connectionName, failure }) =>
+    failure === null
+      ? []
+      : [
+          wordRow(
+            `failure/${connectionId}`,
+            `${plainText(connectionName, 60)}: not readable`,
+            stateView('not readable', 'unknown', 'warning', failure, 'Refresh.'),
+            failure,
+          ),
+        ],
+  );
+  if (runs.length === 0 && entries.length === 0)
+    return failures.length > 0 ? failures : [wordRow('activity/none', 'Runs and long tasks appear here.')];
+  return [
+    ...failures,
+    ...runs.map(({ picture, run }) => runRow(picture, run, serverNowMs(picture.connectionId))),
+    ...(entries.length === 0 ? [] : [journalRow(entries, serverNowMs)]),
+  ];
+}
+
+function runRow(picture: DeskPicture, run: IntentRun, nowMs: number): ListRow {
+  const { connectionId } = picture;
+  const state = runState(run);
+  const cluster = plainText(picture.nameCluster(run.cluster ?? ''), 60);
+  const count = run.results.length;
+  const verb = operateTitle(run);
+  const label =
+    verb === null
+      ? `Apply to ${cluster}, ${count} ${count === 1 ? 'change' : 'changes'}`
+      : `${verb} on ${cluster}`;
+  const startMs = run.created_at === null ? null : run.created_at * 1000;
+  const time =
+    startMs === null
+      ? ''
+      : run.state === 'done'
+        ? `${formatAge(nowMs - startMs)} ago`
+        : formatDuration(Math.max(0, nowMs - startMs));
+  const description = [state.label, time, `by ${nameOf(run.actor)}`]
+    .filter((part) => part !== '')
+    .join(' · ');
+  return {
+    id: `run/${connectionId}/${run.run_uuid}`,
+    label,
+    description,
+    state,
+    accessibleLabel: `${label}, ${description}`,
+    tooltip: state.explanation,
+    contextValue: run.state === 'done' ? 'run' : run.is_paused ? 'run+paused' : 'run+going',
+    isOpen: run.state !== 'done',
+    open: { command: 'proxbox.intent.openRun', argument: { connectionId, runUuid: run.run_uuid } },
+    task: taskOfRun(connectionId, run),
+    children: run.results.map((item): ListRow => {
+      const { state: itemState, message, upid } = itemStanding(item, picture);
+      const task = taskOfRequest(connectionId, { cluster: run.cluster, upid });
+      const name = `${opWord(item.op)} ${itemLabel(item)}`;
+      const said = plainText(message ?? '', 200);
+      return {
+        id: `item/${connectionId}/${run.run_uuid}/${item.index}`,
+        label: name.trim(),
+        description: [itemState.label, said].filter((part) => part !== '').join(' · '),
+        state: itemState,
+        accessibleLabel: `${name.trim()}, ${itemState.label}${said === '' ? '' : `, ${said}`}`,
+        tooltip: said === '' ? itemState.explanation : said,
+        contextValue: 'runItem',
+        children: [],
+        isOpen: false,
+        task,
+        open:
+          item.deletion_request_id === null
+            ? openingLog(task)
+            : {
+                command: 'proxbox.deletion.open',
+                argument: { connectionId, requestId: item.deletion_request_id },
+              },
+      };
+    }),
+  };
+}
+
+function journalRow(
+  entries: readonly { readonly picture: DeskPicture; readonly entry: AuditEntry }[],
+  serverNowMs: (connectionId: string) => number,
+): ListRow {
+  return {
+    id: 'journal',
+    label: 'Audit journal',
+    description: `last ${plural(entries.length, 'action')}`,
+    state: stateView('journal', 'calm', 'book', 'Who did what, as recorded by the server.'),
+    accessibleLabel: `Audit journal, last ${plural(entries.length, 'action')}`,
+    tooltip: 'Who did what, as recorded by the server.',
+    contextValue: 'journal',
+    isOpen: false,
+    open: null,
+    children: entries.map(({ picture: { connectionId, nameCluster }, entry }): ListRow => {
+      const state = journalState(entry);
+      const task = taskOfEntry(connectionId, entry);
+      const age = entry.at === null ? '' : `${formatAge(serverNowMs(connectionId) - entry.at * 1000)} ago`;
+      const label = journalDeed({
+        ...entry,
+        cluster: entry.cluster && nameCluster(entry.cluster),
+      });
+      const description = [state.label, `by ${nameOf(entry.actor)}`, age]
+        .filter((part) => part !== '')
+        .join(' · ');
+      return {
+        id: `entry/${connectionId}/${entry.entry_id}`,
+        label,
+        description,
+        state,
+        accessibleLabel: `${label}, ${description}`,
+        tooltip: plainText(entry.message ?? state.explanation, 300),
+        contextValue: 'entry',
+        children: [],
+        isOpen: false,
+        task,
+        open: openingLog(task),
+      };
+    }),
+  };
+}
+
+function openingLog(task: TaskAddress | null): ListRow['open'] {
+  return task === null ? null : { command: 'proxbox.intent.openTaskLog', argument: task };
+}

@@ -1,0 +1,177 @@
+import type { PageBlock, PageInput, SectionBlock } from '../../contract/page.ts';
+import { FindingsTable } from './findingsTable.ts';
+import type { WriteDesk } from '../changes/writeDesk.ts';
+import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { menuWords } from '../operations/unfitVerbs.ts';
+import { haStackButtons } from '../operations/verbButtons.ts';
+import { BasePage } from '../pages/basePage.ts';
+import { liveTable } from '../pages/blocks.ts';
+import { clusterChoice } from '../pages/clusterChoice.ts';
+import type { ConsolePage, LiveTable, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import type { CardGroup } from './haCards.ts';
+import { HaRecordTable } from './haRecordTable.ts';
+import { haStatusHeader } from './haStatusHeader.ts';
+import { haRecordTableIds } from './haTableIds.ts';
+import { tableKinds } from './haTables.ts';
+
+/** What says whether somebody may change HA. */
+type HaDesk = Pick<WriteDesk, 'picture' | 'onDidChange'>;
+
+/** Opens the HA status of a cluster or, for {@link everyCluster}, of all. */
+export function openHaStatusPage(
+  about: string,
+  { model }: PageSurroundings,
+  desk: Promise<HaDesk> | null = null,
+): ConsolePage {
+  return new HaStatusPage(model, about === '' ? everyCluster : about, desk);
+}
+
+/** There is one page of HA status, on which another cluster can be chosen. */
+class HaStatusPage extends BasePage implements ConsolePage {
+  readonly #model: FleetModel;
+  readonly #records: readonly HaRecordTable[];
+  readonly #findings: FindingsTable;
+  #selected: string;
+  #isVisible = true;
+  #desk: HaDesk | null = null;
+
+  /** @param desk the page does not wait for it: only its buttons need it. */
+  constructor(model: FleetModel, selected: string, desk: Promise<HaDesk> | null) {
+    super();
+    this.#model = model;
+    this.#selected = selected;
+    this.#records = haRecordTableIds.map((table) => new HaRecordTable(model, table));
+    this.#findings = new FindingsTable(model);
+    void desk?.then(
+      (reported) => {
+        if (this.owned.isDisposed) return;
+        this.#desk = reported;
+        this.owned.add(reported.onDidChange(() => this.changed.fire()));
+        this.changed.fire();
+      },
+      () => undefined,
+    );
+    this.owned.add(
+      model.onDidChange((change) => {
+        // A page that is shown again gets everything anew.
+        if (!this.#isVisible) return;
+        this.#touch(change);
+        this.changed.fire();
+      }),
+    );
+  }
+
+  get about(): string {
+    return this.#selected;
+  }
+
+  turnTo(about: string): void {
+    this.#selected = about;
+    this.changed.fire();
+  }
+
+  build(nowMs: number): PageContent {
+    const header = haStatusHeader(this.#model, this.#selected, nowMs);
+    const { cardGroups, freshness } = header;
+    const [only] = cardGroups.length === 1 ? cardGroups : [];
+    return {
+      tab: header.tab,
+      title: header.title,
+      subtitle: '',
+      state: [{ state: freshness }],
+      choices: [clusterChoice(this.#model, this.#selected, 'Show')],
+      buttons: [
+        { label: 'Timeline', action: { kind: 'timeline', id: this.#selected } },
+        { label: 'Refresh', action: { kind: 'refresh' } },
+      ],
+      banners: header.banners,
+      summary: header.announcement,
+      blocks: [
+        ...cardGroups.map((group) => ({
+          ...cardsBlock(this.#withButtons(group, group === only), group === only),
+          unfit: menuWords(this.#model, group.clusterId),
+        })),
+        ...this.#tables(),
+      ],
+    };
+  }
+
+  handle({ name, value }: PageInput): void {
+    if (name === 'cluster') this.turnTo(value);
+  }
+
+  setVisible(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+  }
+
+  /** The card of the stack of a cluster alone can arm and disarm it. */
+  #withButtons(group: CardGroup, isOnly: boolean): CardGroup {
+    const entry = this.#model.clusterEntry(group.clusterId);
+    if (!isOnly || entry === undefined || this.#desk === null) return group;
+    const buttons = haStackButtons(entry, this.#desk.picture(entry.connection.id));
+    return {
+      ...group,
+      cards: group.cards.map((card) => (card.id === 'stack' ? { ...card, buttons } : card)),
+    };
+  }
+
+  #tables(): LiveTable[] {
+    const isEvery = this.#selected === everyCluster;
+    const clusters = (): readonly ClusterEntry[] => shownClusters(this.#model, this.#selected);
+    return [
+      ...this.#records.map((table) =>
+        liveTable(table.id, this.#selected, {
+          hasMore: () => table.hasMore,
+          whole: () => table.whole(clusters(), isEvery),
+          patch: () => table.patch(new Map(clusters().map((entry) => [entry.id, entry]))),
+        }),
+      ),
+      liveTable('findings', this.#selected, {
+        hasMore: () => false,
+        whole: () => this.#findings.whole(clusters(), isEvery),
+        patch: () => this.#findings.patch(clusters()),
+      }),
+    ];
+  }
+
+  /** Has rows looked at again: those of changed records, and all of clusters whose context changed. */
+  #touch(change: ModelChange): void {
+    const shown = new Set(shownClusters(this.#model, this.#selected).map(({ id }) => id));
+    for (const id of [...change.changed, ...change.removed]) {
+      if (id.startsWith('cluster:')) {
+        // The master's mark stands on its node.
+        if (shown.has(id)) this.#touchAll('nodes', id);
+        continue;
+      }
+      const table = this.#records.find((candidate) => id.startsWith(`${tableKinds[candidate.id]}:`));
+      table?.touch(id, shown.has(this.#model.clusterIdOf(id) ?? ''));
+    }
+    for (const clusterId of change.contexts) if (shown.has(clusterId)) this.#touchAll(null, clusterId);
+  }
+
+  /** @param only the one table that is concerned; `null` for all. */
+  #touchAll(only: HaRecordTable['id'] | null, clusterId: string): void {
+    for (const table of this.#records)
+      if (only === null || table.id === only)
+        for (const id of this.#model.index(clusterId).ids[tableKinds[table.id]]) table.touch(id, true);
+  }
+}
+
+/** Cards of a cluster. Among others it has its name above them, which leads to its page. */
+function cardsBlock({ clusterId, name, mode, cards }: CardGroup, isOnly: boolean): PageBlock & SectionBlock {
+  return {
+    id: `cards ${clusterId}`,
+    kind: 'section',
+    title: isOnly
+      ? name
+      : [
+          { link: name, action: { kind: 'open', id: clusterId } },
+          ' ',
+          { badge: mode.label, tone: mode.tone },
+        ],
+    isTitleHidden: isOnly,
+    record: clusterId,
+    blocks: [{ kind: 'cards', perRow: isOnly ? 3 : 4, cards }],
+  };
+}

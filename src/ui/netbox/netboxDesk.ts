@@ -1,0 +1,177 @@
+import type { NetBoxClient } from '../../client/netboxClient.ts';
+import type { NetBoxObject } from '../../contract/netboxObjects.ts';
+import type { NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxState, NetBoxUpdate } from '../../contract/netboxRoutes.ts';
+import { intentSentence } from '../changes/intentErrors.ts';
+import { type DeskServer, ServerDesk } from '../polling/serverDesk.ts';
+
+/** A connection whose server may keep a NetBox. */
+export interface NetBoxConnection extends DeskServer {
+  readonly netbox: NetBoxClient;
+}
+
+/** What is known of the NetBox that a server keeps. Last known stays, with the reason why it is old. */
+export interface NetBoxPicture {
+  readonly connectionId: string;
+  readonly connectionName: string;
+  readonly state: NetBoxState;
+  readonly objects: readonly NetBoxObject[];
+  /** What an update would write; `null` before the first comparison. */
+  readonly difference: NetBoxReport | null;
+  /** When that was found, console clock. */
+  readonly comparedAtMs: number | null;
+  readonly isComparing: boolean;
+  /** Why the newest reading failed; `null` when it did not. */
+  readonly failure: string | null;
+}
+
+/** Pauses between looks, milliseconds: while an update runs, on screen, and otherwise. */
+const busyEveryMs = 1_000;
+const seenEveryMs = 10_000;
+const restEveryMs = 300_000;
+
+/** A comparison reads every guest, so one that is on screen is renewed only after this time, milliseconds. */
+const comparedForMs = 600_000;
+const failedForMs = 60_000;
+
+/** Cron and people change NetBox without the server, so its objects are read anew after this time, milliseconds. */
+const objectsForMs = 600_000;
+
+/** What was asked of a server last, and when. */
+interface Asked {
+  objectsAtMs: number;
+  /** Whatever came of it. */
+  comparedAtMs: number;
+  /** Why that comparison failed; it stands until one succeeds. */
+  comparisonFailure: string | null;
+}
+
+/** Reads what NetBox has, and how it differs, on every server that keeps one. Compares only while somebody looks. */
+export class NetBoxDesk extends ServerDesk<NetBoxConnection, NetBoxPicture> {
+  readonly #asked = new Map<string, Asked>();
+
+  /** Compares both sides anew. Never rejects. */
+  async compare(connectionId: string): Promise<void> {
+    const connection = this.connection(connectionId);
+    const before = this.known.get(connectionId);
+    if (connection === undefined || before === undefined || before.isComparing) return;
+    const asked = this.#askedOf(connectionId);
+    asked.comparedAtMs = this.clock.now();
+    this.#put({ ...before, isComparing: true });
+    const found = await this.#try(connection, async () => ({
+      difference: await connection.netbox.difference(),
+      comparedAtMs: this.clock.now(),
+    }));
+    asked.comparisonFailure = found.failure ?? null;
+    this.#put({ ...(this.known.get(connectionId) ?? before), ...found, isComparing: false });
+  }
+
+  /** Reads now, NetBox's objects included. Never rejects. */
+  refreshObjects(): Promise<void> {
+    for (const asked of this.#asked.values()) asked.objectsAtMs = 0;
+    return this.refresh();
+  }
+
+  /** Starts an update. Rejects when the server refuses. */
+  async update(connectionId: string, request: NetBoxUpdate): Promise<void> {
+    const connection = this.connection(connectionId);
+    if (connection === undefined) throw new Error('the connection is off');
+    const state = await connection.netbox.update(request);
+    const before = this.known.get(connectionId);
+    if (before !== undefined) this.#put({ ...before, state });
+    this.reading.schedule();
+  }
+
+  protected override pauseMs(isWatched: boolean): number {
+    const isBusy = this.pictures.some(({ state }) => state.running !== null);
+    return isBusy ? busyEveryMs : isWatched ? seenEveryMs : restEveryMs;
+  }
+
+  #askedOf(connectionId: string): Asked {
+    const asked = this.#asked.get(connectionId) ?? {
+      objectsAtMs: 0,
+      comparedAtMs: 0,
+      comparisonFailure: null,
+    };
+    this.#asked.set(connectionId, asked);
+    return asked;
+  }
+
+  #put(picture: NetBoxPicture): void {
+    this.known.set(picture.connectionId, picture);
+    this.announce();
+  }
+
+  protected override async read(connection: NetBoxConnection): Promise<void> {
+    const { id, name, netbox } = connection;
+    const before = this.known.get(id);
+    let state: NetBoxState | null;
+    try {
+      state = await netbox.state();
+    } catch (error) {
+      if (before !== undefined) this.known.set(id, { ...before, failure: intentSentence(error, name) });
+      return;
+    }
+    if (state === null || (before !== undefined && before.state.url !== state.url)) {
+      this.known.delete(id);
+      this.#asked.delete(id);
+    }
+    if (state !== null) await this.#take(connection, state);
+  }
+
+  async #take(connection: NetBoxConnection, state: NetBoxState): Promise<void> {
+    const { id, name, netbox } = connection;
+    const before = this.known.get(id);
+    const asked = this.#askedOf(id);
+    const nowMs = this.clock.now();
+    // What an update has written since then differs no more.
+    const isUpdated = before !== undefined && lastWriteOf(before.state) !== lastWriteOf(state);
+    const isDue =
+      before === undefined ||
+      before.failure !== asked.comparisonFailure ||
+      isUpdated ||
+      nowMs - asked.objectsAtMs > objectsForMs;
+    if (isDue) asked.objectsAtMs = nowMs;
+    const found = isDue ? await this.#try(connection, async () => ({ objects: await netbox.objects() })) : {};
+    const { failure = null } = found;
+    this.known.set(id, {
+      ...unknownYet,
+      ...this.known.get(id),
+      ...(isUpdated ? { difference: null, comparedAtMs: null } : {}),
+      ...found,
+      failure: failure ?? asked.comparisonFailure,
+      connectionId: id,
+      connectionName: name,
+      state,
+    });
+    const isOld =
+      nowMs - asked.comparedAtMs > (asked.comparisonFailure === null ? comparedForMs : failedForMs);
+    const isAsked = this.reading.isWatched && state.running === null && failure === null;
+    if (isAsked && (isUpdated || isOld)) void this.compare(id);
+  }
+
+  /** What was found, or why there is nothing new. */
+  async #try<Found extends Partial<NetBoxPicture>>(
+    { name }: NetBoxConnection,
+    ask: () => Promise<Found>,
+  ): Promise<Partial<NetBoxPicture>> {
+    try {
+      return { ...(await ask()), failure: null };
+    } catch (error) {
+      return { failure: intentSentence(error, name) };
+    }
+  }
+}
+
+/** Changes whenever the server has written to NetBox. */
+function lastWriteOf({ lastUpdate, pluginWroteAtMs }: NetBoxState): string {
+  return `${lastUpdate?.run} ${pluginWroteAtMs ?? null}`;
+}
+
+const unknownYet = {
+  objects: [],
+  difference: null,
+  comparedAtMs: null,
+  isComparing: false,
+  failure: null,
+} as const;

@@ -1,0 +1,104 @@
+import type { Guest } from '../../contract/model/guest.ts';
+import type { HaResource } from '../../contract/model/placement.ts';
+import { declarationOf, guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
+import type { ActionButton } from '../../contract/panels.ts';
+import type { DeskPicture } from '../changes/writeDesk.ts';
+import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
+import {
+  type GuestPlace,
+  type GuestRowVerb,
+  guestOff,
+  guestRefusal,
+  haRefusal,
+  type OperateRefusal,
+  operateRefusal,
+} from './operateGate.ts';
+import { recoverButton, verbButton } from '../../domain/text/verbButton.ts';
+
+/** What a guest's page offers: every verb that its kind knows, off with the reason where it cannot work now. */
+export function guestButtons(
+  id: string,
+  guest: Guest,
+  place: GuestPlace,
+  picture: DeskPicture | undefined,
+): ActionButton[] {
+  const refusal = operateRefusal(picture, guest.cluster);
+  // A guest is either started or resumed.
+  const isHeld = guestRefusal('start', guest) !== null && guestRefusal('resume', guest) === null;
+  const absent = isHeld ? 'start' : 'resume';
+  const verbs = guestVerbNames.filter((verb) => {
+    const { hasButton, notForContainers } = declarationOf(verb);
+    const isKnown = guest.kind !== 'lxc' || notForContainers === undefined;
+    return hasButton === true && isKnown && verb !== absent;
+  });
+  const buttons = verbs.map((verb) => guestButton(verb, id, guest, place, picture));
+  return [...buttons, ...remedyOf(refusal, id)];
+}
+
+/** A verb for a guest, off with the reason where it cannot work now. */
+export function guestButton(
+  verb: GuestRowVerb,
+  id: string,
+  guest: Guest,
+  place: GuestPlace,
+  picture: DeskPicture | undefined,
+): ActionButton {
+  return verbButton(verb, [id], guestOff(verb, guest, place, picture)?.sentence ?? null);
+}
+
+function remedyOf(refusal: OperateRefusal | null, id: string): ActionButton[] {
+  return refusal?.remedy === 'turnOnWrites'
+    ? [{ label: 'Turn On Writes…', action: { kind: 'turnOnWrites', id } }]
+    : [];
+}
+
+/** What a guest's page offers beside what HA does for it. */
+export function guestHaButtons(
+  id: string,
+  guest: Guest,
+  resource: HaResource | undefined,
+  place: GuestPlace,
+  picture: DeskPicture | undefined,
+): ActionButton[] {
+  // The way to turn writes on stands beside what can be done with the guest itself.
+  const refusal = whyHaIsOff(guest.cluster, place, picture);
+  const verbs = (['add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'] as const).filter(
+    (verb) => (verb === 'add_to_ha') === (guest.haManaged === 'notManaged'),
+  );
+  const sentence = refusal?.sentence ?? null;
+  const buttons = [
+    ...(resource?.state === 'error' ? [recoverButton([id], sentence)] : []),
+    ...verbs.map((verb) => guestButton(verb, id, guest, place, picture)),
+  ];
+  return refusal?.remedy === 'turnOnWrites'
+    ? buttons.map((button) => ({ ...button, isOffSaid: true }))
+    : buttons;
+}
+
+/** What the HA of a cluster offers as a whole; nothing where there is none. */
+export function haStackButtons(
+  { id, record }: Pick<ClusterEntry, 'id' | 'record'>,
+  picture: DeskPicture | undefined,
+): ActionButton[] {
+  const { key, mode, fencing, placementModel } = record;
+  if (mode !== 'cluster') return [];
+  const refusal = whyHaIsOff(key, record, picture);
+  const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
+  const canArm = fencing.state !== 'notOffered' && fencing.state !== 'unknown';
+  const verbs = [
+    ...(canArm ? ([isArmed ? 'disarm_ha' : 'arm_ha'] as const) : []),
+    placementModel === 'groups' ? ('create_ha_group' as const) : ('create_ha_rule' as const),
+  ];
+  return [
+    ...verbs.map((verb) => verbButton(verb, [id], refusal?.sentence ?? null)),
+    ...remedyOf(refusal, id),
+  ];
+}
+
+function whyHaIsOff(
+  key: string,
+  cluster: Parameters<typeof haRefusal>[0],
+  picture: DeskPicture | undefined,
+): OperateRefusal | null {
+  return operateRefusal(picture, key, 'manage_ha') ?? haRefusal(cluster);
+}

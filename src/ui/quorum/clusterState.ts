@@ -1,0 +1,35 @@
+import type { StateView } from '../../contract/stateView.ts';
+import { toneRank } from '../../contract/stateView.ts';
+import { steadyNews } from '../../domain/alarms/alarmText.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { unreadParts } from '../../domain/model/unreadParts.ts';
+import { isProblemTone, worstState } from '../../domain/states/states.ts';
+import { rollUpIcon } from '../text/rowWords.ts';
+
+/** One tone and icon for the whole cluster: that of its loudest alarm, else how it is by itself. */
+export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
+  const own = worstState(freshnessIfNoteworthy(context), context.quorum);
+  const [alarm] = model.alarms.of(clusterId);
+  const [unread] = context.lastKnown === null ? unreadParts(context.cluster) : [];
+  if (alarm !== undefined && alarm.acknowledged === null)
+    return {
+      ...own,
+      tone: alarm.tone,
+      icon: rollUpIcon(alarm.tone) ?? alarm.icon,
+      explanation: `${steadyNews(alarm)}. ${alarm.meaning}${unread === undefined ? '' : ` ${unread}`}`,
+      nextStep: alarm.nextStep,
+    };
+  if (unread === undefined || toneRank.unknown <= toneRank[own.tone]) return own;
+  return {
+    ...own,
+    tone: 'unknown',
+    icon: 'question',
+    explanation: `${own.explanation} ${unread}`,
+    nextStep: 'Refresh; read the reason on the page.',
+  };
+}
+
+function freshnessIfNoteworthy({ freshness, quorum }: ClusterContext): StateView {
+  return isProblemTone(freshness.tone) || freshness.tone === 'unknown' ? freshness : quorum;
+}

@@ -1,0 +1,363 @@
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { sidOf } from '../../ha/foresight/guestIds.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
+import type { OperateRefusal } from '../operations/operateGate.ts';
+import { clusterState } from '../quorum/clusterState.ts';
+import { iconFreeText } from '../text/markdown.ts';
+import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
+import { haystackOf } from '../tree/treeFilter.ts';
+import type { RowTarget } from '../tree/treeRow.ts';
+
+/** One object that was found. */
+export interface SearchHit {
+  /** Console id of the record, which is also its row in the tree. */
+  readonly id: string;
+  /** Safe where the editor draws `$(name)` as an icon; put `$(icon)` of {@link icon} in front. */
+  readonly label: string;
+  /** "prod · pve2 · error". */
+  readonly description: string;
+  /** One sentence for problems, and for what is off; `null` otherwise. */
+  readonly detail: string | null;
+  /** Whether it is only listed with the reason why it cannot be chosen. */
+  readonly isOff: boolean;
+  readonly icon: string | null;
+  readonly state: StateView;
+  readonly target: RowTarget;
+}
+
+export interface SearchResult {
+  readonly hits: readonly SearchHit[];
+  /** How many matched, hits beyond the limit included. */
+  readonly total: number;
+  /** "250 more: keep typing" beyond the limit, "Nothing matches." without hits; `null` otherwise. */
+  readonly hint: string | null;
+}
+
+const hitLimit = 200;
+const knownKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
+type SearchKey = (typeof knownKeys)[number];
+
+/** One condition of a query. `key` is `null` for a plain word. */
+export interface SearchTerm {
+  readonly key: SearchKey | null;
+  readonly value: string;
+  readonly negated: boolean;
+}
+
+/**
+ * Takes a query apart: words, "quoted words", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `is:ha`,
+ * `is:problem`, `is:down`, `is:running`, `is:stopped`, and `!` before any of them. A colon in other words is part of the word, so `vm:105` looks for that id.
+ */
+export function parseQuery(query: string): readonly SearchTerm[] {
+  const terms: SearchTerm[] = [];
+  for (const match of query.matchAll(/(!?)(?:([a-z]+):)?(?:"([^"]*)"?|(\S+))/giu)) {
+    const [, bang = '', rawKey, quoted, plain] = match;
+    const key = knownKeys.find((candidate) => candidate === rawKey?.toLowerCase()) ?? null;
+    const text = (quoted ?? plain ?? '').toLowerCase();
+    const value = key === null && rawKey !== undefined ? `${rawKey.toLowerCase()}:${text}` : text;
+    if (value !== '') terms.push({ key, value, negated: bang === '!' });
+  }
+  return terms;
+}
+
+/**
+ * Everything that fits a query; without one, every problem. Exact ids first, then prefixes, then problems, the worst first. A guest
+ * and its HA resource are listed once, as the one that is worse off.
+ *
+ * @param addresses those that were found for the query, by id of the guest.
+ * @param whyOff what stands against choosing an object. Those that cannot be chosen stand last; where a button helps they can.
+ */
+export function searchFleet(
+  model: FleetModel,
+  query: string,
+  nowMs: number,
+  addresses: ReadonlyMap<string, string> = new Map(),
+  whyOff: (id: string) => OperateRefusal | null = () => null,
+): SearchResult {
+  const terms = parseQuery(query);
+  const asksDown = terms.some(({ key, value }) => key === 'is' && value === 'down');
+  const words = terms.filter(({ key, negated }) => key === null && !negated).map(({ value }) => value);
+  const found: Found[] = [];
+  for (const entry of model.clusters()) {
+    const clusterCandidate = candidateOfCluster(model, entry, nowMs);
+    if (clusterCandidate !== undefined && matches(clusterCandidate, terms))
+      found.push({
+        id: entry.id,
+        entry,
+        rank: rankOf(clusterCandidate, words),
+        severity: clusterCandidate.severity,
+      });
+    const index = model.index(entry.id);
+    const down = asksDown ? downIn(model, entry.id) : new Set<string>();
+    for (const kind of memberKinds) {
+      for (const id of terms.length === 0 ? index.problems : index.ids[kind]) {
+        if (!id.startsWith(`${kind}:`)) continue;
+        const candidate = candidateOf(model, entry, kind, id, {
+          address: addresses.get(id),
+          isDown: down.has(id),
+        });
+        if (candidate !== undefined && matches(candidate, terms))
+          found.push({
+            id,
+            entry,
+            rank: rankOf(candidate, words) + (whyOff(id)?.remedy === null ? offRank : 0),
+            severity: candidate.severity,
+          });
+      }
+    }
+  }
+  const inEmpty = terms.length === 0;
+  const kept = withoutTwins(model, inEmpty ? found.filter(({ rank }) => rank <= problemRank) : found);
+  kept.sort((a, b) => standingOf(a) - standingOf(b) || b.severity - a.severity || (a.id < b.id ? -1 : 1));
+  return {
+    hits: kept
+      .slice(0, hitLimit)
+      .flatMap(({ id, entry }) => toHit(model, entry, id, nowMs, addresses.get(id)) ?? [])
+      .map((hit) => asOff(hit, whyOff(hit.id))),
+    total: kept.length,
+    hint: hintFor(kept.length, inEmpty),
+  };
+}
+
+interface Found {
+  readonly id: string;
+  readonly entry: ClusterEntry;
+  readonly rank: number;
+  readonly severity: number;
+}
+
+/** Among equals what is simulated stands behind what is real, so that Enter does not take it. */
+function standingOf({ rank, entry }: Found): number {
+  return rank + (entry.connection.kind === 'demo' ? 0.5 : 0);
+}
+
+/** Leaves out an HA resource where its guest was found too, or the guest where the resource is worse off. */
+function withoutTwins(model: FleetModel, found: readonly Found[]): Found[] {
+  const byId = new Map(found.map((one) => [one.id, one]));
+  for (const resource of found) {
+    const vmid = resource.id.startsWith('ha:') ? model.resource(resource.id)?.vmid : null;
+    const guest = vmid == null ? undefined : byId.get(model.guestId(resource.entry.id, vmid));
+    if (guest !== undefined) byId.delete(resource.severity > guest.severity ? guest.id : resource.id);
+  }
+  return [...byId.values()];
+}
+
+/** How bad a problem is; 0 for what is none. */
+function severityOf({ tone }: StateView): number {
+  return Math.max(0, toneRank[tone] - toneRank.warn + 1);
+}
+
+/** Guests of a cluster that should run and do not. */
+function downIn(model: FleetModel, clusterId: string): ReadonlySet<string> {
+  const alarms = model.alarms.of(clusterId).filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
+  return new Set(alarms.flatMap(({ guests }) => guests.map(({ id }) => id)));
+}
+
+/** A last line in place of what is not listed; an empty list would not say whether it is still being searched. */
+function hintFor(total: number, isEmptyQuery: boolean): string | null {
+  if (total > hitLimit) return `${total - hitLimit} more: keep typing`;
+  if (total > 0) return null;
+  return isEmptyQuery
+    ? 'No problems. Type to search.'
+    : 'Nothing matches. Filters: state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped';
+}
+
+interface Candidate {
+  readonly kind: MemberKind | 'cluster';
+  /** Identities, lower case: number, name, sid. */
+  readonly names: readonly string[];
+  readonly haystack: string;
+  /** Words of the state: shown label and Proxmox's own. */
+  readonly states: readonly string[];
+  readonly cluster: readonly string[];
+  readonly node: string | null;
+  readonly tags: readonly string[];
+  readonly pool: string | null;
+  readonly flags: ReadonlySet<string>;
+  readonly severity: number;
+}
+
+function candidateOfCluster(model: FleetModel, entry: ClusterEntry, nowMs: number): Candidate | undefined {
+  const context = model.context(entry.id, nowMs);
+  if (context === undefined) return undefined;
+  const state = clusterState(model, context, entry.id);
+  const name = entry.record.name.toLowerCase();
+  const severity = severityOf(state);
+  return {
+    kind: 'cluster',
+    names: [name],
+    haystack: `${name}\n${entry.connection.name.toLowerCase()}`,
+    states: [state.label.toLowerCase(), context.quorum.label.toLowerCase()],
+    cluster: clusterWords(entry),
+    node: null,
+    tags: [],
+    pool: null,
+    flags: new Set(['cluster', ...(severity > 0 ? ['problem'] : [])]),
+    severity,
+  };
+}
+
+function candidateOf(
+  model: FleetModel,
+  entry: ClusterEntry,
+  kind: MemberKind,
+  id: string,
+  { address, isDown }: { readonly address: string | undefined; readonly isDown: boolean },
+): Candidate | undefined {
+  const base = model.judgement(id)?.state;
+  if (base === undefined) return undefined;
+  const node = model.node(id);
+  const resource = kind === 'ha' ? model.resource(id) : undefined;
+  const guest = kind === 'guest' ? model.guest(id) : undefined;
+  const storage = kind === 'storage' ? model.storage(id) : undefined;
+  const named = node ?? resource ?? guest ?? storage ?? model.rule(id) ?? model.group(id);
+  const severity = severityOf(base);
+  const flags = new Set<string>([kind]);
+  if (severity > 0) flags.add('problem');
+  if (isDown) flags.add('down');
+  if (kind === 'ha' || guest?.haManaged === 'managed') flags.add('ha');
+  if (guest?.template === true) flags.add('template');
+  if (kind === 'node' || guest?.template === false) flags.add('console');
+  if (resource?.kind === 'vm' || guest?.kind === 'qemu') flags.add('vm');
+  if (resource?.kind === 'ct' || guest?.kind === 'lxc') flags.add('ct');
+  // Proxmox calls a template stopped, and nobody looks for one by that.
+  const status = guest?.template === true ? null : guest?.status;
+  if (status === 'running' || status === 'stopped') flags.add(status);
+  const numbers = resource?.vmid ?? guest?.vmid ?? null;
+  const sid = resource?.sid ?? (guest === undefined ? null : sidOf(guest));
+  return {
+    kind,
+    names: [named?.name ?? null, sid, numbers === null ? null : String(numbers), address ?? null]
+      .filter((name) => name !== null)
+      .map((name) => name.toLowerCase()),
+    haystack: address === undefined ? haystackOf(model, id) : `${haystackOf(model, id)}\n${address}`,
+    states: [base.label, resource?.state, resource?.crmState, status, node?.haState, node?.status]
+      .filter((word) => word !== null && word !== undefined)
+      .map((word) => word.toLowerCase()),
+    cluster: clusterWords(entry),
+    node: (node?.name ?? resource?.node ?? guest?.node ?? storage?.node ?? null)?.toLowerCase() ?? null,
+    tags: (guest?.tags ?? []).map((tag) => tag.toLowerCase()),
+    pool: guest?.pool?.toLowerCase() ?? null,
+    flags,
+    severity,
+  };
+}
+
+function clusterWords(entry: ClusterEntry): readonly string[] {
+  return [
+    entry.record.name.toLowerCase(),
+    entry.record.key.toLowerCase(),
+    entry.connection.name.toLowerCase(),
+  ];
+}
+
+function matches(candidate: Candidate, terms: readonly SearchTerm[]): boolean {
+  return terms.every((term) => matchesTerm(candidate, term) !== term.negated);
+}
+
+function matchesTerm(candidate: Candidate, { key, value }: SearchTerm): boolean {
+  switch (key) {
+    case null:
+      return candidate.haystack.includes(value);
+    case 'state':
+      return candidate.states.some((state) => state.includes(value));
+    case 'cluster':
+      return candidate.cluster.some((name) => name.startsWith(value));
+    case 'node':
+      return candidate.node === value;
+    case 'tag':
+      return candidate.tags.includes(value);
+    case 'pool':
+      return candidate.pool === value;
+    case 'is':
+      return candidate.flags.has(value);
+  }
+}
+
+const problemRank = 2;
+const offRank = 10;
+
+function asOff(found: SearchHit, why: OperateRefusal | null): SearchHit {
+  if (why === null) return found;
+  const isOff = why.remedy === null;
+  return { ...found, isOff, icon: isOff ? 'circle-slash' : found.icon, detail: iconFreeText(why.sentence) };
+}
+
+/** 0 exact identity, 1 prefix, 2 problem, 3 the rest. */
+function rankOf({ names, severity }: Candidate, words: readonly string[]): number {
+  if (words.some((word) => names.includes(word))) return 0;
+  if (words.some((word) => names.some((name) => name.startsWith(word)))) return 1;
+  return severity > 0 ? problemRank : 3;
+}
+
+function toHit(
+  model: FleetModel,
+  entry: ClusterEntry,
+  id: string,
+  nowMs: number,
+  address: string | undefined,
+): SearchHit | undefined {
+  const cluster = clusterDisplayName(model, entry);
+  if (id === entry.id) {
+    const context = model.context(id, nowMs);
+    if (context === undefined) return undefined;
+    const state = clusterState(model, context, id);
+    return hit(id, cluster, ['cluster', context.quorum.label], state, { kind: 'haStatus', clusterId: id });
+  }
+  const state = model.state(id);
+  if (state === undefined) return undefined;
+  const haStatus: RowTarget = { kind: 'haStatus', clusterId: entry.id };
+  const resource = model.resource(id);
+  if (resource !== undefined) {
+    const target: RowTarget =
+      resource.vmid === null ? haStatus : { kind: 'guest', guestId: model.guestId(entry.id, resource.vmid) };
+    return hit(id, resourceLabel(resource), [cluster, resource.node, state.label], state, target);
+  }
+  const guest = model.guest(id);
+  if (guest !== undefined)
+    return hit(id, guestLabel(guest), [address ?? null, cluster, guest.node, state.label], state, {
+      kind: 'guest',
+      guestId: id,
+    });
+  const storage = model.storage(id);
+  if (storage !== undefined)
+    return hit(id, storageLabel(storage), [cluster, 'storage', state.label], state, {
+      kind: 'command',
+      command: 'proxbox.cluster.capacity',
+      argument: id,
+    });
+  const named = model.node(id) ?? model.rule(id) ?? model.group(id);
+  if (named === undefined) return undefined;
+  const kindWord = id.startsWith('node:') ? null : id.startsWith('rule:') ? 'HA rule' : 'HA group';
+  return hit(id, nameText(named.name), [cluster, kindWord, state.label], state, haStatus);
+}
+
+function hit(
+  id: string,
+  label: string,
+  facts: readonly (string | null)[],
+  state: StateView,
+  target: RowTarget,
+): SearchHit {
+  return {
+    id,
+    label: iconFreeText(label),
+    description: iconFreeText(
+      facts
+        .filter((fact) => fact !== null)
+        .map((fact) => nameText(fact))
+        .join(' · '),
+    ),
+    detail:
+      severityOf(state) > 0
+        ? iconFreeText([state.explanation, state.nextStep].filter((part) => part !== null).join(' '))
+        : null,
+    isOff: false,
+    icon: state.icon === 'blank' ? null : state.icon,
+    state,
+    target,
+  };
+}

@@ -1,0 +1,217 @@
+import { formatPercent, plural } from '../../base/format.ts';
+import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { offTags } from '../operations/offWords.ts';
+import { unfitForGuest, unfitForResource, unfitTags } from '../operations/unfitVerbs.ts';
+import { failoverFacts, failoverOf, isCounting } from '../../domain/alarms/failover.ts';
+import { haManagedState } from '../../domain/states/guestStates.ts';
+import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
+import { lrmState } from '../../domain/states/haStackStates.ts';
+import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
+import { groupWords, ruleWords } from '../../domain/states/placementStates.ts';
+import { stateText } from '../../domain/states/states.ts';
+import { freeText } from '../../domain/states/storageStates.ts';
+import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
+import { guestKindWord } from '../text/rowWords.ts';
+import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
+import { type RenderedRow, toRow } from './treeRowParts.ts';
+
+/** Where a member row stands: in its list, or as a link under "Needs attention". */
+export interface MemberPlace {
+  readonly rowId: string;
+  readonly clusterId: string;
+  readonly nowMs: number;
+  /** Guests with HA and without are one list there, and are named alike. */
+  readonly isAmongGuests: boolean;
+}
+
+export function memberRow(model: FleetModel, recordId: string, place: MemberPlace): RenderedRow | undefined {
+  switch (recordId.slice(0, recordId.indexOf(':'))) {
+    case 'node':
+      return nodeRow(model, recordId, place);
+    case 'ha':
+      return resourceRow(model, recordId, place);
+    case 'guest':
+      return guestRow(model, recordId, place);
+    case 'storage':
+      return storageRow(model, recordId, place);
+    case 'rule':
+      return ruleRow(model, recordId, place);
+    case 'group':
+      return groupRow(model, recordId, place);
+    default:
+      return undefined;
+  }
+}
+
+function memberBase(model: FleetModel, recordId: string, { rowId, clusterId }: MemberPlace) {
+  const state = model.state(recordId);
+  const entry = model.clusterEntry(clusterId);
+  if (state === undefined || entry === undefined) return undefined;
+  return {
+    state,
+    demo: entry.connection.kind === 'demo' ? '+demo' : '',
+    parts: {
+      id: rowId,
+      icon: state.icon === 'blank' ? null : state.icon,
+      tone: state.tone,
+      isMemory: state.tone === 'unknown' && model.isMemory(recordId),
+      collapsible: 'none',
+      clusterName: clusterDisplayName(model, entry),
+    } as const,
+    entry,
+  };
+}
+
+function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+  const node = model.node(id);
+  const base = memberBase(model, id, place);
+  if (node === undefined || base === undefined) return undefined;
+  const { state, entry } = base;
+  const lost = isNodeLost(node) === true;
+  const resources = model.index(place.clusterId).resourcesOn(node.name).size;
+  const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
+  // In its list a node has the bare word: for how long, and what follows, is told by its alarm.
+  const isListed = place.rowId === id;
+  const failover = isListed ? null : failoverOf(model, entry, id);
+  const steps = failover === null ? [] : failoverFacts(failover, place.nowMs);
+  const said = isListed
+    ? bareNodeWord(node, state)
+    : stateText(state, place.nowMs, lost ? 'stopwatch' : 'age');
+  const lrm =
+    node.lrm === null
+      ? null
+      : lrmState(node.lrm, { newestReportS: null, clockOffsetMs: 0, busy: null, haUsed: true }).label;
+  const hasHa = resources > 0 && !(lost && isListed) ? `${resources} HA` : null;
+  const load = node.cpuRatio === null ? null : `cpu ${formatPercent(node.cpuRatio)}`;
+  const quiet = state.tone === 'calm' && state.icon === 'server';
+  const facts = quiet
+    ? [isMaster ? 'master' : null, lrm ?? 'online', hasHa, load]
+    : [said, ...steps, isMaster && !lost && !model.isMemory(id) ? 'master' : null, hasHa];
+  const maintained = isInMaintenance(node) === true ? '+maintenance' : '';
+  return {
+    ticks: !isListed && state.sinceMs !== null,
+    counts: failover !== null && isCounting(failover, place.nowMs),
+    row: toRow({
+      ...base.parts,
+      label: nameText(node.name),
+      facts,
+      contextValue: `node${lost ? '+lost' : ''}${maintained}${base.demo}${unfitTags(offTags(model, id))}`,
+      kindWord: 'node',
+      open: { kind: 'haStatus', clusterId: place.clusterId },
+    }),
+  };
+}
+
+/** An HA resource together with its guest. */
+function resourceRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+  const resource = model.resource(id);
+  const state = model.state(id);
+  const leading = leadingRecord(model, id);
+  const base = memberBase(model, leading, place);
+  if (resource === undefined || state === undefined || base === undefined) return undefined;
+  const wanted = wantedWord(resource);
+  const differs = differsFromWanted(resource) === true && state.tone !== 'busy' && wanted !== null;
+  const saysNode = resource.state === 'migrate' || resource.state === 'relocate';
+  const guestId = resource.vmid === null ? null : model.guestId(place.clusterId, resource.vmid);
+  const guest = model.guestOf(id);
+  const asGuest = place.isAmongGuests && guestInRow(model, id) !== undefined ? guest : undefined;
+  const ha = `${asGuest === undefined ? '' : 'HA: '}${place.rowId === id ? state.label : stateText(state, place.nowMs)}`;
+  const added = guestAddition(model, id)?.label ?? null;
+  const own = asGuest === undefined ? undefined : model.state(guestId ?? '');
+  return {
+    ticks: state.sinceMs !== null,
+    row: toRow({
+      ...base.parts,
+      ...(own?.tone === 'calm' && base.state.tone === 'calm' ? { icon: own.icon } : {}),
+      label: asGuest === undefined ? resourceLabel(resource) : guestLabel(asGuest),
+      facts: [
+        ...(leading === id ? [ha, added] : [added, ha]),
+        resource.node === null || (saysNode && state.tone === 'busy') ? null : nameText(resource.node),
+        differs ? `requested: ${nameText(wanted)}` : null,
+      ],
+      contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForResource(resource, guest), ...offTags(model, id)])}`,
+      kindWord: asGuest === undefined ? 'HA resource' : guestKindWord(asGuest.kind),
+      open: guestId === null ? null : { kind: 'guest', guestId },
+    }),
+  };
+}
+
+function guestRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+  const guest = model.guest(id);
+  const base = memberBase(model, id, place);
+  if (guest === undefined || base === undefined) return undefined;
+  const { state } = base;
+  const managed = guest.template ? null : haManagedState(guest).label;
+  const tag =
+    guest.haManaged === 'managed' ? '+managed' : guest.haManaged === 'notManaged' ? '' : '+haUnknown';
+  return {
+    ticks: state.sinceMs !== null,
+    row: toRow({
+      ...base.parts,
+      label: guestLabel(guest),
+      facts: [stateText(state, place.nowMs), guest.node === null ? null : nameText(guest.node), managed],
+      contextValue: `guest${tag}${guest.template ? '+template' : ''}${guest.lock === null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForGuest(guest), ...offTags(model, id)])}`,
+      kindWord: guestKindWord(guest.kind),
+      open: { kind: 'guest', guestId: id },
+    }),
+  };
+}
+
+function storageRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+  const storage = model.storage(id);
+  const base = memberBase(model, id, place);
+  if (storage === undefined || base === undefined) return undefined;
+  return {
+    ticks: false,
+    row: toRow({
+      ...base.parts,
+      label: storageLabel(storage),
+      facts: [base.state.label, freeText(storage), storage.node === null ? 'shared' : null],
+      contextValue: `storage${base.demo}`,
+      kindWord: 'storage',
+      open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },
+    }),
+  };
+}
+
+function ruleRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+  const rule = model.rule(id);
+  const base = memberBase(model, id, place);
+  if (rule === undefined || base === undefined) return undefined;
+  const quiet = base.state.tone === 'calm' && base.state.icon === 'law';
+  return {
+    ticks: false,
+    row: toRow({
+      ...base.parts,
+      label: nameText(rule.name),
+      facts: [quiet ? null : base.state.label, ruleWords(rule), plural(rule.resources.length, 'resource')],
+      contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${unfitTags(offTags(model, id))}`,
+      kindWord: 'HA rule',
+      open: { kind: 'haStatus', clusterId: place.clusterId },
+    }),
+  };
+}
+
+function groupRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
+  const group = model.group(id);
+  const base = memberBase(model, id, place);
+  if (group === undefined || base === undefined) return undefined;
+  const quiet = base.state.tone === 'calm' && base.state.icon === 'layers';
+  return {
+    ticks: false,
+    row: toRow({
+      ...base.parts,
+      label: nameText(group.name),
+      facts: [
+        quiet ? null : base.state.label,
+        groupWords(group),
+        group.nofailback === null ? 'failback not reported' : group.nofailback ? 'no failback' : null,
+      ],
+      contextValue: `group${base.demo}${unfitTags(offTags(model, id))}`,
+      kindWord: 'HA group',
+      open: { kind: 'haStatus', clusterId: place.clusterId },
+    }),
+  };
+}

@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { completionsAt, type IntentFacts } from '../../../../src/ui/documents/assist.ts';
+import { intentJsonSchema } from '../../../../src/ui/documents/documentSchema.ts';
+import { newIntentText } from '../../../../src/ui/documents/newIntent.ts';
+import { planFindings } from '../../../../src/ui/plans/planFindings.ts';
+import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
+import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
+
+const document = (...guest: string[]): string =>
+  [
+    'version: 1',
+    'cluster: lab',
+    'guests:',
+    ...guest.map((line, index) => (index === 0 ? `  - ${line}` : `    ${line}`)),
+  ].join('\n');
+const messages = (text: string): string[] => readIntent(text, 'yaml').findings.map(({ message }) => message);
+
+describe('help in an intent document', () => {
+  it('asks for no node of a guest that exists, and for one of a new guest', () => {
+    assert.deepEqual(messages(document('op: update', 'kind: qemu', 'vmid: 105', 'cores: 2')), []);
+    assert.deepEqual(messages(document('op: delete', 'kind: lxc', 'vmid: 201', 'reason: old one')), []);
+    assert.deepEqual(messages(document('op: create', 'kind: qemu', 'vmid: 105')), ['node is missing.']);
+  });
+
+  it('names the cause: an empty value, a tab, a size in bytes', () => {
+    const base = ['op: update', 'kind: qemu', 'vmid: 105'];
+    assert.deepEqual(messages(document(...base, 'description:')), [
+      'description is empty. Enter a value, or remove the line.',
+    ]);
+    assert.deepEqual(messages(document(...base, 'disks: [{ key: scsi0, size_gib: }]')), [
+      'disks.0.size_gib is empty. Enter a value, or remove the line.',
+    ]);
+    assert.match(messages(`${document(...base)}\n\tcores: 2`)[0] ?? '', /indented with a tab/);
+    assert.match(
+      messages(document(...base, `memory_mib: ${4096 * 1024 ** 2}`))[0] ?? '',
+      /looks like bytes: write 4096, which is MiB/,
+    );
+  });
+
+  it('offers the node that the cluster reports in place of the wrong one', () => {
+    const text = document('op: update', 'kind: qemu', 'vmid: 105', 'node: pve1', 'cores: 2');
+    const read = readIntent(text, 'yaml');
+    assert.ok(read.document);
+    const plan = planReplySchema.parse({
+      permitted: false,
+      summary: '',
+      verdicts: [
+        {
+          index: 0,
+          op: 'update',
+          kind: 'qemu',
+          vmid: 105,
+          verdict: 'blocked',
+          findings: [
+            { code: 'toctou_mismatch', verdict: 'blocked', message: 'm', field: 'node', suggestion: 'pve2' },
+          ],
+        },
+      ],
+    });
+    const [finding] = planFindings({ plan, guests: read.document.guests }, read.source);
+    assert.deepEqual(finding?.fix, { title: 'Change node to pve2', text: 'pve2' });
+    assert.equal(text.slice(finding?.range.start, finding?.range.end), 'pve1');
+  });
+
+  it('completes numbers of the kind that is written', () => {
+    const facts: IntentFacts = {
+      clusters: () => [],
+      nodes: () => [],
+      guests: () => [
+        { value: '105', detail: 'db-01 · pve1', kind: 'qemu', template: false },
+        { value: '201', detail: 'dns · pve2', kind: 'lxc', template: false },
+      ],
+    };
+    const offers = (kind: string): string[] => {
+      const text = document('op: delete', `kind: ${kind}`, 'vmid: ');
+      return completionsAt(text, 'yaml', text.length, intentJsonSchema(), facts).map(
+        ({ label, detail }) => `${label} ${detail}`,
+      );
+    };
+    assert.deepEqual(offers('qemu'), ['105 db-01 · pve1']);
+    assert.deepEqual(offers('lxc'), ['201 dns · pve2']);
+  });
+
+  it('begins with examples that hold in the chosen cluster once their marks are removed', () => {
+    const text = newIntentText({
+      cluster: 'lab',
+      node: 'pve1',
+      vmid: 300,
+      storage: 'ceph',
+      examples: [
+        { kind: 'lxc', vmid: 201, name: 'dns' },
+        { kind: 'qemu', vmid: 105, name: null },
+      ],
+    });
+    const whole = text
+      .split('\n')
+      .map((line) => (/^ {2}# ( |-)/.test(line) ? line.replace('# ', '') : line))
+      .join('\n');
+    const { findings, document: read } = readIntent(whole, 'yaml');
+    assert.deepEqual(findings, []);
+    assert.deepEqual(
+      read?.guests.map(({ op, kind, vmid }) => [op, kind, vmid]),
+      [
+        ['create', 'qemu', 300],
+        ['update', 'lxc', 201],
+        ['delete', 'qemu', 105],
+      ],
+    );
+  });
+});

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { parse } from 'yaml';
+import { changeGuestText, newIntentPlace, newIntentText } from '../../../../src/ui/documents/newIntent.ts';
+import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
+import { intentDocumentSchema } from '../../../../src/contract/intent/intentDocument.ts';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
+import { openModel } from '../support.ts';
+
+const ties = (storage: string) => ({
+  readAtMs: 0,
+  storages: [{ name: storage, shared: true, use: 'disk' as const }],
+  hostDevices: [],
+  hostPaths: [],
+  isLinkedClone: false,
+  hasSnapshot: false,
+  replicatedTo: null,
+});
+const storage = (name: string, available = true) => ({ name, shared: false, available, type: null });
+
+describe('a new intent document', () => {
+  const placeFor = (records: Partial<FleetRecords>) => {
+    const { model } = openModel({ c0: { clusters: [buildCluster()], ...records } });
+    const place = newIntentPlace('prod', model.clusters()[0]);
+    model.dispose();
+    return place;
+  };
+
+  it('can be planned as it is: a free number, a node that is there, a storage that takes disks', () => {
+    const place = placeFor({
+      nodes: [
+        buildNode('pve1', { online: false }),
+        buildNode('pve2', {
+          storages: [storage('local'), storage('san', false), storage('ceph'), storage('nas')],
+        }),
+      ],
+      guests: [buildGuest(100), buildGuest(101), buildGuest(103, { ties: ties('nas') })],
+    });
+    const { examples, ...rest } = place;
+    assert.deepEqual(rest, { cluster: 'prod', node: 'pve2', vmid: 102, storage: 'nas' });
+    assert.deepEqual(
+      examples.map(({ vmid }) => vmid),
+      [100, 101],
+    );
+    const { document, findings } = readIntent(newIntentText(place), 'yaml');
+    assert.deepEqual(findings, []);
+    assert.deepEqual(
+      document?.guests.map(({ vmid, node }) => [vmid, node]),
+      [[102, 'pve2']],
+    );
+  });
+
+  it('shows a deletion with a guest that is off, so that the example can be taken to its end', () => {
+    const guests = [buildGuest(100), buildGuest(101), buildGuest(105, { status: 'stopped' })];
+    assert.match(newIntentText(placeFor({ guests })), /op: delete\n.*\n.*vmid: 105/);
+  });
+
+  it('takes no storage that holds no disks by default, and names of Proxmox where nothing is known', () => {
+    const nodes = [buildNode('pve1', { storages: [storage('local'), storage('local-zfs')] })];
+    assert.equal(placeFor({ nodes }).storage, 'local-zfs');
+    assert.deepEqual(newIntentPlace('lab', undefined), {
+      ...{ cluster: 'lab', node: 'pve1', vmid: 100, storage: 'local-lvm', examples: [] },
+    });
+  });
+});
+
+describe('the document that changes a guest', () => {
+  it('names its disks with their size, so that one grows by another number', () => {
+    const text = changeGuestText(buildGuest(101), {
+      cores: '4',
+      scsi10: 'ceph:vm-101-disk-1,size=2T',
+      scsi2: 'ceph:vm-101-disk-0,size=32G',
+      ide2: 'local:iso/debian-13.iso,media=cdrom,size=1G',
+    });
+    const uncommented = text.replace(/^( +)# (disks:| {2}- \{)/gm, '$1$2');
+    const { guests } = intentDocumentSchema.parse(parse(uncommented));
+    assert.deepEqual(guests[0], {
+      op: 'update',
+      kind: 'qemu',
+      vmid: 101,
+      cores: 4,
+      memory_mib: 4096,
+      disks: [
+        { key: 'scsi2', size_gib: 32 },
+        { key: 'scsi10', size_gib: 2048 },
+      ],
+    });
+  });
+
+  it('has an example where the configuration could not be read', () => {
+    assert.match(changeGuestText(buildGuest(101), null), /# {3}- \{ key: scsi0, size_gib: 64 \}/);
+  });
+});

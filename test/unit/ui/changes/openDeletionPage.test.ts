@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import type { IntentClient } from '../../../../src/client/intentClient.ts';
+import { aboutDeletion, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
+import { WriteDesk } from '../../../../src/ui/changes/writeDesk.ts';
+import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
+import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
+import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import {
+  type DeletionRequest,
+  deletionComparisonSchema,
+} from '../../../../src/contract/intent/deletionRequest.ts';
+import { FakeClock, settle } from '../../../support/fakeClock.ts';
+import { meWith, requestWith } from './deletionSupport.ts';
+
+describe('the page of a deletion request, open', () => {
+  const address = { connectionId: 'api', requestId: 42 };
+  let clock: FakeClock;
+  let model: FleetModel;
+  let desk: WriteDesk;
+  let page: ConsolePage;
+  let listed: DeletionRequest[];
+  let compared: number;
+  let ran: [string, unknown][];
+
+  beforeEach(async () => {
+    clock = new FakeClock();
+    model = new FleetModel(clock);
+    listed = [];
+    compared = 0;
+    ran = [];
+    const rows = <Row>(list: readonly Row[]) => Promise.resolve({ rows: list, nextBefore: null });
+    const intent = {
+      me: () => Promise.resolve(meWith()),
+      deletionRequests: ({ states }: { readonly states: readonly string[] }) =>
+        rows(listed.filter(({ state }) => states.includes(state))),
+      runs: () => rows([]),
+      audit: () => rows([]),
+      deletionRequest: () =>
+        Promise.resolve(requestWith({ state: 'rejected', reject_reason: 'still billed' })),
+      compareDeletion: () => {
+        compared += 1;
+        return Promise.resolve(deletionComparisonSchema.parse({ live: 'same', message: '', changes: [] }));
+      },
+    } as unknown as IntentClient;
+    desk = new WriteDesk({
+      clock,
+      connections: () => [{ nameCluster: (key) => key, id: 'api', name: 'api', intent, isLive: true }],
+    });
+    const opened = openDeletionPage(
+      aboutDeletion(address),
+      {
+        model,
+        clock,
+        run: async (command, argument) => void ran.push([command, argument]),
+        copy: async () => undefined,
+      },
+      desk,
+    );
+    assert.ok(opened);
+    page = opened;
+    page.setVisible?.(true);
+    await settle();
+  });
+  afterEach(() => {
+    page.dispose();
+    desk.dispose();
+    model.dispose();
+  });
+
+  const text = () => pageText(page.build(clock.now()));
+
+  it('asks the server for a request that is not in the list, and follows the list from then on', async () => {
+    assert.match(text(), /rejected: still billed/);
+    listed = [requestWith()];
+    await desk.refresh();
+    await settle();
+    assert.match(text(), /needs your decision/);
+  });
+
+  it('compares an open request again once the last comparison says little, a closed or hidden one never', async () => {
+    assert.equal(compared, 1);
+    await clock.advance(60_000);
+    await settle();
+    assert.equal(compared, 1);
+    listed = [requestWith()];
+    await desk.refresh();
+    await settle();
+    assert.equal(compared, 2);
+    await clock.advance(20_000);
+    await settle();
+    assert.ok(compared > 2 && compared <= 4, String(compared));
+    page.setVisible?.(false);
+    const before = compared;
+    await clock.advance(20_000);
+    await desk.refresh();
+    await settle();
+    assert.equal(compared, before);
+  });
+
+  it('leaves every decision to the command that asks for its confirmation', async () => {
+    await page.handle({ kind: 'input', name: 'approve', value: '' });
+    await page.handle({ kind: 'input', name: 'anything else', value: '' });
+    assert.deepEqual(ran, [['proxbox.deletion.approve', address]]);
+  });
+});

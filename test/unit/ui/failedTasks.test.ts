@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
+import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';
+import { aboutFailedTasks, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
+import type { TableModel } from '../../../src/contract/panels.ts';
+import { settle } from '../../support/fakeClock.ts';
+import { buildError, buildFleet, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
+import { only, openModel } from './support.ts';
+
+const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
+const task = {
+  cluster: 'prod',
+  upid,
+  node: 'pve1',
+  type: 'vzdump',
+  vmid: 101,
+  user: 'root@pam',
+  startS: builtAtMs / 1000 - 7_200,
+  endS: builtAtMs / 1000 - 7_140,
+  status: 'job errors',
+};
+
+async function open(place: string | null, reply: object) {
+  const bench = openModel({ demo: buildFleet('prod') });
+  const asked: Readonly<Record<string, string>>[] = [];
+  only(bench).answers = (path, query) => {
+    assert.equal(path, '/fleet/failed-tasks');
+    asked.push(query);
+    return { serverTimeMs: builtAtMs, ...reply };
+  };
+  const page = openTasksPage(aboutFailedTasks(place), {
+    model: bench.model,
+    clock: bench.clock,
+    run: async () => undefined,
+    copy: async () => undefined,
+  });
+  assert.ok(page);
+  page.setVisible?.(true);
+  await settle();
+  return { page, asked, bench };
+}
+
+function table(page: ConsolePage): TableModel {
+  const [block] = page.build(builtAtMs).blocks;
+  assert.ok(block?.kind === 'liveTable');
+  return block.source.whole();
+}
+
+describe('failed tasks', () => {
+  it('are listed with what failed, and a click opens the log', async () => {
+    const { page, asked } = await open(null, { tasks: [task] });
+    const [row] = table(page).rows;
+    assert.deepEqual(
+      [row?.cells.task?.text, row?.cells.result?.text, row?.cells.cluster?.text, row?.cells.took?.text],
+      ['back up 101 guest-101', 'failed: job errors', 'prod', '1 min'],
+    );
+    assert.deepEqual(row?.open, { kind: 'taskLog', id: 'cluster:demo.prod', upid });
+    assert.deepEqual(Object.keys(asked[0] ?? {}), ['since']);
+    page.dispose();
+  });
+
+  it('of a node are asked of that node, and another cluster or time can be chosen', async () => {
+    const { page, asked } = await open('node:demo.prod/pve2', { tasks: [] });
+    assert.deepEqual([asked[0]?.cluster, asked[0]?.node], ['prod', 'pve2']);
+    assert.equal(page.build(builtAtMs).title, 'Failed tasks on pve2');
+    assert.equal(table(page).empty, 'No task failed in this period.');
+    void page.handle({ kind: 'input', name: 'range', value: 'week' });
+    void page.handle({ kind: 'input', name: 'cluster', value: 'all' });
+    void page.handle({ kind: 'input', name: 'range', value: 'century' });
+    await settle();
+    assert.equal(page.about, aboutFailedTasks(null, 'week'));
+    assert.deepEqual(asked.at(-1), { since: String(builtAtMs / 1000 - 7 * 86_400) });
+    page.dispose();
+  });
+
+  it('are asked for as soon as the cluster is known, as after a reload of the window', async () => {
+    const bench = openModel({ demo: joinFleets() });
+    only(bench).answers = () => ({ serverTimeMs: builtAtMs, tasks: [task] });
+    const page = openTasksPage(aboutFailedTasks('cluster:demo.prod'), {
+      model: bench.model,
+      clock: bench.clock,
+      run: async () => undefined,
+      copy: async () => undefined,
+    });
+    assert.ok(page);
+    page.setVisible?.(true);
+    await settle();
+    assert.deepEqual([page.build(builtAtMs).subtitle, table(page).rows.length], ['all clusters', 0]);
+    let drawn = 0;
+    page.onDidChange(() => {
+      drawn += 1;
+    });
+    only(bench).change(buildFleet('prod'));
+    await bench.clock.advance(1_000);
+    assert.ok(drawn > 0);
+    assert.deepEqual([page.build(builtAtMs).subtitle, table(page).rows.length], ['prod', 1]);
+    page.dispose();
+  });
+
+  it('are never called none where somebody was not asked', async () => {
+    const error = { ...buildError({ code: 'nodeUnreachable' }), message: 'pve3 is offline.' };
+    const unread = [{ cluster: 'prod', node: 'pve3', error }];
+    const { page, bench } = await open(null, { tasks: [], unread, cut: [{ cluster: 'prod', node: 'pve1' }] });
+    assert.match(table(page).empty, /not every node answered/);
+    assert.equal(
+      table(page).notice,
+      'Tasks of pve3 in prod are missing: pve3 is offline. Only the newest tasks of pve1 in prod are listed.',
+    );
+    only(bench).answers = () => {
+      throw new Error('no such route');
+    };
+    void page.handle({ kind: 'input', name: 'range', value: 'day' });
+    await settle();
+    assert.match(table(page).notice ?? '', /^Tasks of demo are missing: /);
+    page.dispose();
+  });
+
+  it('of the last night begin with the evening before', () => {
+    const at = (day: number, hour: number) => new Date(2026, 0, day, hour).getTime();
+    assert.equal(rangeStartMs('night', at(8, 3)), at(7, 18));
+    assert.equal(rangeStartMs('night', at(8, 9)), at(7, 18));
+    assert.equal(rangeStartMs('night', at(8, 20)), at(7, 18));
+    assert.equal(rangeStartMs('night', at(8, 23)), at(8, 18));
+  });
+});

@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'mocha';
+import { Emitter } from '../../../../src/base/event.ts';
+import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
+import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { settle } from '../../../support/fakeClock.ts';
+import { buildDetail, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
+import { only, openModel } from '../support.ts';
+
+describe('what the page of a guest reads', () => {
+  it('is read anew once the guest has stopped, not whenever a figure of it changes', async () => {
+    const bench = openModel({ demo: { ...buildFleet(), guests: [buildGuest(101)] } });
+    const asked: string[] = [];
+    only(bench).detail = async () => {
+      asked.push('detail');
+      return buildDetail({ vmid: 101 });
+    };
+    only(bench).answers = (path) => {
+      asked.push(path.split('/').at(-1) ?? '');
+      throw new Error('not now');
+    };
+    const page = openGuestPage(
+      'guest:demo.prod/101',
+      { model: bench.model, clock: bench.clock, run: async () => undefined, copy: async () => undefined },
+      { picture: () => undefined, onDidChange: new Emitter<void>().event },
+    );
+    page?.setVisible?.(true);
+    await settle();
+    asked.splice(0);
+
+    only(bench).change({ guests: [buildGuest(101, { cpuRatio: 0.9 })] });
+    await bench.clock.advance(250);
+    assert.deepEqual(asked, []);
+    only(bench).change({ guests: [buildGuest(101, { status: 'stopped' })] });
+    await bench.clock.advance(250);
+    assert.deepEqual(asked, ['detail', 'facts']);
+    page?.dispose();
+  });
+
+  it('is nothing once its connection is gone, and the page says that', async () => {
+    const { model, clock } = openModel({ demo: buildFleet() });
+    const page = openGuestPage(
+      'guest:removed.prod/101',
+      { model, clock, run: async () => undefined, copy: async () => undefined },
+      { picture: () => undefined, onDidChange: new Emitter<void>().event },
+    );
+    assert.ok(page);
+    page.setVisible?.(true);
+    await settle();
+    const text = pageText(page.build(clock.now()));
+    assert.match(text, /The connection of this guest is switched off or was removed\./);
+    assert.doesNotMatch(text, /went wrong|Reading/);
+    page.dispose();
+  });
+});

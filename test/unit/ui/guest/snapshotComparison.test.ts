@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { sideText } from '../../../../src/ui/guest/snapshotComparison.ts';
+
+describe('a configuration beside that of a snapshot', () => {
+  it('has its settings in one order, without what Proxmox notes about snapshots', () => {
+    const kept = {
+      net10: 'b',
+      net2: 'a',
+      snaptime: '1700000000',
+      parent: 'first',
+      digest: 'x',
+      memory: '512',
+    };
+    assert.equal(sideText(kept), 'memory: 512\nnet2: a\nnet10: b\n');
+    assert.equal(sideText({ memory: '512', net2: 'a', net10: 'b', digest: 'y' }), sideText(kept));
+  });
+
+  it('keeps the lines of a description, and shows characters that would hide something', () => {
+    assert.equal(sideText({ description: 'one\ntwo\n' }), 'description: one\n  two\n');
+    assert.equal(sideText({ name: 'web\u202e1' }), 'name: web\ufffd1\n');
+  });
+});

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
+import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxDesk.ts';
+import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
+import { noteNetBox } from '../../../../src/ui/netbox/netboxNotes.ts';
+import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
+import { openModel } from '../support.ts';
+import { differenceOfAllKinds, objectUrl } from './pageBench.ts';
+import { changeOf, reportOf, stateOf } from './support.ts';
+
+describe('what differs in NetBox, among the problems', () => {
+  it('is one entry for each object, at its line of the document', () => {
+    const { text, problems } = driftDocument(
+      'netbox.example.net',
+      differenceOfAllKinds,
+      (subject) => subject,
+    );
+    assert.deepEqual(
+      problems.map(({ line }) => text.split('\n')[line]?.trim()),
+      [
+        'vm:prod/105: memory 4096 → 8192',
+        'vm:prod/106: not in NetBox',
+        'old-web: entered by hand, perhaps the same',
+        '110 scratch: gone from Proxmox',
+      ],
+    );
+  });
+
+  it('is 200 entries at the most, while the document has all', () => {
+    const changes = Array.from({ length: 250 }, (_, index) =>
+      changeOf({ subject: `vm:prod/${100 + index}` }),
+    );
+    const { text, problems } = driftDocument(
+      'netbox.example.net',
+      reportOf({ changes }),
+      (subject) => subject,
+    );
+    assert.deepEqual([problems.length, text.includes('vm:prod/349')], [200, true]);
+  });
+});
+
+describe('what pages say of NetBox', () => {
+  const objectOf = (subject: string, name: string, role: string | null) => ({
+    ...{ subject, name, role, netboxId: 9, url: objectUrl },
+    ...{ status: 'Active', site: 'Berlin', tenant: 'Shop' },
+  });
+  const picture: NetBoxPicture = {
+    connectionId: 'api',
+    connectionName: 'api',
+    state: stateOf(),
+    objects: [
+      objectOf('cluster:prod', 'Production', null),
+      objectOf('device:prod/pve1', 'pve1', 'Hypervisor'),
+      objectOf('vm:prod/105', 'web-1', 'Web server'),
+    ],
+    difference: differenceOfAllKinds,
+    comparedAtMs: 0,
+    isComparing: false,
+    failure: null,
+  };
+  let model: ReturnType<typeof openModel>['model'];
+
+  beforeEach(() => {
+    const guests = [buildGuest(105), buildGuest(106)];
+    ({ model } = openModel({
+      api: { clusters: [buildCluster('prod')], nodes: [buildNode('pve1')], guests },
+    }));
+    noteNetBox(model, [picture]);
+  });
+  afterEach(() => model.dispose());
+
+  const factsOf = (id: string): string[] =>
+    netboxFacts(model, id).map(
+      ({ label, value, action }) => `${label}: ${value}${action === undefined ? '' : ' ↗'}`,
+    );
+
+  it('is site, tenant, role and a link, for clusters, nodes and guests', () => {
+    const place = ['Site: Berlin', 'Tenant: Shop'];
+    assert.deepEqual(factsOf('cluster:api.prod'), [...place, 'In NetBox: Production ↗']);
+    assert.deepEqual(factsOf('node:api.prod/pve1'), [...place, 'Role: Hypervisor', 'In NetBox: pve1 ↗']);
+    assert.deepEqual(factsOf('guest:api.prod/105'), [
+      ...place,
+      'Role: Web server',
+      'In NetBox: web-1 · memory 4096 → 8192 ↗',
+    ]);
+  });
+
+  it('has no link for what NetBox has not, and is nothing once the server keeps none', () => {
+    assert.deepEqual(factsOf('guest:api.prod/106'), ['In NetBox: not in NetBox']);
+    noteNetBox(model, []);
+    assert.deepEqual(factsOf('guest:api.prod/105'), []);
+  });
+});

@@ -1,0 +1,84 @@
+import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
+import { NetBoxDesk } from '../../../../src/ui/netbox/netboxDesk.ts';
+import { openNetBoxPage } from '../../../../src/ui/netbox/netboxPage.ts';
+import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
+import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
+import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
+import { openModel } from '../support.ts';
+import { changeOf, reportOf, stateOf } from './support.ts';
+
+export const objectUrl = 'https://netbox.example.net/virtualization/virtual-machines/9/';
+
+/** One of everything that can differ. */
+export const differenceOfAllKinds = reportOf({
+  changes: [changeOf(), changeOf({ subject: 'vm:prod/106', object: 'db', action: 'create', url: null })],
+  questions: [
+    {
+      name: 'prod/107',
+      subject: 'vm:prod/107',
+      object: 'old-web',
+      netboxId: 9,
+      url: objectUrl,
+      origin: 'entered by hand',
+      waiting: 3,
+    },
+  ],
+  gone: [
+    {
+      netboxId: 8,
+      url: objectUrl,
+      cluster: 'prod',
+      vmid: 110,
+      object: 'scratch',
+      status: 'active',
+      isMarked: false,
+    },
+  ],
+  sweepCode: 'abcd1234',
+  failed: [{ object: 'disk db scsi0', cluster: 'prod', why: 'size: too large' }],
+});
+
+/** The page over a server that keeps a NetBox, and the commands that it ran. */
+export interface PageBench {
+  readonly page: ConsolePage;
+  readonly desk: NetBoxDesk;
+  readonly ran: unknown[][];
+  readonly nowMs: number;
+  dispose(): void;
+}
+
+export async function openBench(difference: () => NetBoxReport): Promise<PageBench> {
+  const { clock, model } = openModel({
+    api: { clusters: [buildCluster('prod')], guests: [buildGuest(105, { name: 'web-1' })] },
+  });
+  const netbox: NetBoxClient = {
+    state: async () => stateOf(),
+    difference: async () => difference(),
+    objects: async () => [],
+    update: async () => stateOf(),
+  };
+  const desk = new NetBoxDesk({
+    clock,
+    connections: () => [{ id: 'api', name: 'api', netbox, isLive: true }],
+  });
+  await desk.refresh();
+  await desk.compare('api');
+  const ran: unknown[][] = [];
+  const page = openNetBoxPage(
+    'api',
+    { model, clock, run: async (...call) => void ran.push(call), copy: async () => undefined },
+    desk,
+  );
+  if (page === null) throw new Error('there is no such page');
+  return {
+    page,
+    desk,
+    ran,
+    nowMs: clock.now(),
+    dispose() {
+      page.dispose();
+      desk.dispose();
+      model.dispose();
+    },
+  };
+}

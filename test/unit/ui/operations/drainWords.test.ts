@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { drainLines, drainSteps, leftoverLines } from '../../../../src/ui/operations/drainWords.ts';
+import { runSchema } from '../../../../src/contract/intent/run.ts';
+import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
+
+const plan = drainPlanSchema.parse({
+  steps: [
+    { vmid: 101, name: 'web-1', kind: 'qemu', verb: 'maintenance' },
+    { vmid: 102, name: 'web-2', kind: 'qemu', verb: 'migrate', target: 'pve2' },
+    { vmid: 103, name: 'web-3', kind: 'qemu', verb: 'migrate', target: 'pve3' },
+    { vmid: 201, name: 'dongle', kind: 'lxc', verb: 'shutdown', reason: 'Guest 201 uses usb0 of its node.' },
+    { vmid: 202, name: 'silent', kind: 'lxc', verb: 'undecided', reason: 'pve1:8006: no answer' },
+    { vmid: 204, name: 'later', kind: 'lxc', verb: 'a verb of a newer server' },
+  ],
+  stopped: 2,
+});
+
+describe('draining a node', () => {
+  it('is told before it begins: what moves where, what HA does, and what goes down and why', () => {
+    assert.deepEqual(drainLines(plan), [
+      '2 guests move: 1 to pve2, 1 to pve3.',
+      '1 guest is moved by HA once the node is in maintenance, which Proxmox offers in its shell only.',
+      '1 guest cannot move and is shut down:',
+      '    ct 201 dongle: Guest 201 uses usb0 of its node.',
+      'Of 1 guest it is not known where it can go. You decide next:',
+      '    ct 202 silent: pve1:8006: no answer',
+      '2 guests that are off stay where they are.',
+    ]);
+  });
+
+  it('does what was told and nothing that is not understood', () => {
+    assert.deepEqual(drainSteps(plan), [
+      { verb: 'migrate', vmid: 102, name: 'web-2', options: { target: 'pve2' } },
+      { verb: 'migrate', vmid: 103, name: 'web-3', options: { target: 'pve3' } },
+      { verb: 'shutdown', vmid: 201, name: 'dongle' },
+    ]);
+    assert.deepEqual(drainSteps(plan, [202]).at(-1), { verb: 'shutdown', vmid: 202, name: 'silent' });
+  });
+
+  it('names every guest that is left, including those left to HA maintenance', () => {
+    const results = [
+      { index: 0, op: 'migrate', vmid: 102, status: 'succeeded' },
+      { index: 1, op: 'migrate', vmid: 103, status: 'failed' },
+      { index: 2, op: 'shutdown', vmid: 201, status: 'succeeded' },
+    ];
+    const left = (run: object): string[] =>
+      leftoverLines(plan, runSchema.parse({ run_uuid: 'r', state: 'done', results, ...run })).map(
+        (line) => /\d+/.exec(line)?.[0] ?? 'unread',
+      );
+    const remaining_guests = [101, 103, 555].map((vmid) => ({ vmid, kind: 'qemu' }));
+    assert.deepEqual(left({ drain_node: 'pve1', remaining_guests }), ['101', '103', '555']);
+    assert.deepEqual(left({ drain_node: 'pve1', remaining_guests: [] }), []);
+    assert.deepEqual(left({}), ['101', '103', '202', '204']);
+    assert.equal(left({ drain_node: 'pve1' }).at(-1), 'unread');
+  });
+});

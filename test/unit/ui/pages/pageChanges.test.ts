@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { lines, section, text } from '../../../../src/ui/pages/blocks.ts';
+import type { PageContent } from '../../../../src/ui/pages/consolePage.ts';
+import { PageChanges } from '../../../../src/ui/pages/pageChanges.ts';
+import { ListedTable } from '../../../../src/ui/table/listedTable.ts';
+import type { TableRow } from '../../../../src/contract/panels.ts';
+
+const content = (fields: Partial<PageContent> = {}): PageContent => ({
+  tab: 'Page',
+  title: 'Page',
+  subtitle: 'prod',
+  state: 'live',
+  buttons: [],
+  banners: [],
+  summary: '',
+  blocks: [{ id: 'first', ...text('one') }, section('second', 'Two', lines(['a', 'b']))],
+  ...fields,
+});
+
+describe('what a page is sent', () => {
+  it('is all of it first, then only what differs, then nothing', () => {
+    const changes = new PageChanges();
+    const whole = changes.next('a', content(), 1);
+    assert.equal(whole?.head?.title, 'Page');
+    assert.deepEqual(
+      whole?.blocks.map(({ kind }) => kind),
+      ['text', 'section'],
+    );
+    assert.equal(changes.next('a', content(), 2), null);
+    const [first, second] = content().blocks;
+    assert.ok(first && second);
+    assert.deepEqual(changes.next('a', content({ blocks: [{ ...first, ...text('uno') }, second] }), 3), {
+      type: 'show',
+      nowMs: 3,
+      about: 'a',
+      head: null,
+      hasMore: false,
+      blocks: [
+        { id: 'first', ...text('uno') },
+        { kind: 'same', id: 'second' },
+      ],
+    });
+  });
+
+  it('names the blocks in their new order when one went or moved', () => {
+    const changes = new PageChanges();
+    const [first, second] = content().blocks;
+    assert.ok(first && second);
+    changes.next('a', content(), 1);
+    const ids = (blocks: PageContent['blocks']) => changes.next('a', content({ blocks }), 2)?.blocks;
+    assert.deepEqual(ids([second, first]), [
+      { kind: 'same', id: 'second' },
+      { kind: 'same', id: 'first' },
+    ]);
+    assert.deepEqual(ids([first]), [{ kind: 'same', id: 'first' }]);
+  });
+
+  it('is all of it again once the page forgot', () => {
+    const changes = new PageChanges();
+    changes.next('a', content(), 1);
+    changes.forget();
+    assert.equal(changes.next('a', content(), 2)?.blocks.filter(({ kind }) => kind === 'same').length, 0);
+  });
+
+  it('has the head with it when the page is about something else', () => {
+    const changes = new PageChanges();
+    changes.next('a', content(), 1);
+    assert.equal(changes.next('b', content(), 2)?.about, 'b');
+  });
+
+  it('has a long table once, then its patches, and anew when its rows are about something else', () => {
+    const row = (id: string, text: string): TableRow => ({
+      id,
+      tone: 'calm',
+      problem: false,
+      groups: {},
+      cells: { name: { text } },
+      haystack: text,
+    });
+    let rows = [row('a', 'one'), row('b', 'two')];
+    const frame = { id: 't', title: 'T', columns: [], empty: '', notice: null, groupings: [] };
+    const source = new ListedTable(() => ({ ...frame, rows }));
+    const changes = new PageChanges();
+    const next = (about: string) =>
+      changes.next('a', content({ blocks: [{ kind: 'liveTable', id: 't', about, source }] }), 1)?.blocks[0];
+    const first = next('x');
+    assert.equal(first?.kind === 'table' && first.table.rows.length, 2);
+    assert.equal(next('x'), undefined);
+    rows = [row('b', 'zwei'), row('c', 'three')];
+    const change = next('x');
+    assert.ok(change?.kind === 'tableChange');
+    assert.deepEqual(change.patch.removed, ['a']);
+    assert.deepEqual(
+      change.patch.upserted.map(({ id }) => id),
+      ['b', 'c'],
+    );
+    assert.equal(next('y')?.kind, 'table');
+  });
+});

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { AddressSearch, addressIn } from '../../../../src/ui/search/addressSearch.ts';
+import { searchFleet } from '../../../../src/ui/search/search.ts';
+import { buildFleet, buildGuest, builtAtMs } from '../../../support/fleetBuilders.ts';
+import { only, openModel } from '../support.ts';
+
+describe('searching by address', () => {
+  it('begins with what looks like one', () => {
+    for (const [query, address] of [
+      ['10.0.0.5', '10.0.0.5'],
+      ['is:guest 10.', '10.'],
+      ['fd00::1', 'fd00::1'],
+      ['BC:24:11', 'bc:24:11'],
+      ['!10.0.0.5', null],
+      ['10', null],
+      ['1.2.3.4.5', null],
+      ['vm:105', null],
+      ['db-01', null],
+    ] as const)
+      assert.equal(addressIn(query)?.address ?? null, address, query);
+  });
+
+  it('asks until all guests were read, finds them by it, and says how far that is', async () => {
+    const fleet = { ...buildFleet('prod'), guests: [buildGuest(101, { name: 'db' }), buildGuest(102)] };
+    const bench = openModel({ demo: fleet });
+    let read = 1;
+    const asked: unknown[] = [];
+    only(bench).answers = (path, query) => {
+      asked.push([path, query]);
+      const hits = read > 1 ? [{ cluster: 'prod', vmid: 101, address: '10.0.0.5' }] : [];
+      return { hits, total: hits.length, guestsAsked: 1_200, guestsRead: read };
+    };
+    let renewals = 0;
+    const search = new AddressSearch(bench.model, bench.clock, () => {
+      renewals += 1;
+    });
+    const find = (query: string) => {
+      search.look(query);
+      return searchFleet(bench.model, query, builtAtMs, search.found).hits.map(
+        ({ label, description }) => `${label} | ${description}`,
+      );
+    };
+    assert.deepEqual(find('10.0.0.5 cluster:prod'), []);
+    assert.equal(search.hint, 'Looking for this address…');
+    await bench.clock.advance(300);
+    assert.deepEqual(asked, [['/fleet/guests', { address: '10.0.0.5', cluster: 'prod' }]]);
+    assert.equal(search.hint, 'Addresses of 1 of 1,200 guests are known so far.');
+    read = 1_200;
+    await bench.clock.advance(1_500);
+    assert.deepEqual(find('10.0.0.5 cluster:prod'), ['101 db | 10.0.0.5 · prod · pve1 · running']);
+    assert.deepEqual([search.hint, renewals, asked.length], [null, 2, 2]);
+    await bench.clock.advance(10_000);
+    assert.equal(asked.length, 2);
+    assert.deepEqual(find('db is:guest').length, 1);
+    search.dispose();
+  });
+
+  it('does without servers that cannot tell', async () => {
+    const bench = openModel({ demo: buildFleet('prod') });
+    const search = new AddressSearch(bench.model, bench.clock, () => undefined);
+    search.look('10.0.0.5');
+    await bench.clock.advance(300);
+    assert.deepEqual([search.hint, search.found.size], [null, 0]);
+    search.dispose();
+  });
+});

@@ -1,0 +1,185 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'mocha';
+import { refusal } from '../../../../src/ui/operations/operateGate.ts';
+import { parseQuery, searchFleet } from '../../../../src/ui/search/search.ts';
+import {
+  buildFleet,
+  buildGuest,
+  buildNode,
+  buildResource,
+  buildStorage,
+  builtAtMs,
+  joinFleets,
+} from '../../../support/fleetBuilders.ts';
+import { openModel } from '../support.ts';
+
+const prod = {
+  ...buildFleet('prod'),
+  resources: [
+    buildResource(101, { name: 'web', state: 'error', node: 'pve2' }),
+    buildResource(1010, { name: 'db-01' }),
+  ],
+  guests: [
+    buildGuest(101, { name: 'web', node: 'pve2' }),
+    buildGuest(1010, { name: 'db-01', tags: ['core'], pool: 'gold' }),
+    buildGuest(300, { name: 'web old', haManaged: 'notManaged', status: 'stopped' }),
+  ],
+};
+
+const { model } = openModel({ demo: joinFleets(prod, buildFleet('lab')) });
+const ids = (query: string): string[] => searchFleet(model, query, builtAtMs).hits.map(({ id }) => id);
+
+describe('search', () => {
+  it('takes a query apart', () => {
+    assert.deepEqual(parseQuery('db !state:error cluster:"my lab" "two words" vm:105'), [
+      { key: null, value: 'db', negated: false },
+      { key: 'state', value: 'error', negated: true },
+      { key: 'cluster', value: 'my lab', negated: false },
+      { key: null, value: 'two words', negated: false },
+      { key: null, value: 'vm:105', negated: false },
+    ]);
+    assert.deepEqual(parseQuery('  '), []);
+    assert.deepEqual(parseQuery('"open'), [{ key: null, value: 'open', negated: false }]);
+  });
+
+  it('shows every problem for an empty query', () => {
+    assert.deepEqual(ids(''), ['cluster:demo.prod', 'ha:demo.prod/vm:101']);
+  });
+
+  it('puts exact ids first, then prefixes', () => {
+    assert.deepEqual(ids('101'), ['ha:demo.prod/vm:101', 'guest:demo.lab/101', 'guest:demo.prod/1010']);
+    assert.deepEqual(ids('is:guest vm:300'), ['guest:demo.prod/300']);
+  });
+
+  it('lists a guest with HA once: as its resource where that is worse off', () => {
+    assert.deepEqual(ids('vm:1010'), ['guest:demo.prod/1010']);
+    assert.deepEqual(ids('cluster:prod web !old'), ['ha:demo.prod/vm:101']);
+  });
+
+  it('puts the worst problem first', () => {
+    const guests = [
+      buildGuest(300, { haManaged: 'notManaged', status: 'paused' }),
+      buildGuest(301, { haManaged: 'notManaged', status: 'io-error' }),
+    ];
+    const bench = openModel({ demo: { ...buildFleet('prod'), guests } });
+    assert.deepEqual(
+      searchFleet(bench.model, 'is:problem is:guest', builtAtMs).hits.map(({ id }) => id),
+      ['guest:demo.prod/301', 'guest:demo.prod/300'],
+    );
+  });
+
+  it('takes no template for a stopped guest', () => {
+    const guests = [
+      buildGuest(300, { status: 'stopped' }),
+      buildGuest(900, { status: 'stopped', template: true }),
+    ];
+    const bench = openModel({ demo: { ...buildFleet('prod'), guests } });
+    for (const query of ['state:stopped', 'is:stopped'])
+      assert.deepEqual(
+        searchFleet(bench.model, query, builtAtMs).hits.map(({ id }) => id),
+        ['guest:demo.prod/300'],
+      );
+  });
+
+  it('finds by state, cluster, node, tag, pool and kind', () => {
+    assert.deepEqual(ids('state:error is:ha'), ['ha:demo.prod/vm:101']);
+    assert.ok(ids('cluster:lab').every((id) => id.includes('demo.lab')));
+    assert.deepEqual(ids('cluster:prod node:pve2'), ['ha:demo.prod/vm:101', 'node:demo.prod/pve2']);
+    assert.deepEqual(ids('tag:core'), ['guest:demo.prod/1010']);
+    assert.deepEqual(ids('pool:gold'), ['guest:demo.prod/1010']);
+    assert.deepEqual(ids('is:problem is:ha'), ['ha:demo.prod/vm:101']);
+  });
+
+  it('finds storages by name, node and kind', () => {
+    const bench = openModel({
+      demo: {
+        ...buildFleet('prod'),
+        storages: [buildStorage('local-lvm', { usedRatio: 0.97 }), buildStorage('ceph', { node: null })],
+      },
+    });
+    const found = (query: string) =>
+      searchFleet(bench.model, query, builtAtMs).hits.map(
+        ({ label, description }) => `${label} | ${description}`,
+      );
+    assert.deepEqual(found('local-lvm'), ['local-lvm on pve1 | prod · storage · 97 % full']);
+    assert.deepEqual(found('is:storage !node:pve1'), ['ceph | prod · storage · 40 % used']);
+  });
+
+  it('finds guests that should run and do not', () => {
+    const guests = [
+      buildGuest(300, { haManaged: 'notManaged', status: 'stopped' }),
+      buildGuest(301, { haManaged: 'notManaged', status: 'stopped' }),
+      buildGuest(302, { haManaged: 'notManaged', status: 'io-error' }),
+    ];
+    const cluster = { missedStarts: [301] };
+    const bench = openModel({ demo: { ...buildFleet('prod', cluster), guests } });
+    assert.deepEqual(
+      searchFleet(bench.model, 'is:down', builtAtMs).hits.map(({ id }) => id),
+      ['guest:demo.prod/301', 'guest:demo.prod/302'],
+    );
+  });
+
+  it('negates', () => {
+    assert.deepEqual(ids('web cluster:prod !is:ha'), ['guest:demo.prod/300']);
+    assert.ok(!ids('web !state:error').includes('ha:demo.prod/vm:101'));
+  });
+
+  it('takes quotes as one phrase', () => {
+    assert.deepEqual(ids('"web old"'), ['guest:demo.prod/300']);
+    assert.deepEqual(ids('"old web"'), []);
+  });
+
+  it('shows state, place and, for problems, what it means', () => {
+    const [hit] = searchFleet(model, 'state:error is:ha', builtAtMs).hits;
+    assert.deepEqual(
+      [hit?.label, hit?.description, hit?.icon],
+      ['vm:101 web', 'prod · pve2 · error', 'error'],
+    );
+    assert.match(hit?.detail ?? '', /gave up/);
+    assert.deepEqual(hit?.target, { kind: 'guest', guestId: 'guest:demo.prod/101' });
+    assert.equal(searchFleet(model, 'db-01', builtAtMs).hits[0]?.detail, null);
+  });
+
+  it('stops at 200 and asks to keep typing', () => {
+    const guests = Array.from({ length: 450 }, (_, n) => buildGuest(1_000 + n));
+    const many = openModel({ demo: { ...buildFleet('prod'), guests } }).model;
+    const result = searchFleet(many, 'guest-1', builtAtMs);
+    assert.equal(result.hits.length, 200);
+    assert.match(result.hint ?? '', /more: keep typing$/);
+    assert.ok(result.total > 400);
+  });
+
+  it('says that nothing was found instead of showing an empty list', () => {
+    const { model: calm } = openModel({ demo: buildFleet('prod') });
+    assert.equal(
+      searchFleet(calm, 'no such thing', builtAtMs).hint,
+      'Nothing matches. Filters: state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped',
+    );
+    assert.equal(searchFleet(calm, '', builtAtMs).hint, 'No problems. Type to search.');
+    assert.equal(searchFleet(calm, 'prod', builtAtMs).hint, null);
+  });
+
+  it('cannot be made to draw an icon by a name', () => {
+    const hostile = openModel({ demo: { ...buildFleet('prod'), nodes: [buildNode('$(zap)')] } }).model;
+    assert.equal(searchFleet(hostile, 'zap', builtAtMs).hits[0]?.label, '\\$(zap)');
+  });
+
+  it('lists last, with the reason, what cannot be chosen', () => {
+    const all = ids('is:guest');
+    const [first] = all;
+    const whyOff = (id: string) => (id === first ? refusal('unfit', 'It is running.') : null);
+    const { hits } = searchFleet(model, 'is:guest', builtAtMs, new Map(), whyOff);
+    assert.deepEqual(
+      hits.map(({ id }) => id),
+      [...all.slice(1), first],
+    );
+    assert.deepEqual(
+      [hits.at(-1)?.isOff, hits.at(-1)?.detail, hits[0]?.isOff],
+      [true, 'It is running.', false],
+    );
+    const remedy = 'turnOnWrites';
+    const closed = { reason: 'writesOff', sentence: 'Writes to prod are off.', remedy } as const;
+    const [hit] = searchFleet(model, 'is:guest', builtAtMs, new Map(), () => closed).hits;
+    assert.deepEqual([hit?.isOff, hit?.detail], [false, closed.sentence]);
+  });
+});

@@ -1,0 +1,604 @@
+import assert from 'node:assert/strict';
+import { ClientError, fleetError } from '../../../src/client/clientError.ts';
+import type { EventsQuery } from '../../../src/client/timelineClient.ts';
+import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
+import { ListedTable } from '../../../src/ui/table/listedTable.ts';
+import { changeText, eventRow, subjectText } from '../../../src/ui/timeline/eventRows.ts';
+import { eventTable, type TimelineFacts } from '../../../src/ui/timeline/eventTable.ts';
+import { feedSources } from '../../../src/ui/timeline/feedSources.ts';
+import {
+  blindSpans,
+  lanePieces,
+  type StripInput,
+  stripText,
+  toSegments,
+} from '../../../src/ui/timeline/strips.ts';
+import { rangeMs, type TimelineChoice } from '../../../src/ui/timeline/timelineChoice.ts';
+import { timelineContent } from '../../../src/ui/timeline/timelineContent.ts';
+import { TimelineFeed } from '../../../src/ui/timeline/timelineFeed.ts';
+import { axisMarks } from '../../../src/ui/timeline/timeText.ts';
+import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
+import type { Choice, Strip, StripSegment } from '../../../src/contract/page.ts';
+import type { Banner, TableModel } from '../../../src/contract/panels.ts';
+import {
+  buildEvent,
+  buildEvents,
+  buildFleet,
+  buildGuest,
+  buildLostNode,
+  builtAtMs,
+} from '../../support/fleetBuilders.ts';
+import { guestMove, haMove, type ModelBench, only, openModel } from './support.ts';
+
+const minute = 60_000;
+const ago = (minutes: number): number => builtAtMs - minutes * minute;
+
+const choice: TimelineChoice = {
+  cluster: 'cluster:demo.prod',
+  guest: null,
+  kinds: fleetEventKinds,
+  range: 'hour',
+};
+
+interface Shown {
+  readonly strips: readonly Strip[];
+  readonly table: TableModel;
+  readonly guests: readonly Choice[];
+  readonly banners: readonly Banner[];
+}
+
+/** The parts of the page that these tests look at. */
+function shownOf(facts: TimelineFacts): Shown {
+  const events = new ListedTable(() => eventTable(facts));
+  const { blocks, choices = [], banners } = timelineContent(facts, events);
+  const parts = blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
+  return {
+    strips: parts.flatMap((block) => (block.kind === 'strips' ? block.strips : [])),
+    table: events.whole(),
+    guests: choices.find(({ name }) => name === 'guest')?.options ?? [],
+    banners,
+  };
+}
+
+/** What a page shows once its events are read. */
+async function pageOf(bench: ModelBench, chosen: TimelineChoice = choice): Promise<Shown> {
+  const { model } = bench;
+  const feed = new TimelineFeed(feedSources(model, chosen), () => builtAtMs - rangeMs[chosen.range]);
+  await feed.refresh();
+  return shownOf({ model, choice: chosen, picture: feed.picture(), nowMs: builtAtMs });
+}
+
+function benchWith(events: readonly FleetEvent[], over: Parameters<typeof buildEvents>[1] = {}): ModelBench {
+  const bench = openModel({ demo: buildFleet('prod') });
+  only(bench).timeline = async () => buildEvents(events, over);
+  return bench;
+}
+
+const brief = (segments: readonly StripSegment[]): string[] =>
+  segments.map(
+    ({ label, fromMs, toMs }) => `${label} ${(builtAtMs - fromMs) / minute}-${(builtAtMs - toMs) / minute}`,
+  );
+
+describe('a guest that was destroyed', () => {
+  const ofGuest = (vmid: number, minutes: number, over: Partial<FleetEvent>): FleetEvent =>
+    buildEvent({
+      ...{ id: `${vmid}/${minutes}`, kind: 'guest', subject: `guest:${vmid}`, vmid, name: null },
+      ...{ atMs: ago(minutes), from: 'stopped', to: 'removed', ...over },
+    });
+
+  it('keeps its name in rows and strips, also where another guest has its VMID now', async () => {
+    const task = { kind: 'task', subject: 'task:x', from: null, to: 'ok', detail: 'qmdestroy' } as const;
+    const { table, strips } = await pageOf(
+      benchWith([
+        ofGuest(900, 5, {}),
+        ofGuest(900, 15, { from: 'running', to: 'stopped', name: 'old-db' }),
+        ofGuest(103, 30, { name: 'old-web' }),
+        ofGuest(103, 40, task),
+      ]),
+    );
+    assert.deepEqual([...new Set(table.rows.map(({ groups }) => groups?.subject))].sort(), [
+      '103 old-web',
+      '900 old-db',
+    ]);
+    assert.ok(strips.some(({ label }) => label === '900 old-db'));
+  });
+});
+
+describe('the timeline of a cluster that is gone', () => {
+  it('does not say that nothing happened', async () => {
+    assert.equal((await pageOf(benchWith([]))).table.empty, 'No events in this period.');
+    const { table } = await pageOf(benchWith([]), { ...choice, cluster: 'cluster:removed.prod' });
+    assert.match(table.empty, /^Nothing was read/);
+  });
+});
+
+describe('words of events', () => {
+  const word = (over: Partial<FleetEvent>): string => changeText(buildEvent(over));
+
+  it('name both states in the words of the live screens', () => {
+    assert.equal(word({}), 'online → lost');
+    assert.equal(word({ kind: 'fencing', from: 'offline', to: 'fence' }), 'lost → being fenced');
+    assert.equal(
+      word({ kind: 'quorum', subject: 'quorum', from: 'quorate', to: 'notQuorate' }),
+      'quorate → no quorum',
+    );
+    assert.equal(
+      word({
+        kind: 'service',
+        subject: 'vm:101',
+        from: 'fence',
+        fromNode: 'pve3',
+        to: 'started',
+        node: 'pve1',
+      }),
+      'waiting for fence on pve3 → started on pve1',
+    );
+    assert.equal(
+      word({
+        kind: 'master',
+        subject: 'master',
+        from: 'active',
+        fromNode: 'pve1',
+        to: 'active',
+        node: 'pve2',
+      }),
+      'master pve1 → master pve2',
+    );
+    assert.equal(
+      word({ kind: 'guest', subject: 'guest:104', from: null, to: 'stopped', node: 'pve1' }),
+      'new: stopped on pve1',
+    );
+    assert.equal(
+      word({
+        kind: 'service',
+        subject: 'vm:101',
+        to: 'removed',
+        from: 'started',
+        fromNode: 'pve1',
+        node: null,
+      }),
+      'started on pve1 → not in HA',
+    );
+    assert.equal(
+      word({ kind: 'arming', subject: 'arming', from: 'armed', to: 'disarmed' }),
+      'armed → disarmed',
+    );
+    assert.equal(
+      word({ kind: 'service', subject: 'wanted:vm:101', from: 'started', to: 'disabled', node: null }),
+      'requested started → requested disabled',
+    );
+    assert.equal(
+      word({ kind: 'node', subject: 'lrm:pve3', from: 'active', to: 'restarting' }),
+      'LRM active → LRM restarting',
+    );
+  });
+
+  it('never word what we did not see as a state of the cluster', () => {
+    assert.equal(word({ kind: 'reading', subject: 'reading', from: 'read', to: 'lost' }), 'no answer');
+    assert.equal(word({ kind: 'reading', subject: 'reading', from: null, to: 'read' }), 'recording starts');
+    assert.equal(word({ from: 'online', to: 'unseen' }), 'online → not seen');
+    assert.match(word({ from: 'online', to: 'xyz' }), /xyz/);
+    assert.match(word({ kind: 'unknown', subject: 'weather', from: 'sun', to: 'rain' }), /rain/);
+  });
+
+  it('tell tasks by what they did and how they ended', () => {
+    const task = { kind: 'task', subject: 'task:UPID', from: null, vmid: 101, detail: 'qmigrate' } as const;
+    assert.equal(word({ ...task, to: 'OK', endMs: builtAtMs }), 'migrate: done');
+    assert.equal(word({ ...task, to: null }), 'migrate: running');
+    assert.equal(word({ ...task, to: null, endMs: builtAtMs }), 'migrate: outcome unknown');
+    assert.match(word({ ...task, to: 'no such node', endMs: builtAtMs }), /failed: no such node/);
+    assert.equal(
+      subjectText(buildEvent({ ...task, to: null }), () => 'db'),
+      '101 db',
+    );
+  });
+
+  it('say when a change may have been long before it was seen', () => {
+    const row = eventRow(buildEvent({ atMs: builtAtMs, afterMs: ago(10) }), {
+      id: 'x',
+      clusterName: 'prod',
+      nowMs: builtAtMs,
+      nameOf: () => null,
+      open: null,
+      about: null,
+      unfit: '',
+      isUnasked: false,
+      partOf: null,
+    });
+    assert.match(row.cells.details?.text ?? '', /not before .*\d\d:\d\d:\d\d/);
+  });
+});
+
+describe('strips', () => {
+  const segmentsOf = (input: StripInput) => toSegments(lanePieces(input), input);
+  const window = { fromMs: ago(60), toMs: builtAtMs };
+  const segments = (events: readonly FleetEvent[], over: Partial<StripInput> = {}): string[] =>
+    brief(
+      segmentsOf({
+        window,
+        events,
+        current: { kind: 'node', subject: 'node:pve3', state: 'online', node: 'pve3' },
+        completeFromMs: 0,
+        blind: [],
+        ...over,
+      }),
+    );
+
+  it('show what held before, between and after events', () => {
+    assert.deepEqual(segments([]), ['online 60-0']);
+    assert.deepEqual(
+      segments([buildEvent({ atMs: ago(40) }), buildEvent({ atMs: ago(30), from: 'offline', to: 'online' })]),
+      ['online 60-40', 'lost 40-30', 'online 30-0'],
+    );
+  });
+
+  it('leave out times in which the subject did not exist', () => {
+    assert.deepEqual(
+      segments([
+        buildEvent({ atMs: ago(40), from: null, to: 'online' }),
+        buildEvent({ atMs: ago(10), from: 'online', to: 'removed' }),
+      ]),
+      ['online 40-10'],
+    );
+  });
+
+  it('are unknown where nothing was read, recorded or told, and where a change has no sharp time', () => {
+    assert.deepEqual(segments([], { current: null }), ['not reported 60-0']);
+    assert.deepEqual(segments([], { completeFromMs: ago(20) }), ['not recorded 60-20', 'online 20-0']);
+    assert.deepEqual(segments([], { blind: [{ fromMs: ago(30), toMs: ago(20) }] }), [
+      'online 60-30',
+      'not known 30-20',
+      'online 20-0',
+    ]);
+    assert.deepEqual(segments([buildEvent({ atMs: ago(20), afterMs: ago(30) })]), [
+      'online 60-30',
+      'changed, unknown when 30-20',
+      'lost 20-0',
+    ]);
+  });
+
+  it('take the times without sight from the events about our reading', () => {
+    const reading = (minutes: number, from: string | null, to: string): FleetEvent =>
+      buildEvent({ kind: 'reading', subject: 'reading', atMs: ago(minutes), afterMs: null, from, to });
+    const spans = (...events: FleetEvent[]): number[][] =>
+      blindSpans(events, window).map(({ fromMs, toMs }) => [
+        (builtAtMs - fromMs) / minute,
+        (builtAtMs - toMs) / minute,
+      ]);
+    assert.deepEqual(spans(reading(50, null, 'read')), []);
+    assert.deepEqual(spans(reading(50, 'read', 'lost'), reading(40, 'lost', 'read')), [[50, 40]]);
+    assert.deepEqual(spans(reading(40, 'lost', 'read'), reading(10, 'read', 'paused')), [
+      [60, 40],
+      [10, 0],
+    ]);
+  });
+
+  it('can be heard', () => {
+    const list = segmentsOf({
+      window,
+      events: [buildEvent({ atMs: ago(40) }), buildEvent({ atMs: ago(30), from: 'offline', to: 'online' })],
+      current: null,
+      completeFromMs: 0,
+      blind: [],
+    });
+    assert.match(
+      stripText('pve3', list, builtAtMs),
+      /^pve3: online until .*\d\d:\d\d:\d\d, lost until .*\d\d:\d\d:\d\d, then online$/,
+    );
+    assert.equal(stripText('pve3', [], builtAtMs), 'pve3: not present in this period');
+  });
+
+  it('have an axis with few round marks', () => {
+    for (const range of Object.values(rangeMs)) {
+      const marks = axisMarks(builtAtMs - range, builtAtMs);
+      assert.ok(marks.length >= 3 && marks.length <= 9, `${range}: ${marks.length}`);
+    }
+  });
+});
+
+describe('the axis over a change of the clocks', () => {
+  const before = process.env.TZ;
+  afterEach(() => {
+    if (before === undefined) delete process.env.TZ;
+    else process.env.TZ = before;
+  });
+
+  it('marks each day once', () => {
+    process.env.TZ = 'Europe/Berlin';
+    const marks = axisMarks(Date.UTC(2026, 2, 25, 12), Date.UTC(2026, 3, 1, 12));
+    assert.deepEqual(
+      marks.map(({ label }) => label),
+      ['26 Mar', '27 Mar', '28 Mar', '29 Mar', '30 Mar', '31 Mar', '1 Apr'],
+    );
+  });
+});
+
+describe('timeline page', () => {
+  it('has a strip for the cluster and each node, and for what had events', async () => {
+    const bench = benchWith([
+      buildEvent({ atMs: ago(30) }),
+      buildEvent({
+        kind: 'service',
+        subject: 'vm:101',
+        vmid: 101,
+        name: 'db-01',
+        atMs: ago(20),
+        from: 'started',
+        to: 'error',
+      }),
+    ]);
+    const page = await pageOf(bench);
+    assert.deepEqual(
+      page.strips.map(({ label }) => label),
+      ['quorum', 'HA manager', 'HA stack', 'pve1', 'pve2', 'pve3', '101 guest-101'],
+    );
+    assert.deepEqual(brief(page.strips.find(({ label }) => label === 'pve3')?.segments ?? []), [
+      'online 60-30',
+      'lost 30-0',
+    ]);
+    assert.equal(page.table.rows.length, 2);
+    assert.deepEqual(
+      page.guests.map(({ value, label }) => [value, label]),
+      [
+        ['', 'All guests'],
+        ['101', '101 db-01'],
+      ],
+    );
+    assert.deepEqual(page.table.rows[0]?.open, { kind: 'open', id: 'cluster:demo.prod' });
+    assert.deepEqual(page.table.rows[1]?.open, { kind: 'open', id: 'guest:demo.prod/101' });
+  });
+
+  it('knows nothing of guests on a node that an older server calls lost, nor of any without quorum', async () => {
+    const quorum = { kind: 'quorum', subject: 'quorum', node: null, fromNode: null } as const;
+    const bench = benchWith([
+      buildEvent({
+        kind: 'guest',
+        subject: 'guest:103',
+        vmid: 103,
+        atMs: ago(50),
+        from: 'stopped',
+        to: 'running',
+      }),
+      buildEvent({ atMs: ago(40) }),
+      buildEvent({ atMs: ago(30), from: 'offline', to: 'online' }),
+      buildEvent({ ...quorum, atMs: ago(20), from: 'quorate', to: 'notQuorate' }),
+      buildEvent({ ...quorum, atMs: ago(10), from: 'notQuorate', to: 'quorate' }),
+    ]);
+    const page = await pageOf(bench);
+    const of = (wanted: string): string[] =>
+      brief(page.strips.find(({ label }) => label === wanted)?.segments ?? []);
+    assert.deepEqual(of('103 guest-103'), [
+      'stopped on pve3 60-50',
+      'running on pve3 50-40',
+      'not known 40-30',
+      'running on pve3 30-20',
+      'not known 20-10',
+      'running on pve3 10-0',
+    ]);
+    assert.deepEqual(of('HA stack'), ['armed 60-20', 'not known 20-10', 'armed 10-0']);
+  });
+
+  describe('when a node is lost', () => {
+    const stripOf = async (bench: ModelBench, label: string): Promise<string[]> =>
+      brief((await pageOf(bench)).strips.find((strip) => strip.label === label)?.segments ?? []);
+
+    it('tells one story of a guest that HA starts elsewhere, down from the first moment', async () => {
+      const bench = benchWith([
+        buildEvent({ atMs: ago(40) }),
+        guestMove(40, 'running', 'nodeLost'),
+        haMove(38, 'started', 'fence'),
+        haMove(36, 'fence', 'recovery'),
+        guestMove(35, 'nodeLost', 'stopped', 'pve3', 'pve1'),
+        haMove(34, 'recovery', 'started', 'pve3', 'pve1'),
+        guestMove(33.9, 'stopped', 'running', 'pve1'),
+      ]);
+      const page = await pageOf(bench);
+      const strips = page.strips.filter(({ label }) => label.includes('101'));
+      assert.equal(strips.length, 1);
+      assert.deepEqual(brief(strips[0]?.segments ?? []), [
+        'running on pve3 60-40',
+        'down with pve3 40-38',
+        'waiting for fence on pve3 38-36',
+        'finding a new node 36-34',
+        'started just now 34-33.9',
+        'running on pve1 33.9-0',
+      ]);
+      assert.deepEqual(
+        strips[0]?.segments.map(({ tone }) => tone),
+        ['calm', 'fail', 'fail', 'fail', 'busy', 'calm'],
+      );
+    });
+
+    it('shows guests without HA that are down since before the time on the page', async () => {
+      const bench = benchWith([]);
+      only(bench).change({ nodes: [buildLostNode('pve1', ago(90))] });
+      assert.deepEqual(await stripOf(bench, '103 guest-103'), ['down with pve1 60-0']);
+      assert.deepEqual(await stripOf(bench, '101 guest-101'), ['down with pve1 60-0']);
+    });
+  });
+
+  it('has rows whose menu knows before the click what is off, as in other lists', async () => {
+    const bench = benchWith([guestMove(5, 'running', 'stopped')]);
+    const menu = async () => (await pageOf(bench)).table.rows[0]?.unfit?.split(' ') ?? [];
+    assert.deepEqual(await menu(), ['start', 'resume', 'add_to_ha', 'unlock', 'recover']);
+    only(bench).change({
+      guests: [buildGuest(101, { status: 'stopped', haManaged: 'notManaged', lock: 'backup' })],
+    });
+    const words = await menu();
+    // A stopped guest has nothing to shut down, and a locked one cannot start now.
+    for (const word of ['shutdown', 'off_guests', 'why_locked']) assert.ok(words.includes(word), word);
+    assert.ok(!words.includes('unlock') && !words.includes('start'));
+  });
+
+  it('has rows whose menu is for what the event is about, and none for what is gone', async () => {
+    const about = async (over: Partial<FleetEvent>): Promise<string | null | undefined> => {
+      const page = await pageOf(benchWith([buildEvent({ id: 'one', atMs: ago(5), ...over })]));
+      return page.table.rows[0]?.about;
+    };
+    const service = { kind: 'service', vmid: 101 } as const;
+    assert.equal(await about({ ...service, subject: 'wanted:vm:101' }), 'ha:demo.prod/vm:101');
+    assert.equal(await about({ ...service, subject: 'vm:999', vmid: 999 }), null);
+    assert.equal(await about({ kind: 'guest', subject: 'guest:101', vmid: 101 }), 'guest:demo.prod/101');
+    assert.equal(await about({ kind: 'node', subject: 'lrm:pve1', node: 'pve1' }), 'node:demo.prod/pve1');
+    assert.equal(await about({ kind: 'quorum', subject: 'quorum', node: null }), 'cluster:demo.prod');
+  });
+
+  it('shows the kinds that are wanted and leaves the strips whole', async () => {
+    const bench = benchWith([
+      buildEvent({ atMs: ago(30) }),
+      buildEvent({ kind: 'unknown', subject: 'weather', atMs: ago(5) }),
+    ]);
+    assert.equal((await pageOf(bench)).table.rows.length, 2, 'a kind of a newer server shows as well');
+    const page = await pageOf(bench, { ...choice, kinds: ['task'] });
+    assert.equal(page.table.rows.length, 0);
+    assert.equal(page.strips.find(({ label }) => label === 'pve3')?.segments.length, 2);
+  });
+
+  it('asks for a guest and for what explains its fate', async () => {
+    const bench = openModel({ demo: buildFleet('prod') });
+    const asked: EventsQuery[] = [];
+    only(bench).timeline = async (query) => {
+      asked.push(query);
+      return buildEvents([]);
+    };
+    const page = await pageOf(bench, { ...choice, guest: 101 });
+    assert.deepEqual(
+      asked.map(({ cluster, vmid, kinds }) => [cluster, vmid, kinds]),
+      [
+        ['prod', 101, undefined],
+        ['prod', undefined, ['quorum', 'node', 'fencing', 'reading']],
+      ],
+    );
+    assert.deepEqual(
+      page.strips.map(({ label }) => label),
+      ['quorum', '101 guest-101'],
+    );
+  });
+
+  it('puts several servers together under their names', async () => {
+    const bench = openModel({ a: buildFleet('prod'), b: buildFleet('lab') });
+    const [a, b] = Object.values(bench.connections);
+    assert.ok(a && b);
+    a.timeline = async () => buildEvents([buildEvent({ atMs: ago(10) })]);
+    b.timeline = async () =>
+      buildEvents([buildEvent({ atMs: ago(20), cluster: 'lab' })], {
+        recorded: [{ cluster: 'lab', sinceMs: 0 }],
+      });
+    const page = await pageOf(bench, { ...choice, cluster: everyCluster });
+    assert.deepEqual(
+      page.table.rows.map(({ cells }) => cells.cluster?.text),
+      ['lab', 'prod'],
+    );
+    assert.deepEqual(
+      page.strips.map(({ label }) => label),
+      ['lab: quorum', 'lab: pve3', 'prod: quorum', 'prod: pve3'],
+    );
+  });
+
+  it('keeps what was read when a later reading fails, and says so', async () => {
+    const bench = benchWith([buildEvent({ atMs: ago(30) })]);
+    const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
+    await feed.refresh();
+    only(bench).timeline = () => Promise.reject(new ClientError(fleetError('timeout', 'no answer')));
+    await feed.refresh();
+    const page = shownOf({
+      model: bench.model,
+      choice,
+      picture: feed.picture(),
+      nowMs: builtAtMs,
+    });
+    assert.equal(page.table.rows.length, 1);
+    assert.match(page.banners.at(-1)?.what ?? '', /demo: the timeline is not read/);
+  });
+
+  it('says of a server without a timeline that it has none, and shows nothing as known', async () => {
+    const bench = openModel({ demo: buildFleet('prod') });
+    only(bench).timeline = () => Promise.reject(new ClientError(fleetError('notOffered', 'Not Found')));
+    const page = await pageOf(bench);
+    assert.match(page.banners.at(-1)?.what ?? '', /keeps no timeline/);
+    for (const { segments } of page.strips) assert.ok(segments.every(({ tone }) => tone === 'unknown'));
+  });
+
+  it('tells what the server says about its record', async () => {
+    const bench = benchWith([], { kept: 'memory', notice: 'This server has no store.' });
+    assert.match((await pageOf(bench)).banners.at(-1)?.what ?? '', /demo: This server has no store\./);
+  });
+
+  it('knows nothing of the time after the console lost its server', async () => {
+    const bench = benchWith([]);
+    const connection = only(bench);
+    await bench.clock.advance(10 * minute);
+    connection.setState({
+      kind: 'waiting',
+      error: fleetError('timeout', 'no answer'),
+      retryAtMs: bench.clock.now() + 1_000,
+    });
+    await bench.clock.advance(10_000);
+    const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
+    await feed.refresh();
+    const page = shownOf({
+      model: bench.model,
+      choice,
+      picture: feed.picture(),
+      nowMs: bench.clock.now(),
+    });
+    assert.equal(page.strips[0]?.segments.at(-1)?.tone, 'unknown');
+  });
+});
+
+describe('reading events in pages', () => {
+  const event = (index: number): FleetEvent => buildEvent({ id: `e${index}`, atMs: ago(60) + index * 1_000 });
+  const all = Array.from({ length: 25 }, (_, index) => event(index)).reverse();
+
+  function paged(bench: ModelBench): EventsQuery[] {
+    const asked: EventsQuery[] = [];
+    only(bench).timeline = async (query) => {
+      asked.push(query);
+      const from = query.before === undefined ? 0 : Number(query.before);
+      const events = all.filter(({ atMs }) => atMs >= (query.sinceMs ?? 0)).slice(from, from + 10);
+      return buildEvents(events, { next: from + 10 < all.length ? String(from + 10) : null });
+    };
+    return asked;
+  }
+
+  it('goes back on demand, to the end, without a gap or twice', async () => {
+    const bench = openModel({ demo: buildFleet('prod') });
+    const asked = paged(bench);
+    const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
+    await feed.refresh();
+    assert.equal(feed.picture().events.length, 10);
+    assert.equal(feed.picture().hasMore, true);
+    assert.equal(feed.picture().completeFromMs.get('demo'), event(15).atMs);
+    await Promise.all([feed.more(), feed.more()]);
+    assert.equal(feed.picture().events.length, 25);
+    assert.equal(feed.picture().hasMore, false);
+    assert.equal(feed.picture().completeFromMs.get('demo'), ago(60));
+    assert.deepEqual(
+      asked.map(({ before }) => before),
+      [undefined, '10', '20'],
+    );
+    assert.deepEqual(
+      feed.picture().events.map(({ event: { id } }) => id),
+      [...all].reverse().map(({ id }) => id),
+    );
+  });
+
+  it('reads the new ones again with a little overlap, and takes a task that ended in its place', async () => {
+    const bench = openModel({ demo: buildFleet('prod') });
+    const task = buildEvent({ kind: 'task', id: 't', subject: 'task:U', atMs: ago(5), to: null });
+    only(bench).timeline = async () => buildEvents([task]);
+    const feed = new TimelineFeed(feedSources(bench.model, choice), () => ago(60));
+    await feed.refresh();
+    let sinceMs = 0;
+    only(bench).timeline = async (query) => {
+      sinceMs = query.sinceMs ?? 0;
+      return buildEvents([{ ...task, to: 'OK', endMs: builtAtMs }]);
+    };
+    await feed.refresh();
+    assert.equal(sinceMs, ago(15));
+    assert.deepEqual(
+      feed.picture().events.map(({ event: { to } }) => to),
+      ['OK'],
+    );
+  });
+});

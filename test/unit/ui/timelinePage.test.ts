@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
+import { aboutTimeline, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
+import { settle } from '../../support/fakeClock.ts';
+import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
+import { type ModelBench, only, openModel } from './support.ts';
+
+describe('the timeline page, open', () => {
+  let bench: ModelBench;
+  let page: ConsolePage;
+  let asked: number;
+  let ran: string[];
+  beforeEach(() => {
+    bench = openModel({ demo: buildFleet('prod') });
+    asked = 0;
+    ran = [];
+    only(bench).timeline = async () => {
+      asked += 1;
+      return buildEvents([buildEvent({ atMs: builtAtMs - 60_000 })]);
+    };
+    const opened = openTimelinePage(aboutTimeline('cluster:demo.prod', null), {
+      model: bench.model,
+      clock: bench.clock,
+      run: async (command) => void ran.push(command),
+      copy: async () => undefined,
+    });
+    assert.ok(opened);
+    page = opened;
+  });
+  afterEach(() => {
+    page.dispose();
+    bench.model.dispose();
+  });
+
+  const choose = (name: string, value: string) => page.handle({ kind: 'input', name, value });
+  const chosen = () => JSON.parse(page.about) as Record<string, unknown>;
+
+  it('reads while it is seen, every few seconds, and not while it is hidden', async () => {
+    assert.equal(asked, 0);
+    page.setVisible?.(true);
+    await settle();
+    assert.equal(asked, 1);
+    await bench.clock.advance(5_000);
+    await settle();
+    assert.equal(asked, 2);
+    page.setVisible?.(false);
+    await bench.clock.advance(60_000);
+    await settle();
+    assert.equal(asked, 2);
+  });
+
+  for (const [recordedMinutes, drawnMinutes] of [
+    [1, 2],
+    [20, 20],
+    [90, 60],
+  ] as const)
+    it(`draws ${drawnMinutes} minutes of the last hour where ${recordedMinutes} are recorded`, async () => {
+      const recorded = [{ cluster: 'prod', sinceMs: builtAtMs - recordedMinutes * 60_000 }];
+      only(bench).timeline = async () => buildEvents([], { recorded });
+      page.setVisible?.(true);
+      await settle();
+      const parts = page
+        .build(builtAtMs)
+        .blocks.flatMap((block) => (block.kind === 'section' ? block.blocks : []));
+      const strips = parts.find((block) => block.kind === 'strips');
+      assert.equal(strips?.fromMs, builtAtMs - drawnMinutes * 60_000);
+      assert.equal(JSON.stringify(parts).includes('Recording started at'), recordedMinutes < 60);
+    });
+
+  it('is about what was chosen last', () => {
+    void choose('range', 'week');
+    void choose('guest', '101');
+    assert.deepEqual([chosen().range, chosen().guest], ['week', 101]);
+    void choose('kind', 'task');
+    assert.ok(!(chosen().kinds as string[]).includes('task'));
+    void choose('kind', 'task');
+    assert.ok((chosen().kinds as string[]).includes('task'));
+    void choose('cluster', 'all');
+    assert.deepEqual([chosen().cluster, chosen().guest], ['all', null]);
+    void choose('range', 'century');
+    assert.equal(chosen().range, 'week');
+  });
+
+  it('leaves files and reading the fleet to the commands', async () => {
+    await choose('export', '');
+    await choose('refresh', '');
+    assert.deepEqual(ran, ['proxbox.cluster.exportTimeline', 'proxbox.view.refresh']);
+  });
+});
