@@ -1,8 +1,8 @@
 // Plays every scenario file of a folder through the HA engine and compares what happens with what the file expects.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { compareRun } from '../src/ha/sim/conformance.ts';
-import { readScenario } from '../src/ha/sim/scenario.ts';
+import { compareRun } from '../test/support/haSimulation/conformance.ts';
+import { readScenario } from '../test/support/haSimulation/scenario.ts';
 
 const folder = process.argv[2] ?? '';
 if (!existsSync(folder) || !statSync(folder).isDirectory()) {

@@ -3,7 +3,7 @@ import { practiseForesight } from '../../src/aggregator/serve/practiseForesight.
 import { systemClock } from '../../src/base/clock.ts';
 import { Emitter } from '../../src/base/event.ts';
 import { emptyRecords, type FleetDelta, type FleetSnapshot } from '../../src/contract/model/fleet.ts';
-import { whatIf } from '../../src/ha/foresight/whatIf.ts';
+import { whatIf } from '../../src/ha/prediction/whatIf.ts';
 import { largePicture } from './largePicture.ts';
 
 const picture = largePicture('static');

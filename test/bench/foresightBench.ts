@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { ClusterPicture } from '../../src/ha/foresight/clusterPicture.ts';
-import { explainPlacement } from '../../src/ha/foresight/explainPlacement.ts';
-import { maintenanceReadiness } from '../../src/ha/foresight/maintenance.ts';
-import { whatIf } from '../../src/ha/foresight/whatIf.ts';
+import type { ClusterPicture } from '../../src/ha/prediction/clusterPicture.ts';
+import { explainPlacement } from '../../src/ha/prediction/explainPlacement.ts';
+import { maintenanceReadiness } from '../../src/ha/prediction/maintenance.ts';
+import { whatIf } from '../../src/ha/prediction/whatIf.ts';
 import type { Figure } from './figure.ts';
 import { largePicture, nodeCount, nodeNames, resourceCount } from './largePicture.ts';
 

@@ -1,5 +1,5 @@
-import { ClusterSim } from '../../src/ha/sim/clusterSim.ts';
-import { readScenario } from '../../src/ha/sim/scenario.ts';
+import { ClusterSim } from '../support/haSimulation/clusterSim.ts';
+import { readScenario } from '../support/haSimulation/scenario.ts';
 import type { Figure } from './figure.ts';
 
 const nodes = 5;

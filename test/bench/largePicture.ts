@@ -1,4 +1,4 @@
-import type { ClusterPicture } from '../../src/ha/foresight/clusterPicture.ts';
+import type { ClusterPicture } from '../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildGuest, buildMaster, buildNode, buildResource } from '../support/fleetBuilders.ts';
 
 export const nodeCount = 32;

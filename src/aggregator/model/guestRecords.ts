@@ -2,7 +2,7 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import { reportedFailback } from '../../ha/foresight/reportedFailback.ts';
+import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import type { PveGuestRow } from '../../pve/clusterResources.ts';
 import type { PveHaGroup } from '../../pve/haConfig.ts';
 import type { PveHaStatusRow } from '../../pve/haStatus.ts';

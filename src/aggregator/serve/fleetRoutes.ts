@@ -1,10 +1,10 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import { routes } from '../../contract/routes.ts';
 import { snapshotHeader, snapshotInParts } from '../../contract/stream.ts';
-import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
-import { explainPlacement } from '../../ha/foresight/explainPlacement.ts';
-import { maintenanceReadiness } from '../../ha/foresight/maintenance.ts';
-import { whatIf } from '../../ha/foresight/whatIf.ts';
+import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
+import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
+import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
 import { identityOf } from './identityRoutes.ts';
 import { pictureOfCluster } from './pictureOfCluster.ts';

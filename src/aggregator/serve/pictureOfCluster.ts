@@ -1,5 +1,5 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
-import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
+import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 
 /** The records of one cluster as the foresight takes them; `null` when there is no such cluster. */
 export function pictureOfCluster(records: FleetRecords | null): ClusterPicture | null {

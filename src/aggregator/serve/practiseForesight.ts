@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
-import { sidOf } from '../../ha/foresight/guestIds.ts';
-import { whatIf } from '../../ha/foresight/whatIf.ts';
+import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
+import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
 import { pictureOfCluster } from './pictureOfCluster.ts';
 

@@ -1,4 +1,4 @@
-import type { Finding } from '../../ha/findings/finding.ts';
+import type { Finding } from '../../ha/checks/finding.ts';
 import type { Survival } from '../states/survival.ts';
 import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';

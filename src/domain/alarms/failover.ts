@@ -1,5 +1,5 @@
 import { type CountdownMark, countdownText } from '../../contract/countdown.ts';
-import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/foresight/timeline.ts';
+import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/prediction/timeline.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { restartsElsewhere } from '../states/haResourceStates.ts';

@@ -1,8 +1,8 @@
 import { plural } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { ActionButton } from '../../contract/panels.ts';
-import type { Finding, FindingCode } from '../../ha/findings/finding.ts';
-import { isRefused } from '../../ha/foresight/clusterPicture.ts';
+import type { Finding, FindingCode } from '../../ha/checks/finding.ts';
+import { isRefused } from '../../ha/prediction/clusterPicture.ts';
 import { verbButton } from '../text/verbButton.ts';
 import { isProblemTone } from '../states/states.ts';
 import { nameText, resourceLabel } from '../text/labels.ts';

@@ -1,5 +1,5 @@
 import { plural } from '../../base/format.ts';
-import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { drainButton, verbButton } from '../text/verbButton.ts';
 import { isNodeLost } from '../states/nodeStates.ts';

@@ -1,6 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { missingRightFor } from '../../ha/findings/hiddenParts.ts';
+import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import type { FleetModel } from './fleetModel.ts';
 import { isNodeLost } from '../states/nodeStates.ts';
 

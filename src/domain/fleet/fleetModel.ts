@@ -8,7 +8,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { HaRule } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { Finding } from '../../ha/findings/finding.ts';
+import type { Finding } from '../../ha/checks/finding.ts';
 import { AlarmBook } from '../alarms/alarmBook.ts';
 import type { Survival } from '../states/survival.ts';
 import type { NetBoxNote } from '../model/netboxNote.ts';

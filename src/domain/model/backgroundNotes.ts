@@ -1,6 +1,6 @@
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import type { Finding } from '../../ha/findings/finding.ts';
+import type { Finding } from '../../ha/checks/finding.ts';
 import { type Survival, unknownSurvivalBadge } from '../states/survival.ts';
 import type { NetBoxNote } from './netboxNote.ts';
 import type { Rights } from './rights.ts';

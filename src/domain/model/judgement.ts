@@ -5,7 +5,7 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isRunningFull } from '../../contract/model/storageRisk.ts';
 import { type StateView, type Tone, toneRank, tones } from '../../contract/stateView.ts';
-import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { type GuestFacts, guestBucket, guestState, lockState } from '../states/guestStates.ts';
 import {
   haResourceState,

@@ -3,7 +3,7 @@ import type { FleetListName } from '../../contract/model/fleetLists.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { keepsBusy } from '../../ha/foresight/maintenanceState.ts';
+import { keepsBusy } from '../../ha/prediction/maintenanceState.ts';
 import { standstillOf } from '../states/guestStates.ts';
 import type { IndexLink } from './clusterIndex.ts';
 import type { RecordKind } from './fleetIds.ts';

@@ -1,6 +1,6 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
-import { whyHidden } from '../../ha/findings/hiddenParts.ts';
-import { whyNotRead } from '../../ha/findings/notChecked.ts';
+import { whyHidden } from '../../ha/checks/hiddenParts.ts';
+import { whyNotRead } from '../../ha/checks/notChecked.ts';
 import type { MemberKind } from './judgement.ts';
 
 /** Parts without which nobody can say that nothing in a cluster needs attention. */

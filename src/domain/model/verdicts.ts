@@ -2,7 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
-import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { standstillOf, whyItShouldRun } from '../states/guestStates.ts';
 import { parseConsoleId } from './fleetIds.ts';
 import type { JoinedRecords } from './joinedRecords.ts';

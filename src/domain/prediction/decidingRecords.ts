@@ -2,7 +2,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { isManagerRead } from '../../ha/foresight/drainProgress.ts';
+import { isManagerRead } from '../../ha/prediction/drainProgress.ts';
 import { tieFields } from './relevantFields.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { SeenRecords } from '../fleet/seenRecords.ts';

@@ -1,11 +1,11 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { restSignature } from '../../ha/findings/atRest.ts';
-import { restNeededMs } from '../../ha/findings/bestNode.ts';
-import { findFindings } from '../../ha/findings/findFindings.ts';
-import type { FindingsInput } from '../../ha/findings/finding.ts';
-import { disarmedDueMs } from '../../ha/findings/stack.ts';
+import { restSignature } from '../../ha/checks/atRest.ts';
+import { restNeededMs } from '../../ha/checks/bestNode.ts';
+import { findFindings } from '../../ha/checks/findFindings.ts';
+import type { FindingsInput } from '../../ha/checks/finding.ts';
+import { disarmedDueMs } from '../../ha/checks/stack.ts';
 import { pictureOf } from './pictureOf.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { SeenRecords } from '../fleet/seenRecords.ts';

@@ -1,4 +1,4 @@
-import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
+import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 
 /** Everything reported about a cluster; `null` when the console does not know it. */

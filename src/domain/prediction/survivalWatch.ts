@@ -1,9 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
-import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
-import { unreportedInputs } from '../../ha/foresight/missingInputs.ts';
-import { foreseeLosses, whatIf } from '../../ha/foresight/whatIf.ts';
+import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
+import { foreseeLosses, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { LossFates } from '../model/lossFates.ts';
 import { DecidingRecords } from './decidingRecords.ts';

@@ -3,7 +3,7 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { isMomentKnown } from '../../contract/model/seenMoment.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { maintenancePoweredOff } from './haStackStates.ts';
 import { notReportedState, stateView, unlistedState } from './states.ts';
 

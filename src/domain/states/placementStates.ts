@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { isRefused } from '../../ha/foresight/clusterPicture.ts';
+import { isRefused } from '../../ha/prediction/clusterPicture.ts';
 import { stateView } from './states.ts';
 
 /** An HA rule, with how reality breaks it right now (see {@link ruleViolations}). */

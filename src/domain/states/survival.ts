@@ -2,8 +2,8 @@ import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
-import { isShortOfMemory } from '../../ha/foresight/loadAfter.ts';
+import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import { isShortOfMemory } from '../../ha/prediction/loadAfter.ts';
 import { notReportedState, stateView } from './states.ts';
 
 /** Nodes whose loss is to be foreseen, in order. */

@@ -1,8 +1,8 @@
 import { formatBytes } from '../../base/format.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { NodeStorage } from '../../contract/model/guestTies.ts';
-import type { ClusterPicture } from '../foresight/clusterPicture.ts';
-import { guestsBySid } from '../foresight/guestIds.ts';
+import type { ClusterPicture } from '../prediction/clusterPicture.ts';
+import { guestsBySid } from '../prediction/guestIds.ts';
 import { moveReasons } from './moveReasons.ts';
 import { startReasons } from './startReasons.ts';
 import { judged, type Reasons, type TieJudgement } from './tieJudgement.ts';

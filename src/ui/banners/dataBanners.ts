@@ -4,7 +4,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { MissingRight } from '../../contract/model/missingRight.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { Banner } from '../../contract/panels.ts';
-import { isOnObject, missingRightWords } from '../../ha/findings/hiddenParts.ts';
+import { isOnObject, missingRightWords } from '../../ha/checks/hiddenParts.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';

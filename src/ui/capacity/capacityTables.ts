@@ -1,6 +1,6 @@
 import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { missingRightFor, missingRightWords, whyHidden } from '../../ha/findings/hiddenParts.ts';
+import { missingRightFor, missingRightWords, whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterState } from '../quorum/clusterState.ts';

@@ -1,5 +1,5 @@
 import type { StateView, Tone } from '../../contract/stateView.ts';
-import type { Finding, FindingSeverity } from '../../ha/findings/finding.ts';
+import type { Finding, FindingSeverity } from '../../ha/checks/finding.ts';
 import { stateView } from '../../domain/states/states.ts';
 
 const severities: Readonly<Record<FindingSeverity, readonly [label: string, tone: Tone, icon: string]>> = {

@@ -1,4 +1,4 @@
-import type { Finding, FindingCode, FindingSeverity } from '../../ha/findings/finding.ts';
+import type { Finding, FindingCode, FindingSeverity } from '../../ha/checks/finding.ts';
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { type AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { steadyNews } from '../../domain/alarms/alarmText.ts';

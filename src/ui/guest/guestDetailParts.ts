@@ -2,7 +2,7 @@ import { clockText } from '../../base/clockText.ts';
 import { capitalized, plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import { whyHidden } from '../../ha/findings/hiddenParts.ts';
+import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { configSections } from './guestConfig.ts';

@@ -2,7 +2,7 @@ import { clockText } from '../../base/clockText.ts';
 import { formatAge, formatBytes, formatPercent, plural } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Fact } from '../../contract/panels.ts';
-import { whyHidden } from '../../ha/findings/hiddenParts.ts';
+import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { memoriesOf } from '../../domain/model/unreadParts.ts';
 import { guestState, lockState } from '../../domain/states/guestStates.ts';

@@ -1,7 +1,7 @@
 import type { PageAction, TableModel, TablePatch, TableRow } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import type { Finding } from '../../ha/findings/finding.ts';
-import { saidAll } from '../../ha/findings/findingText.ts';
+import type { Finding } from '../../ha/checks/finding.ts';
+import { saidAll } from '../../ha/checks/findingText.ts';
 import { clusterColumn } from './haTables.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,5 +1,5 @@
 import type { Cell } from '../../contract/panels.ts';
-import { whyHidden } from '../../ha/findings/hiddenParts.ts';
+import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** How many guests are on a node, as far as the token may see them. */

@@ -2,7 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { isInMaintenance } from '../../ha/foresight/maintenanceState.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { newestReportS } from '../../domain/model/verdicts.ts';
 import { failoverMarks, failoverOf } from '../../domain/alarms/failover.ts';

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { Cell } from '../../contract/panels.ts';
-import { reportedFailback } from '../../ha/foresight/reportedFailback.ts';
+import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
 import { countCell, flagCell } from '../table/tableCells.ts';

@@ -1,8 +1,8 @@
 import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
-import { afterChange, type ChangeOutlook, type ForeseenMove } from '../../ha/findings/afterChange.ts';
-import type { ClusterPicture } from '../../ha/foresight/clusterPicture.ts';
+import { afterChange, type ChangeOutlook, type ForeseenMove } from '../../ha/checks/afterChange.ts';
+import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { findingState } from '../checks/findingWords.ts';
 import { pictureOf } from '../../domain/prediction/pictureOf.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

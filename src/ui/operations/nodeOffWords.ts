@@ -1,7 +1,7 @@
 import { plural } from '../../base/format.ts';
 import type { NodeVerb } from '../../contract/operate/nodeVerbs.ts';
-import { quorumAfter } from '../../ha/foresight/quorumAfter.ts';
-import { quorumLoss } from '../../ha/foresight/withoutQuorum.ts';
+import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
+import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
 import { pictureOf } from '../../domain/prediction/pictureOf.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { wantedWord } from '../../domain/states/haResourceStates.ts';

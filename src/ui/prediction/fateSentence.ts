@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import { whatIf } from '../../ha/foresight/whatIf.ts';
+import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { pictureNow } from '../../domain/prediction/pictureOf.ts';
 

@@ -1,6 +1,6 @@
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { sidOf } from '../../ha/foresight/guestIds.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';

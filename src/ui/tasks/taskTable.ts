@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { TableModel, TableRow } from '../../contract/panels.ts';
-import { whyHidden } from '../../ha/findings/hiddenParts.ts';
+import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { taskState, taskWord } from '../guest/guestTasks.ts';
 import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
 import { toConsoleId } from '../../domain/model/fleetIds.ts';

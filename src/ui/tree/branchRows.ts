@@ -1,6 +1,6 @@
 import { plural } from '../../base/format.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { missingRightFor } from '../../ha/findings/hiddenParts.ts';
+import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import type { ClusterIndex, IndexLink } from '../../domain/model/clusterIndex.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

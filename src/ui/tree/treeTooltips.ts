@@ -7,7 +7,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { missingRightWords } from '../../ha/findings/hiddenParts.ts';
+import { missingRightWords } from '../../ha/checks/hiddenParts.ts';
 import { newsText } from '../../domain/alarms/alarmText.ts';
 import { clusterCapacity, cpuText, roomText } from '../../domain/fleet/clusterCapacity.ts';
 import { drainSentence } from '../prediction/drainWords.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
-import { ClusterSim } from '../../../src/ha/sim/clusterSim.ts';
-import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { ClusterSim } from '../../support/haSimulation/clusterSim.ts';
+import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
 import { batchesAt, eventsOfFrames, type Frame } from './captureLog.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { compareRun } from '../../../src/ha/sim/conformance.ts';
-import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { compareRun } from '../../support/haSimulation/conformance.ts';
+import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { hardwareOf, play, switchOn } from './playScenario.ts';
 
 const states = (events: readonly string[], sid: string): string[] =>

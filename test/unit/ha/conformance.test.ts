@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { compareRun } from '../../../src/ha/sim/conformance.ts';
-import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { compareRun } from '../../support/haSimulation/conformance.ts';
+import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
 
 /** Recorded scenarios lie beside the project on machines that have them; the others have our own below. */

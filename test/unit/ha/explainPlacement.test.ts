@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
-import type { ClusterPicture } from '../../../src/ha/foresight/clusterPicture.ts';
-import { explainPlacement } from '../../../src/ha/foresight/explainPlacement.ts';
+import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { explainPlacement } from '../../../src/ha/prediction/explainPlacement.ts';
 import {
   buildCluster,
   buildFencing,

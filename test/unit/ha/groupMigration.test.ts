@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ClusterSim } from '../../../src/ha/sim/clusterSim.ts';
-import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { ClusterSim } from '../../support/haSimulation/clusterSim.ts';
+import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { hardwareOf, play, switchOn } from './playScenario.ts';
 
 const grouped = {

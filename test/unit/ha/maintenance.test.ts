@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
-import type { ClusterPicture } from '../../../src/ha/foresight/clusterPicture.ts';
-import { maintenanceReadiness } from '../../../src/ha/foresight/maintenance.ts';
+import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { maintenanceReadiness } from '../../../src/ha/prediction/maintenance.ts';
 import { buildCluster, buildFencing, buildLrm, buildNode, buildTies } from '../../support/fleetBuilders.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 import { randomCluster } from './randomClusters.ts';

@@ -1,6 +1,6 @@
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
-import type { ClusterPicture } from '../../../src/ha/foresight/clusterPicture.ts';
+import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { buildCluster, buildNode, buildResource, buildTies } from '../../support/fleetBuilders.ts';
 
 export const gib = 1024 ** 3;

@@ -1,6 +1,6 @@
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
-import { runScenario } from '../../../src/ha/sim/clusterSim.ts';
-import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { runScenario } from '../../support/haSimulation/clusterSim.ts';
+import { readScenario } from '../../support/haSimulation/scenario.ts';
 
 /** Hardware of so many nodes, node1 and on, all switched off. */
 export function hardwareOf(count: number, figures: Readonly<Record<string, unknown>> = {}): object {

@@ -1,8 +1,8 @@
 import type { HaRule } from '../../../src/contract/model/placement.ts';
-import type { ClusterPicture } from '../../../src/ha/foresight/clusterPicture.ts';
+import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { byCodeUnit } from '../../../src/ha/haRecords.ts';
-import { runScenario } from '../../../src/ha/sim/clusterSim.ts';
-import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { runScenario } from '../../support/haSimulation/clusterSim.ts';
+import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { buildCluster, buildMaster, buildNode } from '../../support/fleetBuilders.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
-import { runScenario } from '../../../src/ha/sim/clusterSim.ts';
-import { readScenario } from '../../../src/ha/sim/scenario.ts';
+import { runScenario } from '../../support/haSimulation/clusterSim.ts';
+import { readScenario } from '../../support/haSimulation/scenario.ts';
 import { itWith, referenceData } from '../../support/referenceData.ts';
 
 /** Recorded scenarios lie beside the project on machines that have them. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
 import type { HaRule } from '../../../src/contract/model/placement.ts';
-import type { ClusterPicture } from '../../../src/ha/foresight/clusterPicture.ts';
-import { whatIf } from '../../../src/ha/foresight/whatIf.ts';
+import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
 import {
   buildCluster,
   buildFencing,

@@ -8,9 +8,9 @@ import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
-import type { ClusterPicture } from '../../../src/ha/foresight/clusterPicture.ts';
-import { unreportedInputs } from '../../../src/ha/foresight/missingInputs.ts';
-import { whatIf } from '../../../src/ha/foresight/whatIf.ts';
+import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
+import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import {
   buildCluster,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { drainFigures, drainSentence } from '../../../src/ui/prediction/drainWords.ts';
 import { maintenanceAnswer } from '../../../src/ui/prediction/maintenanceAnswer.ts';
 import type { DrainProgress } from '../../../src/contract/model/maintenance.ts';
-import type { ClusterPicture } from '../../../src/ha/foresight/clusterPicture.ts';
+import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';
 import { guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
 

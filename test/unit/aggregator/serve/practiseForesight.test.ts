@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { practiseForesight } from '../../../../src/aggregator/serve/practiseForesight.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { emptyRecords, type FleetDelta } from '../../../../src/contract/model/fleet.ts';
-import { whatIf } from '../../../../src/ha/foresight/whatIf.ts';
+import { whatIf } from '../../../../src/ha/prediction/whatIf.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode, buildResource } from '../../../support/fleetBuilders.ts';
 

@@ -3,7 +3,7 @@ import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { guestRefusal } from '../../../../src/ui/operations/operateGate.ts';
 import { guestVerbNames } from '../../../../src/contract/operate/guest/guestVerbs.ts';
-import type { Finding, FindingCode } from '../../../../src/ha/findings/finding.ts';
+import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
 import { buildGuest, buildNode, buildNodeRule, buildResource } from '../../../support/fleetBuilders.ts';
 import { fleet, openAlarms } from './support.ts';
 

@@ -1,0 +1,127 @@
+import { plainCopy } from '../../../src/base/plainCopy.ts';
+import { ClusterLocks } from '../../../src/ha/clusterLocks.ts';
+import { RoundFailure, type ServiceCapacity, type ServiceLoad, SimulationAbort } from '../../../src/ha/haEnvironment.ts';
+import type { LrmRecord, ManagerRecord, ServiceConfig, StoredManagerRecord } from '../../../src/ha/haRecords.ts';
+import type { Section } from '../../../src/ha/rules/sections.ts';
+import { Watchdogs } from '../../../src/ha/watchdogs.ts';
+import type { Scenario } from './scenario.ts';
+
+const defaultCapacity = { maxcpu: 4, maxmem: 4096 * 1024 * 1024 };
+const defaultLoad = { cpu: 2, mem: 2048 * 1024 * 1024 };
+
+/** What the cluster filesystem holds: seen by every node at once. What is written is copied, what is read is never changed. */
+export class ClusterStores {
+  readonly queue: string[] = [];
+  readonly locks = new ClusterLocks();
+  hasAnyLrmWritten = false;
+  readonly staticStats: Record<string, { maxcpu?: number; maxmem?: number }>;
+  readonly dynamicStats: Record<string, { cpu?: number; mem?: number }>;
+  readonly #services: Record<string, ServiceConfig>;
+  readonly #lrms = new Map<string, LrmRecord>();
+  readonly #watchdogs = new Watchdogs();
+  #manager: StoredManagerRecord;
+  #rules: readonly Section[];
+  #groups: readonly Section[];
+
+  constructor(scenario: Scenario) {
+    this.#manager = plainCopy(scenario.manager);
+    this.#services = { ...scenario.services };
+    this.#rules = scenario.rules;
+    this.#groups = scenario.groups;
+    this.staticStats = plainCopy(
+      scenario.staticStats ?? forAll<ServiceCapacity>(Object.keys(this.#services), defaultCapacity),
+    );
+    this.dynamicStats = plainCopy(
+      scenario.dynamicStats ?? forAll<ServiceLoad>(Object.keys(this.staticStats), defaultLoad),
+    );
+  }
+
+  get manager(): StoredManagerRecord {
+    return this.#manager;
+  }
+
+  writeManager(record: ManagerRecord): void {
+    this.#manager = plainCopy(record);
+  }
+
+  lrm(node: string): LrmRecord {
+    return this.#lrms.get(node) ?? { results: new Map() };
+  }
+
+  writeLrm(node: string, record: LrmRecord): void {
+    this.hasAnyLrmWritten = true;
+    this.#lrms.set(node, record);
+  }
+
+  get rules(): Section[] {
+    return plainCopy([...this.#rules]);
+  }
+
+  set rules(sections: readonly Section[]) {
+    this.#rules = plainCopy([...sections]);
+  }
+
+  get groups(): Section[] {
+    return plainCopy([...this.#groups]);
+  }
+
+  dropGroups(): void {
+    this.#groups = [];
+  }
+
+  get services(): Readonly<Record<string, ServiceConfig>> {
+    return this.#services;
+  }
+
+  service(sid: string): ServiceConfig | undefined {
+    return Object.hasOwn(this.#services, sid) ? this.#services[sid] : undefined;
+  }
+
+  addService(sid: string, config: ServiceConfig): void {
+    this.#services[sid] = config;
+  }
+
+  /** Changes some settings of a service; false when it is not configured. */
+  changeService(sid: string, changes: Partial<ServiceConfig>): boolean {
+    const config = this.service(sid);
+    if (config === undefined) return false;
+    this.#services[sid] = { ...config, ...changes };
+    return true;
+  }
+
+  deleteService(sid: string): void {
+    delete this.#services[sid];
+    delete this.staticStats[sid];
+  }
+
+  /** @throws RoundFailure when the service is not where it is said to be. */
+  moveService(sid: string, from: string, to: string): void {
+    if (this.service(sid)?.node !== from) throw new RoundFailure(`${sid} is not on ${from}`);
+    this.changeService(sid, { node: to });
+  }
+
+  openWatchdog(node: string, nowS: number): number {
+    return this.#watchdogs.open(node, nowS);
+  }
+
+  refreshWatchdog(id: number, nowS: number): void {
+    if (!this.#watchdogs.refresh(id, nowS))
+      throw new SimulationAbort('a watchdog that ran out was refreshed');
+  }
+
+  closeWatchdog(id: number): void {
+    if (!this.#watchdogs.close(id)) throw new SimulationAbort('a watchdog that ran out was closed');
+  }
+
+  dropWatchdogs(node: string): void {
+    this.#watchdogs.drop(node);
+  }
+
+  expireWatchdogs(node: string, nowS: number): boolean {
+    return this.#watchdogs.expire(node, nowS);
+  }
+}
+
+function forAll<T>(sids: readonly string[], value: T): Record<string, T> {
+  return Object.fromEntries(sids.map((sid) => [sid, value]));
+}

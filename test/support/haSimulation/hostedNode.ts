@@ -1,0 +1,16 @@
+import type { Crm } from '../../../src/ha/crm.ts';
+import type { Lrm, ShutdownKind } from '../../../src/ha/lrm.ts';
+import type { DaemonEnvironment, SimulatedNode } from './daemonEnvironment.ts';
+
+/** A node with its daemons and what is going to become of it. */
+export interface HostedNode extends SimulatedNode {
+  crm: Crm | null;
+  lrm: Lrm | null;
+  crmEnv: DaemonEnvironment | null;
+  lrmEnv: DaemonEnvironment | null;
+  crmClockS: number;
+  lrmClockS: number;
+  shutdown: ShutdownKind | null;
+  isLrmRestarting: boolean;
+  isCrmStopWanted: boolean;
+}

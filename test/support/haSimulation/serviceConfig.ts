@@ -1,0 +1,29 @@
+import type { ServiceConfig } from '../../../src/ha/haRecords.ts';
+import { isOn } from '../../../src/ha/rules/sections.ts';
+
+/** Configuration of a service with Proxmox's defaults filled in. */
+export function serviceConfig(
+  sid: string,
+  properties: Readonly<Record<string, string | number>>,
+): ServiceConfig {
+  const text = (name: string): string | null => {
+    const value = properties[name];
+    return value === undefined || value === '' ? null : String(value);
+  };
+  // What is no number is no limit that anybody set, so Proxmox's default of one stands.
+  const limit = (name: string): number => {
+    const value = Number(text(name) ?? 1);
+    return Number.isFinite(value) ? value : 1;
+  };
+  const state = text('state') ?? 'disabled';
+  return {
+    type: sid.split(':')[0] ?? '',
+    node: text('node') ?? '',
+    state: state === 'enabled' ? 'started' : state,
+    group: text('group'),
+    failback: text('failback') === null || isOn(text('failback') ?? undefined),
+    maxRestart: limit('max_restart'),
+    maxRelocate: limit('max_relocate'),
+    lock: text('lock'),
+  };
+}
