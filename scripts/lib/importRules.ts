@@ -1,0 +1,92 @@
+import path from 'node:path';
+
+/** One import statement. Paths are relative to the repository and use `/`. */
+export interface Import {
+  readonly file: string;
+  /** The imported file, or the name of a package. */
+  readonly target: string;
+}
+
+/** The layers that each layer may import. */
+const layers: Readonly<Record<string, readonly string[]>> = {
+  base: [],
+  contract: ['base'],
+  http: ['base'],
+  pve: ['base', 'http'],
+  ha: ['base', 'contract'],
+  netbox: ['base', 'contract'],
+  domain: ['base', 'contract', 'ha'],
+  simulator: ['base', 'ha'],
+  aggregator: ['base', 'contract', 'http', 'pve', 'ha', 'netbox', 'domain'],
+  client: ['base', 'contract', 'http', 'domain'],
+  ui: ['base', 'contract', 'ha', 'domain', 'client'],
+  extension: ['base', 'contract', 'domain', 'client', 'ui'],
+  webview: ['base', 'contract'],
+};
+
+const databaseFolders = ['database', 'store', 'audit', 'identity'].map((name) => `src/aggregator/${name}/`);
+
+/** Packages that only some folders may import. */
+const packageOwners: Readonly<Record<string, readonly string[]>> = {
+  vscode: ['src/extension/'],
+  kysely: databaseFolders,
+  pg: databaseFolders,
+};
+
+/** Inside these folders, subfolders and files must not depend on each other in a cycle. */
+const acyclicFolders = ['src/aggregator/', 'src/aggregator/changes/', 'src/domain/', 'src/ui/'];
+
+/** Returns the static and dynamic imports of a source file. */
+export function importsOf(file: string, source: string): Import[] {
+  return [...source.matchAll(/(?:\bfrom |\bimport |\bimport\(\s*)'([\w@.][\w@./:-]*)'/g)].map(([, name = '']) => ({
+    file,
+    target: name.startsWith('.') ? path.posix.join(path.posix.dirname(file), name) : name,
+  }));
+}
+
+/** Returns one message for each import that points the wrong way, and for each cycle between folders. */
+export function importViolations(imports: readonly Import[]): string[] {
+  return [...imports.flatMap(violationOf), ...acyclicFolders.flatMap((folder) => cyclesIn(folder, imports))];
+}
+
+function layerOf(file: string): string | null {
+  return /^src\/([^/]+)\//.exec(file)?.[1] ?? /^(webview|test|scripts)\//.exec(file)?.[1] ?? null;
+}
+
+function violationOf({ file, target }: Import): string[] {
+  const [from, to] = [layerOf(file), layerOf(target)];
+  if (to === null) {
+    const owners = packageOwners[target.split('/')[0] ?? ''];
+    const isAllowed = owners === undefined || owners.some((folder) => file.startsWith(folder));
+    return isAllowed ? [] : [`${file} imports ${target}, which only ${owners.join(', ')} may import.`];
+  }
+  const allowed = layers[from ?? ''] ?? [];
+  return from === to || allowed.includes(to)
+    ? []
+    : [`${file} imports ${target}, but ${from} may import only: ${allowed.join(', ') || 'its own files'}.`];
+}
+
+function cyclesIn(folder: string, imports: readonly Import[]): string[] {
+  const partOf = (file: string): string => file.slice(folder.length).split('/')[0] ?? '';
+  const edges = new Map<string, Map<string, Import>>();
+  for (const one of imports) {
+    if (!one.file.startsWith(folder) || !one.target.startsWith(folder)) continue;
+    const [from, to] = [partOf(one.file), partOf(one.target)];
+    if (from !== to) edges.set(from, (edges.get(from) ?? new Map<string, Import>()).set(to, one));
+  }
+  const cycles: string[] = [];
+  const finished = new Set<string>();
+  const visit = (part: string, trail: readonly Import[]): void => {
+    if (finished.has(part)) return;
+    const start = trail.findIndex(({ file }) => partOf(file) === part);
+    if (start >= 0) {
+      const steps = trail.slice(start).map(({ file, target }) => `\n  ${file} imports ${target}`);
+      cycles.push(`Parts of ${folder} depend on each other:${steps.join('')}`);
+      return;
+    }
+    for (const [next, one] of edges.get(part) ?? []) visit(next, [...trail, one]);
+    finished.add(part);
+  };
+  for (const part of edges.keys()) visit(part, []);
+  return cycles;
+}
