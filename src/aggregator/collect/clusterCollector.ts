@@ -23,7 +23,7 @@ import { ClusterTraits } from './clusterTraits.ts';
 import type { GuestPace } from './guestPace.ts';
 import { createReadingTurns } from './guestReader.ts';
 import { MissedStarts } from './missedStarts.ts';
-import { PatientGate } from './patientGate.ts';
+import { SerialQueue } from './serialQueue.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 import { headSections, RoundReads } from './roundReads.ts';
 import { SetBack } from './setBack.ts';
@@ -83,7 +83,7 @@ export class ClusterCollector {
   readonly traits: ClusterTraits;
   readonly #starts: MissedStarts;
   readonly #balanced: BalancedViews;
-  readonly #gate: PatientGate;
+  readonly #gate: SerialQueue;
   readonly #clock: Clock;
   readonly #setBack: SetBack;
   readonly #intervalMs: () => number;
@@ -117,7 +117,7 @@ export class ClusterCollector {
     this.#setBack = new SetBack(clock);
     this.#intervalMs = intervalMs;
     this.#events = events;
-    this.#gate = new PatientGate(patienceMs, clock);
+    this.#gate = new SerialQueue(patienceMs, clock);
     const turns = createReadingTurns(() => reader.isBusy);
     this.ties = new TieKeeper({
       turns,

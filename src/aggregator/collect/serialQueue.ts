@@ -14,11 +14,8 @@ interface CallBefore {
   readonly patienceMs: number;
 }
 
-/**
- * Lets calls out one after the other. Calls that are answered share a connection that way, and none waits long for one before it
- * that hangs.
- */
-export class PatientGate {
+/** Sends calls one at a time so that they share a connection. A call that hangs delays the next one only briefly. */
+export class SerialQueue {
   readonly #patienceMs: number;
   readonly #clock: Clock;
   #before: CallBefore = { sent: Promise.resolve(), ended: Promise.resolve(), patienceMs: 0 };

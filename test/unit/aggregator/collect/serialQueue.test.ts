@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { PatientGate } from '../../../../src/aggregator/collect/patientGate.ts';
+import { SerialQueue } from '../../../../src/aggregator/collect/serialQueue.ts';
 import { delay } from '../../../../src/base/clock.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('calls that share a connection', () => {
   it('go out one after the other', async () => {
     const clock = new FakeClock();
-    const gate = new PatientGate(100, clock);
+    const gate = new SerialQueue(100, clock);
     let out = 0;
     let most = 0;
     const calls = Array.from({ length: 4 }, () =>
@@ -24,7 +24,7 @@ describe('calls that share a connection', () => {
 
   it('wait only a moment for one that hangs, and not at all once one has failed', async () => {
     const clock = new FakeClock();
-    const gate = new PatientGate(100, clock);
+    const gate = new SerialQueue(100, clock);
     const answered: string[] = [];
     const call = (name: string) => gate.run(async () => void answered.push(name));
     void gate.run(() => new Promise(() => undefined));
@@ -43,7 +43,7 @@ describe('calls that share a connection', () => {
 
   it('wait for one that takes its time as always, and for each before them in turn', async () => {
     const clock = new FakeClock();
-    const gate = new PatientGate(100, clock);
+    const gate = new SerialQueue(100, clock);
     const sent: number[] = [];
     const startMs = clock.monotonicMs();
     const call = (tookMs: number, usualMs: number | null) =>
