@@ -26,7 +26,7 @@ import { MissedStarts } from './missedStarts.ts';
 import { SerialQueue } from './serialQueue.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 import { headSections, RoundReads } from './roundReads.ts';
-import { SetBack } from './setBack.ts';
+import { ClockJumpDetector } from './clockJumpDetector.ts';
 import { TieKeeper } from './tieKeeper.ts';
 import { toFleetError } from './toFleetError.ts';
 import { withLimit } from './withLimit.ts';
@@ -85,7 +85,7 @@ export class ClusterCollector {
   readonly #balanced: BalancedViews;
   readonly #gate: SerialQueue;
   readonly #clock: Clock;
-  readonly #setBack: SetBack;
+  readonly #setBack: ClockJumpDetector;
   readonly #intervalMs: () => number;
   readonly #events: CollectorEvents;
   /** Lists of earlier rounds that were not answered yet. */
@@ -114,7 +114,7 @@ export class ClusterCollector {
   ) {
     this.reader = reader;
     this.#clock = clock;
-    this.#setBack = new SetBack(clock);
+    this.#setBack = new ClockJumpDetector(clock);
     this.#intervalMs = intervalMs;
     this.#events = events;
     this.#gate = new SerialQueue(patienceMs, clock);

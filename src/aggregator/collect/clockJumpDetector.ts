@@ -3,8 +3,8 @@ import type { Clock } from '../../base/clock.ts';
 /** What clocks are corrected by all the time, milliseconds. */
 const usualMs = 1_000;
 
-/** Notices when the machine's time is set back. Forwards it may also have slept, and then time has passed. */
-export class SetBack {
+/** Detects when the system clock is set back. A forward jump may be a suspend, during which time did pass. */
+export class ClockJumpDetector {
   readonly #clock: Clock;
   #aheadMs: number;
 
