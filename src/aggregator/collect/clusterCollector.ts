@@ -27,7 +27,7 @@ import { SerialQueue } from './serialQueue.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 import { headSections, RoundReads } from './roundReads.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
-import { TieKeeper } from './tieKeeper.ts';
+import { GuestConfigCache } from './guestConfigCache.ts';
 import { toFleetError } from './toFleetError.ts';
 import { withLimit } from './withLimit.ts';
 
@@ -79,7 +79,7 @@ export interface RoundResult {
 export class ClusterCollector {
   readonly reader: PveClusterReader;
   /** What is known of guests' configurations, which are read beside the rounds. */
-  readonly ties: TieKeeper;
+  readonly ties: GuestConfigCache;
   readonly traits: ClusterTraits;
   readonly #starts: MissedStarts;
   readonly #balanced: BalancedViews;
@@ -119,7 +119,7 @@ export class ClusterCollector {
     this.#events = events;
     this.#gate = new SerialQueue(patienceMs, clock);
     const turns = createReadingTurns(() => reader.isBusy);
-    this.ties = new TieKeeper({
+    this.ties = new GuestConfigCache({
       turns,
       get: (path) => reader.endpoints.getAside(path),
       clock,
@@ -220,7 +220,7 @@ export class ClusterCollector {
     this.reader.endpoints.dispose();
   }
 
-  /** See {@link TieKeeper.ensure}; what was learned is in the records afterwards. */
+  /** See {@link GuestConfigCache.ensure}; what was learned is in the records afterwards. */
   async ensureTies(vmids: Iterable<number>, limitMs: number): Promise<void> {
     await this.ties.ensure(vmids, limitMs);
     this.#takeTies();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { GuestPace } from '../../../../src/aggregator/collect/guestPace.ts';
-import { TieKeeper } from '../../../../src/aggregator/collect/tieKeeper.ts';
+import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigCache.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
@@ -42,7 +42,7 @@ class Keeper {
     path === '/cluster/replication'
       ? []
       : { digest: 'd', scsi0: 'local-lvm:vm-1-disk-0', rootfs: 'local-zfs:subvol-1' };
-  readonly keeper = new TieKeeper({
+  readonly keeper = new GuestConfigCache({
     get: (path) => this.#get(path),
     clock: this.clock,
     random: () => 0.5,

@@ -12,7 +12,7 @@ import { GuestReader, type ReadingTurns } from './guestReader.ts';
 import { ReplicaKeeper } from './replicaKeeper.ts';
 import { withLimit } from './withLimit.ts';
 
-export interface TieKeeperOptions {
+export interface GuestConfigCacheOptions {
   /** `data` of a GET; its failure says nothing about the endpoint. */
   readonly get: (path: string) => Promise<unknown>;
   readonly clock: Clock;
@@ -27,10 +27,10 @@ export interface TieKeeperOptions {
 const rereadMs = 30 * 60_000;
 
 /**
- * Knows what ties HA-managed guests to their nodes, from their configurations and the replication jobs. Other guests are read while
- * a storage may stop them, so that its alarm names them too.
+ * Caches the local resources of guests, read from their configurations and replication jobs. It covers HA guests, and other
+ * guests while a storage alarm may affect them.
  */
-export class TieKeeper implements Disposable {
+export class GuestConfigCache implements Disposable {
   readonly #configs: GuestReader<ConfiguredTies>;
   readonly #replicas: ReplicaKeeper;
   readonly #clock: Clock;
@@ -39,7 +39,7 @@ export class TieKeeper implements Disposable {
     online: new Set(),
   };
 
-  constructor(options: TieKeeperOptions) {
+  constructor(options: GuestConfigCacheOptions) {
     const { get, clock } = options;
     this.#clock = clock;
     this.#configs = new GuestReader({
