@@ -15,7 +15,7 @@ import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts'
 import type { ClusterReader, EndpointAddress, ListPace, Reading } from '../collector.ts';
 import type { EndpointSet } from './endpointSet.ts';
 import { ListTimes } from './listTimes.ts';
-import { LoneNodeDoubt } from './loneNodeDoubt.ts';
+import { StandaloneNodeGuard } from './standaloneNodeGuard.ts';
 import { toFleetError } from './toFleetError.ts';
 
 const paths: Readonly<Record<PveListName, string>> = {
@@ -62,7 +62,7 @@ export class PveClusterReader implements ClusterReader {
   readonly endpoints: EndpointSet;
   readonly #clock: Clock;
   readonly #flights: SingleFlight<Reading>;
-  readonly #loneNode = new LoneNodeDoubt();
+  readonly #loneNode = new StandaloneNodeGuard();
   #name: string | null = null;
   /** Replies of any kind so far. */
   #replies = 0;

@@ -4,10 +4,10 @@ import { isStandalone, type PveClusterStatusRow } from '../../pve/clusterStatus.
 const believedAfter = 3;
 
 /**
- * Doubts a status that leaves one node of a cluster that was seen before: a node that stands alone counts as quorate, so
- * one odd reply must not make one, and a reply of which rows are missing never does.
+ * Distrusts a status that lists only one node of a known cluster. A standalone node counts as quorate, so a single odd or
+ * incomplete reply must not turn a cluster into one.
  */
-export class LoneNodeDoubt {
+export class StandaloneNodeGuard {
   #hasSeenCluster = false;
   #inARow = 0;
 
