@@ -24,7 +24,7 @@ import type { PveClusterReader } from './clusterReader.ts';
 import { ConfigTasks } from './configTasks.ts';
 import { readGuestDetail } from './guestDetail.ts';
 import { GuestPace } from './guestPace.ts';
-import { LingeringSwitch } from './lingeringSwitch.ts';
+import { DelayedRefCount } from './delayedRefCount.ts';
 import { PollPace, type PollPaceOptions } from './pollPace.ts';
 import { RecentReader } from './recentReader.ts';
 import { withLimit } from './withLimit.ts';
@@ -194,11 +194,11 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     members.filter(({ collector }) => key === undefined || collector.reader.key === key);
 
   const isOn = { loops: false, ties: false };
-  const loops = new LingeringSwitch(clock, (on) => {
+  const loops = new DelayedRefCount(clock, (on) => {
     isOn.loops = on;
     for (const { loop } of members) loop.setOn(on);
   });
-  const ties = new LingeringSwitch(clock, (on) => {
+  const ties = new DelayedRefCount(clock, (on) => {
     isOn.ties = on;
     for (const { collector } of members) collector.readGuests(on);
   });

@@ -4,8 +4,8 @@ import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 /** How long it stays on after the last holder went, so that a reload does not stop and start everything, milliseconds. */
 const lingerMs = 10_000;
 
-/** Is on while somebody holds it, and a moment longer. */
-export class LingeringSwitch implements Disposable {
+/** A reference count that becomes inactive only a moment after its last release. */
+export class DelayedRefCount implements Disposable {
   readonly #clock: Clock;
   readonly #set: (on: boolean) => void;
   #holders = 0;
