@@ -9,7 +9,7 @@ import type { KnownTies } from '../model/tieRecords.ts';
 import type { GuestPace } from './guestPace.ts';
 import type { PlacedGuest } from './guestQueue.ts';
 import { GuestReader, type ReadingTurns } from './guestReader.ts';
-import { ReplicaKeeper } from './replicaKeeper.ts';
+import { ReplicationPoller } from './replicationPoller.ts';
 import { withLimit } from './withLimit.ts';
 
 export interface GuestConfigCacheOptions {
@@ -32,7 +32,7 @@ const rereadMs = 30 * 60_000;
  */
 export class GuestConfigCache implements Disposable {
   readonly #configs: GuestReader<ConfiguredTies>;
-  readonly #replicas: ReplicaKeeper;
+  readonly #replicas: ReplicationPoller;
   readonly #clock: Clock;
   #picture: { readonly guests: readonly Guest[]; readonly online: ReadonlySet<string> } = {
     guests: [],
@@ -52,7 +52,7 @@ export class GuestConfigCache implements Disposable {
         return ties;
       },
     });
-    this.#replicas = new ReplicaKeeper({
+    this.#replicas = new ReplicationPoller({
       get,
       clock,
       changed: () => this.#configs.tellSoon(),

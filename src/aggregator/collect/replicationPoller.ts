@@ -10,7 +10,7 @@ const everyMs = 5 * 60_000;
 /** How many nodes are asked at once how the jobs go. */
 const atOnce = 4;
 
-export interface ReplicaKeeperOptions {
+export interface ReplicationPollerOptions {
   /** `data` of a GET; its failure says nothing about the endpoint. */
   readonly get: (path: string) => Promise<unknown>;
   readonly clock: Clock;
@@ -19,12 +19,12 @@ export interface ReplicaKeeperOptions {
   readonly nodesOf: (vmids: ReadonlySet<number>) => ReadonlyMap<number, string>;
 }
 
-/** Knows to which nodes storage replication copies guests (`/cluster/replication`), and where that fails. */
-export class ReplicaKeeper implements Disposable {
+/** Polls the replication jobs of a cluster: their target nodes and their failures. */
+export class ReplicationPoller implements Disposable {
   readonly #get: (path: string) => Promise<unknown>;
   readonly #clock: Clock;
   readonly #changed: () => void;
-  readonly #nodesOf: ReplicaKeeperOptions['nodesOf'];
+  readonly #nodesOf: ReplicationPollerOptions['nodesOf'];
   #replicas: ReadonlyMap<number, readonly string[]> | null = null;
   #failed: readonly FailedReplication[] | null = null;
   /** Jobs that were failing when their nodes last reported, and the guests of which anybody ever reported. */
@@ -37,7 +37,7 @@ export class ReplicaKeeper implements Disposable {
   #timer: Disposable | null = null;
   #disposed = false;
 
-  constructor({ get, clock, changed, nodesOf }: ReplicaKeeperOptions) {
+  constructor({ get, clock, changed, nodesOf }: ReplicationPollerOptions) {
     this.#get = get;
     this.#clock = clock;
     this.#changed = changed;
