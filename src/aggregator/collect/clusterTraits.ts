@@ -10,7 +10,7 @@ import type { SeenTask } from '../history/historyStore.ts';
 import type { KnownTraits } from '../model/buildContext.ts';
 import { missingPrivileges, missingRights } from '../model/missingRights.ts';
 import { BackupResults, type BackupResultsOptions } from './backupResults.ts';
-import { RareReading } from './rareReading.ts';
+import { SlowPoller } from './slowPoller.ts';
 import { UnaskedStops } from './unaskedStops.ts';
 
 /** How soon a change of rights shows, milliseconds. */
@@ -39,15 +39,15 @@ export interface ClusterTraitsOptions extends BackupResultsOptions {
 export class ClusterTraits {
   readonly stops = new UnaskedStops();
   readonly #backups: BackupResults;
-  readonly #rights: RareReading<Rights>;
-  readonly #certificates: RareReading<NonNullable<KnownTraits['certificates']>>;
+  readonly #rights: SlowPoller<Rights>;
+  readonly #certificates: SlowPoller<NonNullable<KnownTraits['certificates']>>;
 
   readonly #localNode: ClusterTraitsOptions['localNode'];
 
   constructor({ get, clock, localNode, guests }: ClusterTraitsOptions) {
     this.#backups = new BackupResults({ get, guests });
     this.#localNode = localNode;
-    this.#rights = new RareReading<Rights>({
+    this.#rights = new SlowPoller<Rights>({
       clock,
       everyMs: () => rightsEveryMs,
       read: async () => {
@@ -57,7 +57,7 @@ export class ClusterTraits {
           : { missingRights: missingRights(permissions), missingPrivileges: missingPrivileges(permissions) };
       },
     });
-    this.#certificates = new RareReading({
+    this.#certificates = new SlowPoller({
       clock,
       everyMs: ({ endMs }) =>
         endMs !== null && endMs - clock.now() < soonMs ? endingEveryMs : certificatesEveryMs,

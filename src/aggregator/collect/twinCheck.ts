@@ -1,14 +1,14 @@
 import type { Clock } from '../../base/clock.ts';
 import { parseNodeCertificates } from '../../pve/nodeCertificates.ts';
 import type { PveReader } from '../../pve/pveClient.ts';
-import { RareReading } from './rareReading.ts';
+import { SlowPoller } from './slowPoller.ts';
 import { withLimit } from './withLimit.ts';
 
 /** How long the authorities are waited for; an address that does not tell its own is believed without it, milliseconds. */
 const toldWithinMs = 1_000;
 
 /** Fingerprint of the authority that signs the certificates of a cluster's nodes, as one address reports it. */
-export type ReportedAuthority = RareReading<string>;
+export type ReportedAuthority = SlowPoller<string>;
 
 /** @param node name of the node that answers at the address. */
 export function reportedAuthority(
@@ -16,7 +16,7 @@ export function reportedAuthority(
   node: () => string | null,
   clock: Clock,
 ): ReportedAuthority {
-  return new RareReading({
+  return new SlowPoller({
     clock,
     // It lives for ten years; a difference has it read anew.
     everyMs: () => Number.POSITIVE_INFINITY,

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 
-export interface RareReadingOptions<T> {
+export interface SlowPollerOptions<T> {
   /** Reads it; `null` when the answer could not be understood. */
   readonly read: () => Promise<T | null>;
   /** Pause after a reading, milliseconds, by what was read. */
@@ -11,14 +11,14 @@ export interface RareReadingOptions<T> {
 /** Pause after a failure, milliseconds. */
 const retryMs = 60_000;
 
-/** Something of a cluster that hardly changes and is read beside the rounds, now and then while there are any. */
-export class RareReading<T> {
-  readonly #options: RareReadingOptions<T>;
+/** Polls cluster data that rarely changes, at long intervals and only while the cluster is being polled. */
+export class SlowPoller<T> {
+  readonly #options: SlowPollerOptions<T>;
   #value: T | null = null;
   #nextMs = Number.NEGATIVE_INFINITY;
   #running: Promise<void> | null = null;
 
-  constructor(options: RareReadingOptions<T>) {
+  constructor(options: SlowPollerOptions<T>) {
     this.#options = options;
   }
 
