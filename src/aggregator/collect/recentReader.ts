@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
 import type { ClusterList, ClusterReader, EndpointAddress, ListPace, Reading } from '../collector.ts';
 import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
-import { counterparts, JudgedReader, otherModelBesideMs } from './judgedReader.ts';
+import { counterparts, VerifiedReader, otherModelBesideMs } from './verifiedReader.ts';
 
 /** How the rounds read the cluster. */
 export interface RoundsPace {
@@ -46,12 +46,12 @@ interface Answer {
 /**
  * Answers from what was read a moment ago, by the rounds or for somebody else, where that is as good as asking again: the
  * list was read whole, nothing has failed or been changed over us since, and the node that reported it has quorum. All else is
- * asked for, see {@link JudgedReader}. A list that somebody asked for lately is read ahead as often as in rounds; one that fails
+ * asked for, see {@link VerifiedReader}. A list that somebody asked for lately is read ahead as often as in rounds; one that fails
  * is not until it is asked for again.
  */
 export class RecentReader implements ClusterReader, Disposable {
   readonly #reader: PveClusterReader;
-  readonly #judged: JudgedReader;
+  readonly #judged: VerifiedReader;
   readonly #clock: Clock;
   readonly #rounds: RoundsPace;
   readonly #asked = new Map<PveListName, AskedList>();
@@ -60,7 +60,7 @@ export class RecentReader implements ClusterReader, Disposable {
 
   constructor(reader: PveClusterReader, clock: Clock, rounds: RoundsPace) {
     this.#reader = reader;
-    this.#judged = new JudgedReader(reader, clock);
+    this.#judged = new VerifiedReader(reader, clock);
     this.#clock = clock;
     this.#rounds = rounds;
     reader.onDidRead((answer) => this.#note(answer));

@@ -38,12 +38,10 @@ export const counterparts: Partial<Record<ClusterList, ClusterList>> = {
 };
 
 /**
- * Reads a cluster for those who ask now and then, such as the HA reference: always anew, because they may ask for what they
- * have just changed. The rounds judge where their answers come from over time; here something that tells it is read beside
- * each list: an address that leads to another cluster by now is not believed, and a node without quorum gives way to one
- * that has it.
+ * Reads a cluster on demand without caching, because the caller may have just changed it. Each reply is verified: an
+ * address that now leads to another cluster is rejected, and a node with quorum is preferred to one without.
  */
-export class JudgedReader {
+export class VerifiedReader {
   readonly #reader: PveClusterReader;
   readonly #clock: Clock;
   #judging: Promise<void> | null = null;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { JudgedReader } from '../../../../src/aggregator/collect/judgedReader.ts';
+import { VerifiedReader } from '../../../../src/aggregator/collect/verifiedReader.ts';
 import type { Reading } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, failure, healthyLists, never, readerOver, rowsOf } from './harness.ts';
@@ -15,7 +15,7 @@ function cluster() {
     return proxmox;
   });
   const raw = readerOver(nodes, clock);
-  return { clock, nodes, raw, reader: new JudgedReader(raw, clock) };
+  return { clock, nodes, raw, reader: new VerifiedReader(raw, clock) };
 }
 
 function cutOff(proxmox: FakeProxmox | undefined): void {
@@ -117,7 +117,7 @@ describe('a cluster that is only asked now and then', () => {
   it('is not read from an address that leads to another cluster by now', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
-    const reader = new JudgedReader(readerOver([proxmox], clock), clock);
+    const reader = new VerifiedReader(readerOver([proxmox], clock), clock);
     await reader.read('haResources');
     proxmox.lists = healthyLists('OTHER', ['o1', 'o2']);
     await clock.advance(2_000);
