@@ -26,7 +26,7 @@ import { readGuestDetail } from './guestDetail.ts';
 import { GuestPace } from './guestPace.ts';
 import { DelayedRefCount } from './delayedRefCount.ts';
 import { PollPace, type PollPaceOptions } from './pollPace.ts';
-import { RecentReader } from './recentReader.ts';
+import { CachedReader } from './cachedReader.ts';
 import { withLimit } from './withLimit.ts';
 
 export interface FleetCollectorOptions {
@@ -55,7 +55,7 @@ const traitsLimitMs = 1_000;
 interface Member {
   readonly collector: ClusterCollector;
   /** For those who ask for lists. */
-  readonly lists: RecentReader;
+  readonly lists: CachedReader;
   /** What watchers know of it. */
   published: FleetRecords;
   readonly loop: ClusterLoop;
@@ -161,7 +161,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     const { records } = collector;
     const member: Member = {
       collector,
-      lists: new RecentReader(reader, clock, {
+      lists: new CachedReader(reader, clock, {
         intervalMs: () => pace.intervalMs,
         goodForMs: () => regularMs(lastRound),
         isOn: () => loop.isOn,

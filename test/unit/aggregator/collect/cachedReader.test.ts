@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { RecentReader } from '../../../../src/aggregator/collect/recentReader.ts';
+import { CachedReader } from '../../../../src/aggregator/collect/cachedReader.ts';
 import type { ClusterList, Reading } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, failure, type ListPath, never, readerOver, rowsOf } from './harness.ts';
@@ -12,7 +12,7 @@ function cluster({ isWatched = false, intervalMs = 5_000 } = {}) {
   const clock = new FakeClock();
   const proxmox = new FakeProxmox();
   const raw = readerOver([proxmox], clock);
-  const reader = new RecentReader(raw, clock, {
+  const reader = new CachedReader(raw, clock, {
     intervalMs: () => intervalMs,
     goodForMs: () => intervalMs + 1_000,
     isOn: () => isWatched,

@@ -44,12 +44,10 @@ interface Answer {
 }
 
 /**
- * Answers from what was read a moment ago, by the rounds or for somebody else, where that is as good as asking again: the
- * list was read whole, nothing has failed or been changed over us since, and the node that reported it has quorum. All else is
- * asked for, see {@link VerifiedReader}. A list that somebody asked for lately is read ahead as often as in rounds; one that fails
- * is not until it is asked for again.
+ * Serves a recently read list if it was complete, came from a node with quorum, and nothing has failed or been written
+ * since. Otherwise it uses {@link VerifiedReader}. Lists that were requested lately are prefetched until they fail.
  */
-export class RecentReader implements ClusterReader, Disposable {
+export class CachedReader implements ClusterReader, Disposable {
   readonly #reader: PveClusterReader;
   readonly #judged: VerifiedReader;
   readonly #clock: Clock;
