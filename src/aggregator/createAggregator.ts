@@ -12,7 +12,7 @@ import { apiKeyHeader } from '../contract/routes.ts';
 import { AuditUnavailable } from './audit/auditUnavailable.ts';
 import type { FleetCollector } from './collector.ts';
 import type { ConsoleService } from './consoleProxy/consoleService.ts';
-import { GuestBooks } from './details/guestBooks.ts';
+import { FleetAddressIndex } from './details/fleetAddressIndex.ts';
 import type { HistoryRecorder } from './history/historyRecorder.ts';
 import type { FirstKeyOffer } from './identity/firstKeyOffer.ts';
 import type { KeyRing } from './identity/keyRing.ts';
@@ -196,7 +196,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetWaitMs ?? 2_000,
   });
-  const books = new GuestBooks(collector, clock);
+  const books = new FleetAddressIndex(collector, clock);
   registerFactsRoutes(registrar, {
     collector,
     books,

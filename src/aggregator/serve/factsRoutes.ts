@@ -5,7 +5,7 @@ import type { FleetCollector } from '../collector.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 import { readFailedTasks } from '../details/failedTasks.ts';
 import { readGuestBackups } from '../details/guestBackups.ts';
-import type { GuestBooks } from '../details/guestBooks.ts';
+import type { FleetAddressIndex } from '../details/fleetAddressIndex.ts';
 import { readGuestFacts } from '../details/guestFacts.ts';
 import { readGuestSnapshot } from '../details/guestSnapshot.ts';
 import { readStorageDetail } from '../details/storageDetail.ts';
@@ -14,7 +14,7 @@ import type { RouteRegistrar } from './routeRegistrar.ts';
 
 export interface FactsRoutesOptions {
   readonly collector: FleetCollector;
-  readonly books: GuestBooks;
+  readonly books: FleetAddressIndex;
   readonly clock: Clock;
   /** How old the picture may be, milliseconds, and how long is waited for a newer one. */
   readonly maxAgeMs: number;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { GuestBooks } from '../../../src/aggregator/details/guestBooks.ts';
+import { FleetAddressIndex } from '../../../src/aggregator/details/fleetAddressIndex.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../support/fleetBuilders.ts';
@@ -25,7 +25,7 @@ function open(count: number) {
     };
   };
   const connection = { paths: { key: 'prod', get } };
-  const books = new GuestBooks(
+  const books = new FleetAddressIndex(
     {
       records: (key) => (key === 'prod' ? records : null),
       paths: () => connection.paths,

@@ -12,8 +12,8 @@ const clusterPaceMs = 10;
 
 const hitLimit = 200;
 
-/** The guest books of all clusters. */
-export class GuestBooks implements Disposable {
+/** The address and disk indexes of all clusters. */
+export class FleetAddressIndex implements Disposable {
   readonly #collector: Pick<FleetCollector, 'records' | 'paths' | 'snapshot'>;
   readonly #clock: Clock;
   readonly #random: () => number;
