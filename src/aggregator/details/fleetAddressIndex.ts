@@ -5,7 +5,7 @@ import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import { GuestPace } from '../collect/guestPace.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
-import { GuestBook, usualForm } from './guestBook.ts';
+import { GuestAddressIndex, usualForm } from './guestAddressIndex.ts';
 
 /** Somebody waits, so guests are read up to a hundred a second, over all clusters together. */
 const clusterPaceMs = 10;
@@ -18,7 +18,7 @@ export class FleetAddressIndex implements Disposable {
   readonly #clock: Clock;
   readonly #random: () => number;
   readonly #pace = new GuestPace(() => 0, clusterPaceMs);
-  readonly #books = new Map<string, { readonly paths: ClusterPaths; readonly book: GuestBook }>();
+  readonly #books = new Map<string, { readonly paths: ClusterPaths; readonly book: GuestAddressIndex }>();
 
   constructor(
     collector: Pick<FleetCollector, 'records' | 'paths' | 'snapshot'>,
@@ -31,7 +31,7 @@ export class FleetAddressIndex implements Disposable {
   }
 
   /** The book of a cluster, which is read on because somebody asks; `null` when no cluster has that key. */
-  open(cluster: string): GuestBook | null {
+  open(cluster: string): GuestAddressIndex | null {
     const records = this.#collector.records(cluster);
     const paths = this.#collector.paths(cluster);
     const known = this.#books.get(cluster);
@@ -40,7 +40,7 @@ export class FleetAddressIndex implements Disposable {
     if (records === null || paths === null) return null;
     const book =
       this.#books.get(cluster)?.book ??
-      new GuestBook(paths, this.#clock, this.#random, this.#pace, () => this.#forget(cluster));
+      new GuestAddressIndex(paths, this.#clock, this.#random, this.#pace, () => this.#forget(cluster));
     this.#books.set(cluster, { paths, book });
     book.ask(records);
     return book;

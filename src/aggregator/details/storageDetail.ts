@@ -8,7 +8,7 @@ import type { StorageDetail, ThinPool } from '../../contract/model/storageDetail
 import { readStorageFills, readThinPlaces, readThinPools } from '../../pve/clusterRecords.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
-import type { GuestBook } from './guestBook.ts';
+import type { GuestAddressIndex } from './guestAddressIndex.ts';
 
 /** How long the configurations of guests are waited for; those that are late come with the next reading, milliseconds. */
 const guestsWaitMs = 2_000;
@@ -22,7 +22,7 @@ interface Part<T> {
 export async function readStorageDetail(
   { get }: ClusterPaths,
   records: FleetRecords,
-  book: GuestBook,
+  book: GuestAddressIndex,
   wanted: { readonly storage: ClusterStorage; readonly timeframe: LoadTimeframe },
   clock: Clock,
 ): Promise<StorageDetail> {

@@ -26,11 +26,8 @@ const rememberedMs = 60 * 60_000;
 /** Addresses change; milliseconds. */
 const rereadMs = 30 * 60_000;
 
-/**
- * Knows addresses and disks of all guests of a cluster, for whoever looks for one. Nothing is read before somebody asks; then
- * guest after guest at the pace of the fleet, as long as somebody goes on asking.
- */
-export class GuestBook implements Disposable {
+/** Indexes the addresses and disks of a cluster's guests. It reads guests only while searches keep arriving. */
+export class GuestAddressIndex implements Disposable {
   readonly #clock: Clock;
   readonly #reader: GuestReader<BookEntry>;
   readonly #ended: () => void;
