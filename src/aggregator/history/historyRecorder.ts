@@ -5,7 +5,7 @@ import type { HistoryConfig } from '../../contract/aggregatorConfig.ts';
 import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import type { FleetCollector, Reading } from '../collector.ts';
-import { ClusterChronicle } from './clusterChronicle.ts';
+import { ClusterEventRecorder } from './clusterEventRecorder.ts';
 import type { HistoryStore } from './historyStore.ts';
 
 export interface HistoryRecorderOptions {
@@ -35,14 +35,14 @@ const askAgainMs = 300_000;
 /** Writes the timeline of every cluster from the changes that the collector reports, and removes what is too old. */
 export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder {
   const { collector, store, config, clock, logger } = options;
-  const chronicles = new Map<string, ClusterChronicle>();
-  const chronicleOf = (key: string): ClusterChronicle | null => {
+  const chronicles = new Map<string, ClusterEventRecorder>();
+  const chronicleOf = (key: string): ClusterEventRecorder | null => {
     const known = chronicles.get(key);
     if (known !== undefined) return known;
     const cluster = options.clusters.find((candidate) => candidate.key === key);
     if (cluster === undefined) return null;
     const { readTasks } = cluster;
-    const chronicle = new ClusterChronicle({ key, store, clock, logger, readTasks });
+    const chronicle = new ClusterEventRecorder({ key, store, clock, logger, readTasks });
     chronicles.set(key, chronicle);
     return chronicle;
   };

@@ -22,8 +22,8 @@ const batchSize = 500;
 
 type RecordMaps = { readonly [List in FleetListName]: Map<string, FleetRecords[List][number]> };
 
-/** Keeps one cluster's timeline: compares each picture with what is known, and writes what moved. */
-export class ClusterChronicle implements Disposable {
+/** Records a cluster's timeline: compares each snapshot with the last known states and stores the differences. */
+export class ClusterEventRecorder implements Disposable {
   readonly #options: ChronicleOptions;
   readonly #tasks: ClusterTasks;
   readonly #records: RecordMaps = {
