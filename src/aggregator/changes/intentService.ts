@@ -12,7 +12,7 @@ import { DeletionExecutor } from './approvals/deletionExecutor.ts';
 import { DeletionService } from './approvals/deletionService.ts';
 import type { ActorOfKey, IntentActor, MayAct } from './intentActor.ts';
 import type { IntentCluster } from './intentCluster.ts';
-import { IntentKeeper } from './intentKeeper.ts';
+import { CleanupScheduler } from './cleanupScheduler.ts';
 import { IntentRefusal } from './intentRefusal.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
 import { OperateService } from './operations/operateService.ts';
@@ -57,7 +57,7 @@ export class IntentService {
   readonly operate: OperateService;
   readonly deletions: DeletionService;
   readonly executor: DeletionExecutor;
-  readonly keeper: IntentKeeper;
+  readonly keeper: CleanupScheduler;
   readonly store: IntentStore;
   readonly settings: ReadIntentSettings;
   readonly #options: IntentServiceOptions;
@@ -108,7 +108,7 @@ export class IntentService {
       mayAct: options.mayAct,
       leaseMs: deletionLeaseMs,
     });
-    this.keeper = new IntentKeeper({
+    this.keeper = new CleanupScheduler({
       store,
       journal,
       clock,

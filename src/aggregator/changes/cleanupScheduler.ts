@@ -9,7 +9,7 @@ import type { DeletionExecutor } from './approvals/deletionExecutor.ts';
 import type { DeletionService } from './approvals/deletionService.ts';
 import { endOfForgotten, forgottenAfterMs } from './forgottenEntries.ts';
 
-export interface IntentKeeperOptions {
+export interface CleanupSchedulerOptions {
   readonly store: IntentStore;
   readonly journal: AuditJournal;
   readonly clock: Clock;
@@ -23,18 +23,18 @@ export interface IntentKeeperOptions {
 }
 
 /**
- * Does what nobody asks for: rejects requests that were not decided in time, takes marks off that could not be taken off
- * before, takes up what a process that died left behind, and ends what it announced in the journal. Several processes may do so at once; each piece of work is claimed first. A round only begins work: following a
- * task takes as long as Proxmox takes, and one cluster's task is not waited for by another's request.
+ * Runs background cleanup: expires approval requests, removes leftover tags, and takes over the runs, requests and journal
+ * entries of dead processes. Work is claimed first, so several processes can do this at once. A round only starts work and
+ * does not wait for Proxmox tasks.
  */
-export class IntentKeeper implements Disposable {
-  readonly #options: IntentKeeperOptions;
+export class CleanupScheduler implements Disposable {
+  readonly #options: CleanupSchedulerOptions;
   /** Work that was begun and has not ended, by what it is about. */
   readonly #underWay = new Map<string, Promise<void>>();
   #timer: Disposable | null = null;
   #isDisposed = false;
 
-  constructor(options: IntentKeeperOptions) {
+  constructor(options: CleanupSchedulerOptions) {
     this.#options = options;
   }
 
