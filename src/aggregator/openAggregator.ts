@@ -31,7 +31,7 @@ import { IntentService } from './changes/intentService.ts';
 import type { ReadIntentSettings } from './changes/intentSettings.ts';
 import { fleetAccess } from './netbox/fleetAccess.ts';
 import { followRuns } from './netbox/followRuns.ts';
-import { NetBoxKeeper } from './netbox/netboxKeeper.ts';
+import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { NetBoxRunFailure } from './netbox/netboxRun.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { Plugin } from './plugin/plugin.ts';
@@ -141,8 +141,8 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
     logger,
   });
   const { netbox } = config;
-  const openKeeper = ({ config: kept, fault }: RegisteredNetBox): NetBoxKeeper =>
-    new NetBoxKeeper({
+  const openKeeper = ({ config: kept, fault }: RegisteredNetBox): NetBoxSyncService =>
+    new NetBoxSyncService({
       config: kept,
       collector,
       openFleet: (onProgress) => fleetAccess(collector, readers, onProgress),

@@ -1,18 +1,18 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { NetBoxKeeper } from '../netbox/netboxKeeper.ts';
+import type { NetBoxSyncService } from '../netbox/netboxSyncService.ts';
 import type { RegisteredNetBox } from './pluginNetBox.ts';
 
 export interface RegisteredKeeperOptions {
   /** What the plugin has registered now; `null` for nothing. */
   readonly registered: () => Promise<RegisteredNetBox | null>;
-  readonly open: (netbox: RegisteredNetBox) => NetBoxKeeper;
+  readonly open: (netbox: RegisteredNetBox) => NetBoxSyncService;
 }
 
 /** The keeper of the NetBox that the plugin has registered, which may come, change and go while the aggregator runs. */
 export class RegisteredKeeper implements Disposable {
   readonly #options: RegisteredKeeperOptions;
-  #kept: { readonly netbox: RegisteredNetBox; readonly keeper: NetBoxKeeper } | null = null;
+  #kept: { readonly netbox: RegisteredNetBox; readonly keeper: NetBoxSyncService } | null = null;
   #isDisposed = false;
 
   constructor(options: RegisteredKeeperOptions) {
@@ -20,7 +20,7 @@ export class RegisteredKeeper implements Disposable {
   }
 
   /** `null` while none is registered. An update that runs ends with the address and token that it began with. */
-  async current(): Promise<NetBoxKeeper | null> {
+  async current(): Promise<NetBoxSyncService | null> {
     const netbox = await this.#options.registered();
     if (this.#isDisposed) return null;
     const kept = this.#kept;

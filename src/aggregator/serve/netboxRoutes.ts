@@ -1,12 +1,12 @@
 import { type NetBoxState, netboxRoutes } from '../../contract/netboxRoutes.ts';
-import { NetBoxBusy, type NetBoxKeeper } from '../netbox/netboxKeeper.ts';
+import { NetBoxBusy, type NetBoxSyncService } from '../netbox/netboxSyncService.ts';
 import { NetBoxRunFailure } from '../netbox/netboxRun.ts';
 import { identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 /** The keeper of the NetBox that a server keeps now; `null` while it keeps none. */
-export type FindKeeper = () => Promise<NetBoxKeeper | null>;
+export type FindKeeper = () => Promise<NetBoxSyncService | null>;
 
 /** The NetBox that this server keeps; 404 while it keeps none. Reading needs `view`, writing `update_netbox`. */
 export function registerNetBoxRoutes(
@@ -14,11 +14,11 @@ export function registerNetBoxRoutes(
   findKeeper: FindKeeper,
   pluginWroteAtMs: () => number | null,
 ): void {
-  const stateOf = ({ state }: NetBoxKeeper): NetBoxState => ({
+  const stateOf = ({ state }: NetBoxSyncService): NetBoxState => ({
     ...state,
     pluginWroteAtMs: pluginWroteAtMs(),
   });
-  const kept = async (): Promise<NetBoxKeeper> => {
+  const kept = async (): Promise<NetBoxSyncService> => {
     const keeper = await findKeeper();
     if (keeper === null)
       throw ReplyError.detail(

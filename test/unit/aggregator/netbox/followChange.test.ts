@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import { fleetAccess } from '../../../../src/aggregator/netbox/fleetAccess.ts';
-import { NetBoxKeeper } from '../../../../src/aggregator/netbox/netboxKeeper.ts';
+import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
@@ -47,7 +47,7 @@ describe('a guest that somebody stops in Proxmox', () => {
     } as unknown as FleetCollector;
     const { url, token } = netbox;
     const config = { ...netboxConfigSchema.parse({ url, token, followChanges: true }), token };
-    const keeper = new NetBoxKeeper({
+    const keeper = new NetBoxSyncService({
       config,
       collector,
       openFleet: (onProgress) =>

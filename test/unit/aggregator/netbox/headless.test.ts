@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
-import { NetBoxKeeper } from '../../../../src/aggregator/netbox/netboxKeeper.ts';
+import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { showProgress } from '../../../../src/aggregator/cli/syncProgress.ts';
 import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
@@ -15,7 +15,7 @@ describe('updates of NetBox on a schedule', () => {
   const everyMs = 30 * 60_000;
   let netbox: NetBoxUnderTest;
   let clock: FakeClock;
-  let keeper: NetBoxKeeper;
+  let keeper: NetBoxSyncService;
 
   beforeEach(async () => {
     netbox = await startStandIn();
@@ -23,7 +23,7 @@ describe('updates of NetBox on a schedule', () => {
     const { url, token } = netbox;
     const config = { ...netboxConfigSchema.parse({ url, token, everyMinutes: 30 }), token };
     const source = fleetOf({ guests: { 101: { name: 'web' } } });
-    keeper = new NetBoxKeeper({
+    keeper = new NetBoxSyncService({
       config,
       // Only what follows changes looks at it.
       collector: {} as FleetCollector,

@@ -14,7 +14,7 @@ import { readObjects } from './readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { takeUpdateLock } from './updateLock.ts';
 
-export interface NetBoxKeeperOptions {
+export interface NetBoxSyncServiceOptions {
   readonly config: ResolvedNetBox;
   readonly collector: FleetCollector;
   /** The clusters as a run reads them. */
@@ -30,9 +30,9 @@ export class NetBoxBusy extends Error {}
 
 const everything = { adopt: [], subjects: null, sweep: null } as const;
 
-/** Keeps a NetBox while the aggregator runs: on a schedule, after changes in Proxmox, and when somebody asks for it. */
-export class NetBoxKeeper implements Disposable {
-  readonly #options: NetBoxKeeperOptions;
+/** Syncs a NetBox while the aggregator runs: on a schedule, after changes in Proxmox, and on request. */
+export class NetBoxSyncService implements Disposable {
+  readonly #options: NetBoxSyncServiceOptions;
   readonly #follower: ChangeFollower;
   /** Those that are at work. */
   readonly #clients = new Set<NetBoxClient>();
@@ -45,7 +45,7 @@ export class NetBoxKeeper implements Disposable {
   #scheduled: Disposable | null = null;
   #disposed = false;
 
-  constructor(options: NetBoxKeeperOptions) {
+  constructor(options: NetBoxSyncServiceOptions) {
     this.#options = options;
     this.#follower = new ChangeFollower({
       ...options,
