@@ -36,7 +36,7 @@ import { NetBoxRunFailure } from './netbox/netboxRun.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
-import { RegisteredKeeper } from './plugin/registeredKeeper.ts';
+import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
 import { createConfiguredKeys, joinKeys } from './identity/apiKeys.ts';
 import { practiseForesight } from './serve/practiseForesight.ts';
 import { openStore } from './store/openStore.ts';
@@ -173,7 +173,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
   await plugin?.start();
   const registeredKeeper =
     netbox === null && plugin !== null && config.pluginEncryptionKey !== null
-      ? new RegisteredKeeper({ registered: () => plugin.netbox.registered(), open: openKeeper })
+      ? new RegisteredSyncService({ registered: () => plugin.netbox.registered(), open: openKeeper })
       : null;
   const keepsNetBox = netboxKeeper !== null || registeredKeeper !== null;
   const following =

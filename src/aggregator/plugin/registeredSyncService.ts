@@ -3,19 +3,19 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { NetBoxSyncService } from '../netbox/netboxSyncService.ts';
 import type { RegisteredNetBox } from './pluginNetBox.ts';
 
-export interface RegisteredKeeperOptions {
+export interface RegisteredSyncServiceOptions {
   /** What the plugin has registered now; `null` for nothing. */
   readonly registered: () => Promise<RegisteredNetBox | null>;
   readonly open: (netbox: RegisteredNetBox) => NetBoxSyncService;
 }
 
-/** The keeper of the NetBox that the plugin has registered, which may come, change and go while the aggregator runs. */
-export class RegisteredKeeper implements Disposable {
-  readonly #options: RegisteredKeeperOptions;
+/** The sync service of the NetBox that the plugin registered, which can be added, changed or removed at run time. */
+export class RegisteredSyncService implements Disposable {
+  readonly #options: RegisteredSyncServiceOptions;
   #kept: { readonly netbox: RegisteredNetBox; readonly keeper: NetBoxSyncService } | null = null;
   #isDisposed = false;
 
-  constructor(options: RegisteredKeeperOptions) {
+  constructor(options: RegisteredSyncServiceOptions) {
     this.#options = options;
   }
 
