@@ -3,13 +3,13 @@
 // Usage: demo ADDRESS
 import path from 'node:path';
 import { systemClock } from '../../base/clock.ts';
-import { DemoKeeper } from './demoKeeper.ts';
+import { DemoHost } from './demoHost.ts';
 import { startDemoServices } from './demoServices.ts';
 
 async function main(): Promise<void> {
   const [, program, address] = process.argv;
   if (program === undefined || address === undefined) throw new Error('No address was given.');
-  const keeper = await DemoKeeper.open(address, systemClock, (logger) =>
+  const keeper = await DemoHost.open(address, systemClock, (logger) =>
     startDemoServices({ programFolder: path.dirname(program), logger }),
   );
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => keeper?.end());

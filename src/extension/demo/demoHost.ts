@@ -11,10 +11,10 @@ import type { DemoServices } from './demoServices.ts';
 export const lingerMs = 2 * 60_000;
 
 /**
- * Holds one demo for all windows of a user. A window is there as long as its socket is open, which the operating system
- * closes however the window ends. The keys are in memory only, and are handed to whoever joins.
+ * Hosts one demo for all windows of a user. A window counts as present while its socket is open. The keys exist only in
+ * memory and are sent to each window that joins.
  */
-export class DemoKeeper {
+export class DemoHost {
   readonly #server: Server;
   readonly #address: string;
   readonly #clock: Clock;
@@ -33,9 +33,9 @@ export class DemoKeeper {
     address: string,
     clock: Clock,
     start: (logger: Logger) => Promise<DemoServices>,
-  ): Promise<DemoKeeper | null> {
+  ): Promise<DemoHost | null> {
     const server = await claim(address);
-    return server === null ? null : new DemoKeeper(server, address, clock, start);
+    return server === null ? null : new DemoHost(server, address, clock, start);
   }
 
   private constructor(

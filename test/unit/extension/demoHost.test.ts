@@ -6,7 +6,7 @@ import path from 'node:path';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import { demoAddress, makeFolderOf } from '../../../src/extension/demo/demoAddress.ts';
-import { DemoKeeper, lingerMs } from '../../../src/extension/demo/demoKeeper.ts';
+import { DemoHost, lingerMs } from '../../../src/extension/demo/demoHost.ts';
 import type { DemoServices } from '../../../src/extension/demo/demoServices.ts';
 import { endDemo, joinDemo } from '../../../src/extension/demo/sharedDemo.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
@@ -14,7 +14,7 @@ import { FakeClock } from '../../support/fakeClock.ts';
 describe('the keeper of the demo', () => {
   let address: string;
   let clock: FakeClock;
-  let keepers: DemoKeeper[];
+  let keepers: DemoHost[];
   let running: number;
   let removals: number;
   let crash: () => void;
@@ -38,8 +38,8 @@ describe('the keeper of the demo', () => {
       },
     };
   };
-  const open = async (start = startServices): Promise<DemoKeeper> => {
-    const keeper = await DemoKeeper.open(address, clock, start);
+  const open = async (start = startServices): Promise<DemoHost> => {
+    const keeper = await DemoHost.open(address, clock, start);
     assert.ok(keeper !== null);
     keepers.push(keeper);
     return keeper;
@@ -130,7 +130,7 @@ describe('the keeper of the demo', () => {
 
   it('starts no second demo where one runs', async () => {
     await open();
-    assert.equal(await DemoKeeper.open(address, clock, startServices), null);
+    assert.equal(await DemoHost.open(address, clock, startServices), null);
     assert.equal(running, 1);
   });
 
