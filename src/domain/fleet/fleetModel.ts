@@ -9,7 +9,7 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { HaRule } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
-import { AlarmBook } from '../alarms/alarmBook.ts';
+import { AlarmRegistry } from '../alarms/alarmRegistry.ts';
 import type { Survival } from '../states/survival.ts';
 import type { NetBoxNote } from '../model/netboxNote.ts';
 import type { Rights } from '../model/rights.ts';
@@ -62,7 +62,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
   readonly #events: ChangeEvents;
   readonly #notes = new BackgroundNotes();
   /** What an operator must act on, for every screen. */
-  readonly alarms: AlarmBook;
+  readonly alarms: AlarmRegistry;
   /** For whatever is worked out over the records of a cluster beside everything else. */
   readonly background: BackgroundWork;
   #tickTimer: Disposable | null = null;
@@ -78,7 +78,7 @@ export class FleetModel extends ConnectedRecords implements JoinedRecords, Dispo
     this.#clock = clock;
     this.#events = new ChangeEvents(clock);
     this.background = new BackgroundWork(clock);
-    this.alarms = new AlarmBook(this, clock);
+    this.alarms = new AlarmRegistry(this, clock);
     this.#events.now((change) => this.alarms.renew(change));
     this.alarms.acknowledgements.onDidChange(() => {
       const change = newChange();

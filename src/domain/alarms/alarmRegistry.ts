@@ -16,8 +16,8 @@ import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
 /** Load that lasts shorter is a peak, and no alarm; milliseconds. */
 const peakMs = 2 * 60_000;
 
-/** The alarms of all clusters, made again only for those that changed. Every screen reads them here. */
-export class AlarmBook {
+/** The alarms of all clusters, recomputed only for clusters that changed. Every screen reads them here. */
+export class AlarmRegistry {
   readonly acknowledgements = new Acknowledgements();
   readonly #source: AlarmSource;
   readonly #clock: Clock;
