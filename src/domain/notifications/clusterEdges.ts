@@ -1,5 +1,5 @@
 import type { Alarm } from '../alarms/alarm.ts';
-import { EdgeCell } from './edgeCell.ts';
+import { DebouncedState } from './debouncedState.ts';
 import { type EdgeName, edgeRule, quietMs } from './noticeKinds.ts';
 import type { Sign } from './noticeSigns.ts';
 
@@ -10,7 +10,7 @@ export interface DueEdge {
   readonly subject: string;
   /** The alarm as it is, or as it was before it ended. */
   readonly alarm: Alarm;
-  readonly cell: EdgeCell;
+  readonly cell: DebouncedState;
 }
 
 /** What is reported of the alarms of one cluster, with what was reported before. */
@@ -76,9 +76,9 @@ export class ClusterEdges {
     this.#reportedMs.set(edge, nowMs);
   }
 
-  #newCell(nowMs: number): EdgeCell {
-    if (!this.#wasJudged) return new EdgeCell(null);
-    const cell = new EdgeCell(false);
+  #newCell(nowMs: number): DebouncedState {
+    if (!this.#wasJudged) return new DebouncedState(null);
+    const cell = new DebouncedState(false);
     cell.observe(false, nowMs);
     return cell;
   }

@@ -1,8 +1,8 @@
 /**
- * One thing that is bad or not, with what was reported of it. The first value is taken as it is found; from then on a value
- * that differs from what was reported is an edge once it has stood for a while. An unreadable value is neither.
+ * A debounced alarm state. The first value is accepted silently. After that, a value that differs from the reported one
+ * becomes a transition once it has lasted long enough. An unknown value changes nothing.
  */
-export class EdgeCell {
+export class DebouncedState {
   #reported: boolean | null;
   #value: boolean | null = null;
   #isReadable = false;
