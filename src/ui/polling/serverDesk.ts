@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { RepeatedReading } from './repeatedReading.ts';
+import { Poller } from './poller.ts';
 
 /** A connection whose server may keep what a desk reads. */
 export interface DeskServer {
@@ -25,7 +25,7 @@ export abstract class ServerDesk<
   protected readonly clock: Clock;
   /** By id of the connection. */
   protected readonly known = new Map<string, Picture>();
-  protected readonly reading: RepeatedReading;
+  protected readonly reading: Poller;
   readonly #connections: DeskOptions<Server>['connections'];
   /** Ids of the servers that the last reading asked. */
   #asked: ReadonlySet<string> = new Set();
@@ -35,7 +35,7 @@ export abstract class ServerDesk<
   constructor({ connections, clock }: DeskOptions<Server>) {
     this.clock = clock;
     this.#connections = connections;
-    this.reading = new RepeatedReading({
+    this.reading = new Poller({
       clock,
       read: () => this.#readAll(),
       pauseMs: (isWatched) => this.pauseMs(isWatched),

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 
-export interface RepeatedReadingOptions {
+export interface PollerOptions {
   readonly clock: Clock;
   /** Reads once; never rejects. */
   readonly read: () => Promise<void>;
@@ -9,16 +9,16 @@ export interface RepeatedReadingOptions {
   readonly pauseMs: (isWatched: boolean) => number;
 }
 
-/** Reads again and again from the first time on, as often as it matters to those who look. */
-export class RepeatedReading implements Disposable {
-  readonly #options: RepeatedReadingOptions;
+/** Repeats a read from its first use on, more often while a view shows the result. */
+export class Poller implements Disposable {
+  readonly #options: PollerOptions;
   #watchers = 0;
   #timer: Disposable | null = null;
   #reading: Promise<void> | null = null;
   #next: Promise<void> | null = null;
   #isDisposed = false;
 
-  constructor(options: RepeatedReadingOptions) {
+  constructor(options: PollerOptions) {
     this.#options = options;
   }
 
