@@ -13,7 +13,7 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
-import { PageReading } from '../pages/pageReading.ts';
+import { PagePoller } from '../pages/pagePoller.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
@@ -34,7 +34,7 @@ export function openStoragePage(about: string, surroundings: PageSurroundings): 
 class StoragePage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #surroundings: PageSurroundings;
-  readonly #reading: PageReading<StorageDetail>;
+  readonly #reading: PagePoller<StorageDetail>;
   #timeframe: LoadTimeframe = 'week';
 
   constructor(storageId: string, surroundings: PageSurroundings) {
@@ -43,7 +43,7 @@ class StoragePage extends BasePage implements ConsolePage {
     this.#surroundings = surroundings;
     const { model, clock } = surroundings;
     this.#reading = this.owned.add(
-      new PageReading({
+      new PagePoller({
         clock,
         everyMs: (detail) => (detail !== null && detail.guestsRead < detail.guestsAsked ? soonMs : everyMs),
         changed: () => this.changed.fire(),

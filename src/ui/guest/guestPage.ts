@@ -14,7 +14,7 @@ import { guestButton, guestButtons, guestHaButtons } from '../operations/verbBut
 import { BasePage } from '../pages/basePage.ts';
 import { text } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
-import { PageReading } from '../pages/pageReading.ts';
+import { PagePoller } from '../pages/pagePoller.ts';
 import { guestContent } from './guestContent.ts';
 import type { GuestReading } from './guestPageFacts.ts';
 import { GuestReadings } from './guestReadings.ts';
@@ -41,9 +41,9 @@ class GuestPage extends BasePage implements ConsolePage {
   readonly #desk: Pick<WriteDesk, 'picture'>;
   readonly #view: GuestView;
   readonly #readings = new GuestReadings();
-  readonly #detail: PageReading<GuestReading>;
-  readonly #facts: PageReading<GuestFacts>;
-  readonly #backups: PageReading<GuestBackups>;
+  readonly #detail: PagePoller<GuestReading>;
+  readonly #facts: PagePoller<GuestFacts>;
+  readonly #backups: PagePoller<GuestBackups>;
   #timeframe: LoadTimeframe = 'hour';
   #isExplained = false;
   /** Newest run of the server, and how it stood when it was last looked at. */
@@ -59,9 +59,9 @@ class GuestPage extends BasePage implements ConsolePage {
     super();
     this.about = guestId;
     this.#surroundings = surroundings;
-    const reading = <T>(everyMs: number, read: () => Promise<T>): PageReading<T> =>
+    const reading = <T>(everyMs: number, read: () => Promise<T>): PagePoller<T> =>
       this.owned.add(
-        new PageReading({
+        new PagePoller({
           clock: surroundings.clock,
           everyMs: () => everyMs,
           changed: () => this.changed.fire(),

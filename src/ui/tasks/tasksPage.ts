@@ -10,7 +10,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { listChoice, liveTable, ownButton } from '../pages/blocks.ts';
 import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
-import { PageReading } from '../pages/pageReading.ts';
+import { PagePoller } from '../pages/pagePoller.ts';
 import { parseQuestion } from '../pages/question.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { ListedTable } from '../table/listedTable.ts';
@@ -38,7 +38,7 @@ export function openTasksPage(about: string, surroundings: PageSurroundings): Co
 /** There is one page of failed tasks, on which another cluster and time can be chosen. */
 class TasksPage extends BasePage implements ConsolePage {
   readonly #surroundings: PageSurroundings;
-  readonly #reading: PageReading<readonly ServerTasks[]>;
+  readonly #reading: PagePoller<readonly ServerTasks[]>;
   readonly #table: ListedTable;
   #place: string;
   #range: TaskRange;
@@ -50,7 +50,7 @@ class TasksPage extends BasePage implements ConsolePage {
     this.#surroundings = surroundings;
     const { model, clock } = surroundings;
     this.#reading = this.owned.add(
-      new PageReading({
+      new PagePoller({
         clock,
         everyMs: () => everyMs,
         changed: () => this.changed.fire(),

@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 
-export interface PageReadingOptions<T> {
+export interface PagePollerOptions<T> {
   readonly read: () => Promise<T>;
   /** Pause from one reading to the next while the page is seen, milliseconds; asked after each. */
   readonly everyMs: (value: T | null) => number;
@@ -14,9 +14,9 @@ export interface PageReadingOptions<T> {
 /** How soon something is asked again of which nothing is known yet, milliseconds. */
 const retryMs = 5_000;
 
-/** Something that a page reads for itself while it is seen. What was read last stays when it cannot be read again. */
-export class PageReading<T> implements Disposable {
-  readonly #options: PageReadingOptions<T>;
+/** Polls data for one page while it is visible. The last result is kept when a read fails. */
+export class PagePoller<T> implements Disposable {
+  readonly #options: PagePollerOptions<T>;
   #value: T | null = null;
   #error: FleetError | null = null;
   #isVisible = false;
@@ -24,7 +24,7 @@ export class PageReading<T> implements Disposable {
   /** Names the newest reading; an older one that ends later is dropped. */
   #turn = 0;
 
-  constructor(options: PageReadingOptions<T>) {
+  constructor(options: PagePollerOptions<T>) {
     this.#options = options;
   }
 
