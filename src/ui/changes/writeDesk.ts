@@ -4,7 +4,7 @@ import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
-import { type DeskServer, ServerDesk } from '../polling/serverDesk.ts';
+import { type DeskServer, ServerPoller } from '../polling/serverPoller.ts';
 import { intentSentence } from './intentErrors.ts';
 
 /** A connection that may have a write side. */
@@ -47,7 +47,7 @@ const closedStates = ['rejected', 'succeeded', 'failed'];
  * Reads who we are, which deletion requests there are and what was done, on every server with a write side. Only reads,
  * and only servers that answer.
  */
-export class WriteDesk extends ServerDesk<DeskConnection, DeskPicture> {
+export class WriteDesk extends ServerPoller<DeskConnection, DeskPicture> {
   request(connectionId: string, requestId: number): DeletionRequest | undefined {
     return this.known.get(connectionId)?.requests.find(({ id }) => id === requestId);
   }

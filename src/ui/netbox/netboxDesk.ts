@@ -3,7 +3,7 @@ import type { NetBoxObject } from '../../contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { NetBoxState, NetBoxUpdate } from '../../contract/netboxRoutes.ts';
 import { intentSentence } from '../changes/intentErrors.ts';
-import { type DeskServer, ServerDesk } from '../polling/serverDesk.ts';
+import { type DeskServer, ServerPoller } from '../polling/serverPoller.ts';
 
 /** A connection whose server may keep a NetBox. */
 export interface NetBoxConnection extends DeskServer {
@@ -47,7 +47,7 @@ interface Asked {
 }
 
 /** Reads what NetBox has, and how it differs, on every server that keeps one. Compares only while somebody looks. */
-export class NetBoxDesk extends ServerDesk<NetBoxConnection, NetBoxPicture> {
+export class NetBoxDesk extends ServerPoller<NetBoxConnection, NetBoxPicture> {
   readonly #asked = new Map<string, Asked>();
 
   /** Compares both sides anew. Never rejects. */

@@ -16,8 +16,8 @@ export interface DeskOptions<Server extends DeskServer> {
   readonly clock: Clock;
 }
 
-/** Reads something that servers keep, from all of them again and again. Last known stays, with the reason why it is old. */
-export abstract class ServerDesk<
+/** Polls the same data from every server. The last result is kept, with the reason why it is stale. */
+export abstract class ServerPoller<
   Server extends DeskServer,
   Picture extends { readonly failure: string | null },
 > implements Disposable
