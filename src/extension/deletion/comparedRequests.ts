@@ -3,16 +3,16 @@ import { systemClock } from '../../base/clock.ts';
 import { comparisonTexts } from '../../ui/approvals/deletionComparison.ts';
 import type { DeletionAddress } from '../../ui/approvals/deletionRows.ts';
 import { intentSentence } from '../../ui/changes/intentErrors.ts';
-import type { WriteDesk } from '../../ui/changes/writeDesk.ts';
+import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import { deletionScheme } from '../documentSchemes.ts';
 
 /** Comparisons of deletion requests with their guests, in the editor's own view of differences. */
 export class ComparedRequests {
-  readonly #desk: WriteDesk;
+  readonly #desk: ChangesPoller;
   /** Texts of open comparisons, by the path of their address. */
   readonly #texts = new Map<string, string>();
 
-  constructor(desk: WriteDesk) {
+  constructor(desk: ChangesPoller) {
     this.#desk = desk;
   }
 

@@ -5,7 +5,7 @@ import { type Disposable, DisposableStore, toDisposable } from '../../base/lifec
 import { activityRows } from '../../ui/activity/activityRows.ts';
 import { badgeText, decisionsWaiting, deletionRows } from '../../ui/approvals/deletionRows.ts';
 import { RequestNews } from '../../ui/approvals/requestNews.ts';
-import { WriteDesk } from '../../ui/changes/writeDesk.ts';
+import { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { noticeSettings } from '../notices/noticeSettings.ts';
 import { showNotice } from '../notices/showNotice.ts';
@@ -16,7 +16,7 @@ import { ComparedRequests } from './comparedRequests.ts';
 /** The views Approvals and Activity, and what feeds them. Loaded once a connection answers. */
 export class WriteViews implements Disposable {
   readonly services: Services;
-  readonly desk: WriteDesk;
+  readonly desk: ChangesPoller;
   readonly comparisons: ComparedRequests;
   readonly deletions: ListView;
   readonly activity: ListView;
@@ -27,7 +27,7 @@ export class WriteViews implements Disposable {
     this.services = services;
     const { registry } = services;
     this.desk = this.#owned.add(
-      new WriteDesk({
+      new ChangesPoller({
         clock: systemClock,
         connections: () =>
           [...registry.active.values()].map(({ setting, connection, intent }) => ({

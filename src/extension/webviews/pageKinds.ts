@@ -1,12 +1,12 @@
 import type { PlanSources } from '../../ui/plans/planPage.ts';
-import type { WriteDesk } from '../../ui/changes/writeDesk.ts';
+import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import type { NetBoxDesk } from '../../ui/netbox/netboxDesk.ts';
 import type { OpenPage } from '../../ui/pages/consolePage.ts';
 
 /** What some pages need beside the fleet, loaded when the first of them is opened. */
 export interface PageSources {
   /** Deletion requests of all servers. */
-  desk(): Promise<WriteDesk>;
+  desk(): Promise<ChangesPoller>;
   /** What NetBox has, and how that differs. */
   netbox(): Promise<NetBoxDesk>;
   /** Documents and runs; the one that a page is about is there by then, if it can be read. */

@@ -11,7 +11,7 @@ import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
 import { type TaskAddress } from '../../domain/model/taskAddress.ts';
-import type { DeskPicture } from '../changes/writeDesk.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 
 /**
  * Rows of the Activity view: runs with their items, then what the journal tells, newest first.

@@ -21,7 +21,7 @@ import { asShown, guestLabel } from '../changes/guestLabel.ts';
 import { intentSentence } from '../changes/intentErrors.ts';
 import { wordsOf } from '../changes/requestWords.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
-import type { WriteDesk } from '../changes/writeDesk.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
 
 /** How long a comparison says something about a guest that somebody may change meanwhile, milliseconds. */
 const comparedForMs = 15_000;
@@ -35,7 +35,7 @@ export function aboutDeletion({ connectionId, requestId }: DeletionAddress): str
 export function openDeletionPage(
   about: string,
   surroundings: PageSurroundings,
-  desk: WriteDesk,
+  desk: ChangesPoller,
 ): ConsolePage | null {
   const [, connectionId, requestId] = /^([a-z0-9-]+)\/(\d{1,15})$/.exec(about) ?? [];
   if (connectionId === undefined || requestId === undefined) return null;
@@ -47,7 +47,7 @@ class DeletionPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #address: DeletionAddress;
   readonly #surroundings: PageSurroundings;
-  readonly #desk: WriteDesk;
+  readonly #desk: ChangesPoller;
   #watch: Disposable | null = null;
   #request: DeletionRequest | null = null;
   #failure: string | null = null;
@@ -55,7 +55,7 @@ class DeletionPage extends BasePage implements ConsolePage {
   #comparedVersion = '';
   #comparedAtMs = 0;
 
-  constructor(address: DeletionAddress, surroundings: PageSurroundings, desk: WriteDesk) {
+  constructor(address: DeletionAddress, surroundings: PageSurroundings, desk: ChangesPoller) {
     super();
     this.about = aboutDeletion(address);
     this.#address = address;

@@ -7,7 +7,7 @@ import { allowanceOf, deletionState, needsMyDecision } from '../changes/deletion
 import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
-import type { DeskPicture } from '../changes/writeDesk.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 
 /** Closed requests are shown for so long, milliseconds. */
 const closedShownMs = 30 * 24 * 3600_000;

@@ -7,7 +7,7 @@ import { nameOf } from '../../domain/text/actorName.ts';
 import { needsMyDecision } from '../changes/deletionStates.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
 import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
-import type { DeskPicture } from '../changes/writeDesk.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 
 /** Requests of a server as they were seen last, and as whom. */
 interface Seen {

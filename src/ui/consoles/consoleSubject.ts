@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { ConsoleRequest } from '../../contract/consoles.ts';
-import type { DeskPicture } from '../changes/writeDesk.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type OperateRefusal, operateRefusal } from '../operations/operateGate.ts';

@@ -7,7 +7,7 @@ import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { type Route, routes } from '../../contract/routes.ts';
 import { consoleRefusal, consoleSubject } from '../consoles/consoleSubject.ts';
-import type { WriteDesk } from '../changes/writeDesk.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
 import { guestButton, guestButtons, guestHaButtons } from '../operations/verbButtons.ts';
@@ -30,7 +30,7 @@ const factsMs = 5 * 60_000;
 export function openGuestPage(
   about: string,
   surroundings: PageSurroundings,
-  desk: Pick<WriteDesk, 'picture' | 'onDidChange'>,
+  desk: Pick<ChangesPoller, 'picture' | 'onDidChange'>,
 ): ConsolePage | null {
   return about.startsWith('guest:') ? new GuestPage(about, surroundings, desk) : null;
 }
@@ -38,7 +38,7 @@ export function openGuestPage(
 class GuestPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #surroundings: PageSurroundings;
-  readonly #desk: Pick<WriteDesk, 'picture'>;
+  readonly #desk: Pick<ChangesPoller, 'picture'>;
   readonly #view: GuestView;
   readonly #readings = new GuestReadings();
   readonly #detail: PagePoller<GuestReading>;
@@ -54,7 +54,7 @@ class GuestPage extends BasePage implements ConsolePage {
   constructor(
     guestId: string,
     surroundings: PageSurroundings,
-    desk: Pick<WriteDesk, 'picture' | 'onDidChange'>,
+    desk: Pick<ChangesPoller, 'picture' | 'onDidChange'>,
   ) {
     super();
     this.about = guestId;

@@ -1,6 +1,6 @@
 import type { PageBlock, PageInput, SectionBlock } from '../../contract/page.ts';
 import { FindingsTable } from './findingsTable.ts';
-import type { WriteDesk } from '../changes/writeDesk.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
@@ -16,7 +16,7 @@ import { haRecordTableIds } from './haTableIds.ts';
 import { tableKinds } from './haTables.ts';
 
 /** What says whether somebody may change HA. */
-type HaDesk = Pick<WriteDesk, 'picture' | 'onDidChange'>;
+type HaDesk = Pick<ChangesPoller, 'picture' | 'onDidChange'>;
 
 /** Opens the HA status of a cluster or, for {@link everyCluster}, of all. */
 export function openHaStatusPage(

@@ -2,7 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { declarationOf, guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
 import type { ActionButton } from '../../contract/panels.ts';
-import type { DeskPicture } from '../changes/writeDesk.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
 import {
   type GuestPlace,

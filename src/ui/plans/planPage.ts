@@ -15,7 +15,7 @@ import type { PlanView } from './planView.ts';
 import { RunFollower } from './runFollower.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { toPlanView } from './toPlanView.ts';
-import type { WriteDesk } from '../changes/writeDesk.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
 
 /** An intent document, and what its editor does for the page of its plan. */
 export interface PlannedDocument {
@@ -35,7 +35,7 @@ export interface PlanSources {
 }
 
 /** Where the requests are read in which the deletions of a run go on. */
-export type RequestSource = Pick<WriteDesk, 'picture' | 'watch' | 'onDidChange'>;
+export type RequestSource = Pick<ChangesPoller, 'picture' | 'watch' | 'onDidChange'>;
 
 /** A run of which this window may have no document. */
 export interface RunAddress {

@@ -1,4 +1,4 @@
-import type { DeskPicture } from '../../../../src/ui/changes/writeDesk.ts';
+import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
 import {
   type DeletionRequest,
   deletionRequestSchema,

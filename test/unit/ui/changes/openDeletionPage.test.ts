@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
 import { aboutDeletion, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
-import { WriteDesk } from '../../../../src/ui/changes/writeDesk.ts';
+import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
@@ -16,7 +16,7 @@ describe('the page of a deletion request, open', () => {
   const address = { connectionId: 'api', requestId: 42 };
   let clock: FakeClock;
   let model: FleetModel;
-  let desk: WriteDesk;
+  let desk: ChangesPoller;
   let page: ConsolePage;
   let listed: DeletionRequest[];
   let compared: number;
@@ -42,7 +42,7 @@ describe('the page of a deletion request, open', () => {
         return Promise.resolve(deletionComparisonSchema.parse({ live: 'same', message: '', changes: [] }));
       },
     } as unknown as IntentClient;
-    desk = new WriteDesk({
+    desk = new ChangesPoller({
       clock,
       connections: () => [{ nameCluster: (key) => key, id: 'api', name: 'api', intent, isLive: true }],
     });

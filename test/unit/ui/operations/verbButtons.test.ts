@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { DeskPicture } from '../../../../src/ui/changes/writeDesk.ts';
+import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
 import { offSentences } from '../../../../src/ui/operations/offWords.ts';
 import { guestButtons, guestHaButtons, haStackButtons } from '../../../../src/ui/operations/verbButtons.ts';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';

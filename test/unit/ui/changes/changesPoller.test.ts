@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
 import { RefusedByServer } from '../../../../src/client/contractCalls.ts';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
-import { WriteDesk } from '../../../../src/ui/changes/writeDesk.ts';
+import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
 import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
@@ -36,12 +36,12 @@ class FakeServer {
 describe('the desk that reads the write side', () => {
   let clock: FakeClock;
   let server: FakeServer;
-  let desk: WriteDesk;
+  let desk: ChangesPoller;
 
   beforeEach(() => {
     clock = new FakeClock();
     server = new FakeServer();
-    desk = new WriteDesk({ clock, connections: () => [server.connection] });
+    desk = new ChangesPoller({ clock, connections: () => [server.connection] });
   });
   afterEach(() => desk.dispose());
 

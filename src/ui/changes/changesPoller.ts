@@ -43,11 +43,8 @@ const openRows = 500;
 const openStates = ['pending', 'approved', 'executing'];
 const closedStates = ['rejected', 'succeeded', 'failed'];
 
-/**
- * Reads who we are, which deletion requests there are and what was done, on every server with a write side. Only reads,
- * and only servers that answer.
- */
-export class WriteDesk extends ServerPoller<DeskConnection, DeskPicture> {
+/** Polls the user's identity, the approval requests and the runs of every reachable server that allows changes. */
+export class ChangesPoller extends ServerPoller<DeskConnection, DeskPicture> {
   request(connectionId: string, requestId: number): DeletionRequest | undefined {
     return this.known.get(connectionId)?.requests.find(({ id }) => id === requestId);
   }
