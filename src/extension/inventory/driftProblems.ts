@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { type DriftDocument, driftDocument } from '../../ui/netbox/driftDocument.ts';
-import type { NetBoxPicture } from '../../ui/netbox/netboxDesk.ts';
+import type { NetBoxPicture } from '../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../ui/netbox/netboxRows.ts';
 import { netboxScheme } from '../documentSchemes.ts';
 

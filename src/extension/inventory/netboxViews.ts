@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { DataNeed } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
-import { NetBoxDesk } from '../../ui/netbox/netboxDesk.ts';
+import { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import { noteNetBox } from '../../ui/netbox/netboxNotes.ts';
 import { netboxRows } from '../../ui/netbox/netboxRows.ts';
 import { subjectLabel } from '../../ui/netbox/subjectLabel.ts';
@@ -13,7 +13,7 @@ import { DriftProblems } from './driftProblems.ts';
 /** The view NetBox, what feeds it, and what of it the other views show. Loaded once a connection answers. */
 export class NetBoxViews implements Disposable {
   readonly services: Services;
-  readonly desk: NetBoxDesk;
+  readonly desk: NetBoxPoller;
   readonly view: ListView;
   readonly #owned = new DisposableStore();
   readonly #problems: DriftProblems;
@@ -22,7 +22,7 @@ export class NetBoxViews implements Disposable {
     this.services = services;
     const { registry, model } = services;
     this.desk = this.#owned.add(
-      new NetBoxDesk({
+      new NetBoxPoller({
         clock: systemClock,
         connections: () =>
           [...registry.active.values()].map(({ setting, connection, netbox }) => ({

@@ -1,6 +1,6 @@
 import type { PlanSources } from '../../ui/plans/planPage.ts';
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
-import type { NetBoxDesk } from '../../ui/netbox/netboxDesk.ts';
+import type { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import type { OpenPage } from '../../ui/pages/consolePage.ts';
 
 /** What some pages need beside the fleet, loaded when the first of them is opened. */
@@ -8,7 +8,7 @@ export interface PageSources {
   /** Deletion requests of all servers. */
   desk(): Promise<ChangesPoller>;
   /** What NetBox has, and how that differs. */
-  netbox(): Promise<NetBoxDesk>;
+  netbox(): Promise<NetBoxPoller>;
   /** Documents and runs; the one that a page is about is there by then, if it can be read. */
   plans(about: string): Promise<PlanSources>;
 }

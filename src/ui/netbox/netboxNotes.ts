@@ -1,6 +1,6 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { changesBySubject, driftWords } from './driftWords.ts';
-import type { NetBoxPicture } from './netboxDesk.ts';
+import type { NetBoxPicture } from './netboxPoller.ts';
 import type { NetBoxNote } from '../../domain/model/netboxNote.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 

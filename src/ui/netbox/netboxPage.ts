@@ -10,7 +10,7 @@ import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consol
 import { hasInterface } from '../proxmoxUrl.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from './clusterDrift.ts';
-import type { NetBoxDesk } from './netboxDesk.ts';
+import type { NetBoxPoller } from './netboxPoller.ts';
 import { hostOf, netboxStatus } from './netboxRows.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 import { adoptionText, deletionText } from './previewText.ts';
@@ -25,7 +25,7 @@ const shownWords = 12;
 export function openNetBoxPage(
   about: string,
   surroundings: PageSurroundings,
-  desk: NetBoxDesk,
+  desk: NetBoxPoller,
 ): ConsolePage | null {
   return /^[a-z0-9-]{1,40}$/.test(about) ? new NetBoxPage(about, surroundings, desk) : null;
 }
@@ -33,12 +33,12 @@ export function openNetBoxPage(
 class NetBoxPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #surroundings: PageSurroundings;
-  readonly #desk: NetBoxDesk;
+  readonly #desk: NetBoxPoller;
   #watch: Disposable | null = null;
   /** Objects that are to be written alone. */
   #chosen: readonly string[] = [];
 
-  constructor(about: string, surroundings: PageSurroundings, desk: NetBoxDesk) {
+  constructor(about: string, surroundings: PageSurroundings, desk: NetBoxPoller) {
     super();
     this.about = about;
     this.#surroundings = surroundings;

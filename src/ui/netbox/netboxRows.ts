@@ -5,7 +5,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { type ClusterDrift, driftByCluster, driftCount } from './clusterDrift.ts';
-import type { NetBoxPicture } from './netboxDesk.ts';
+import type { NetBoxPicture } from './netboxPoller.ts';
 
 /** What a row of the view hands to commands: a server, and what of it is meant. */
 export interface NetBoxTarget {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { NetBoxPicture } from '../../../ui/netbox/netboxDesk.ts';
+import type { NetBoxPicture } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf, type NetBoxTarget, targetOfRow } from '../../../ui/netbox/netboxRows.ts';
 import type { NetBoxReport } from '../../../contract/netboxReport.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';

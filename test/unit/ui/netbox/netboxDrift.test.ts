@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
-import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxDesk.ts';
+import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
 import { noteNetBox } from '../../../../src/ui/netbox/netboxNotes.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';

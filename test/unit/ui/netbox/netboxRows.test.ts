@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxDesk.ts';
+import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { netboxRows, targetOfRow } from '../../../../src/ui/netbox/netboxRows.ts';
 import { differenceOfAllKinds } from './pageBench.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';

@@ -1,5 +1,5 @@
 import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
-import { NetBoxDesk } from '../../../../src/ui/netbox/netboxDesk.ts';
+import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { openNetBoxPage } from '../../../../src/ui/netbox/netboxPage.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
@@ -41,7 +41,7 @@ export const differenceOfAllKinds = reportOf({
 /** The page over a server that keeps a NetBox, and the commands that it ran. */
 export interface PageBench {
   readonly page: ConsolePage;
-  readonly desk: NetBoxDesk;
+  readonly desk: NetBoxPoller;
   readonly ran: unknown[][];
   readonly nowMs: number;
   dispose(): void;
@@ -57,7 +57,7 @@ export async function openBench(difference: () => NetBoxReport): Promise<PageBen
     objects: async () => [],
     update: async () => stateOf(),
   };
-  const desk = new NetBoxDesk({
+  const desk = new NetBoxPoller({
     clock,
     connections: () => [{ id: 'api', name: 'api', netbox, isLive: true }],
   });

@@ -46,8 +46,8 @@ interface Asked {
   comparisonFailure: string | null;
 }
 
-/** Reads what NetBox has, and how it differs, on every server that keeps one. Compares only while somebody looks. */
-export class NetBoxDesk extends ServerPoller<NetBoxConnection, NetBoxPicture> {
+/** Polls the NetBox state of every server that syncs one. It requests comparisons only while a view shows them. */
+export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> {
   readonly #asked = new Map<string, Asked>();
 
   /** Compares both sides anew. Never rejects. */

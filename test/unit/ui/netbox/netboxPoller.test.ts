@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
 import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
-import { NetBoxDesk } from '../../../../src/ui/netbox/netboxDesk.ts';
+import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
 import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { reportOf, stateOf } from './support.ts';
@@ -37,12 +37,12 @@ class FakeServer {
 describe('the desk that reads what NetBox has', () => {
   let clock: FakeClock;
   let server: FakeServer;
-  let desk: NetBoxDesk;
+  let desk: NetBoxPoller;
 
   beforeEach(() => {
     clock = new FakeClock();
     server = new FakeServer();
-    desk = new NetBoxDesk({ clock, connections: () => [server.connection] });
+    desk = new NetBoxPoller({ clock, connections: () => [server.connection] });
   });
   afterEach(() => desk.dispose());
 
