@@ -1,7 +1,7 @@
 import type { ClusterApi } from '../intentCluster.ts';
 import type { GivenUp } from '../tasks/haTasks.ts';
 import { failedHaTask, haWorkerTasks } from '../tasks/haTasks.ts';
-import { readHaSight } from './haSight.ts';
+import { readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
 import type { Progress, SentOperation } from './verb.ts';
 
@@ -31,7 +31,7 @@ export async function readHaState(
   api: ClusterApi,
 ): Promise<string | null> {
   if (isManaged !== true) return null;
-  const { services, disarmMode } = await readHaSight(api);
+  const { services, disarmMode } = await readHaStatusSnapshot(api);
   return disarmMode === 'ignore'
     ? null
     : (services.get(`${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`)?.state ?? null);

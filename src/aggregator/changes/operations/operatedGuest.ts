@@ -2,7 +2,7 @@ import { guestPermission } from '../../../contract/operate/guest/guestVerb.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { locateGuest, readGuestStatus } from '../probe/guestState.ts';
-import { disarmedOf, readHaSight } from './haSight.ts';
+import { disarmedOf, readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** A guest as it is at this moment. */
@@ -69,7 +69,7 @@ export const guests: SubjectKind<OperatedGuest> = {
   label: ({ vmid }) => (vmid === null ? null : `guest ${vmid}`),
   read: async (api, { vmid }, isOffline) => (vmid === null ? null : readOperatedGuest(api, vmid, isOffline)),
   async conditions({ kind, vmid, lock, isManaged }, api) {
-    const ha = isManaged === true ? await readHaSight(api) : null;
+    const ha = isManaged === true ? await readHaStatusSnapshot(api) : null;
     const haState = ha?.services.get(haSid(kind, vmid))?.state ?? null;
     return {
       disarmed: ha === null ? null : disarmedOf(ha),

@@ -4,7 +4,7 @@ import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
-import { disarmedOf, type HaSight, readHaSight } from './haSight.ts';
+import { disarmedOf, type HaStatusSnapshot, readHaStatusSnapshot } from './haStatusSnapshot.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
 /** A guest as HA has it at this moment, or as it could have it. */
@@ -20,7 +20,7 @@ export interface OperatedResource extends Subject {
   readonly isTemplate: boolean;
   /** Its node is gone, so that nobody can ask the guest itself. */
   readonly isNodeDown: boolean;
-  readonly ha: HaSight;
+  readonly ha: HaStatusSnapshot;
 }
 
 /** Requested state of an entry, with its default and without its old name; `null` when it cannot be read. */
@@ -30,7 +30,7 @@ export function wishOf({ state }: PveHaResource): string | null {
 
 /** Finds a guest and what HA has of it; an entry may have outlived its guest. `null` without either. */
 async function readOperatedResource(api: ClusterApi, vmid: number): Promise<OperatedResource | null> {
-  const [facts, ha] = await Promise.all([new ClusterProbe(api).facts(), readHaSight(api)]);
+  const [facts, ha] = await Promise.all([new ClusterProbe(api).facts(), readHaStatusSnapshot(api)]);
   const { resources } = facts.ha;
   if (resources === null)
     throw new HttpFailure('unexpectedShape', 'the cluster', 'its HA resources cannot be read');

@@ -3,7 +3,7 @@ import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { haProgress, isHaWorking, whyHaGaveUp } from '../haProgress.ts';
-import { disarmedOf } from '../haSight.ts';
+import { disarmedOf } from '../haStatusSnapshot.ts';
 import { whyMoveFailed } from '../moveResult.ts';
 import { readOperatedGuest } from '../operatedGuest.ts';
 import { haResources, type OperatedResource, wishOf } from '../operatedResource.ts';

@@ -5,7 +5,7 @@ import { parsePveRows } from '../../../pve/values.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
 /** What HA says of itself and of its resources at this moment. */
-export interface HaSight {
+export interface HaStatusSnapshot {
   /** `armed`, `standby`, `disarming` or `disarmed`; `null` on versions that cannot be disarmed. */
   readonly arming: string | null;
   /** What it does with guests while it is disarmed: `freeze` or `ignore`. */
@@ -17,7 +17,7 @@ export interface HaSight {
 }
 
 /** Asks HA how it is. Rejects with `HttpFailure`. */
-export async function readHaSight(api: ClusterApi): Promise<HaSight> {
+export async function readHaStatusSnapshot(api: ClusterApi): Promise<HaStatusSnapshot> {
   const reported = await api.get('/cluster/ha/status/current');
   if (!Array.isArray(reported))
     throw new HttpFailure(
@@ -41,6 +41,6 @@ export async function readHaSight(api: ClusterApi): Promise<HaSight> {
 export function disarmedOf({
   arming,
   disarmMode,
-}: HaSight): NonNullable<OperationConditions['disarmed']> | null {
+}: HaStatusSnapshot): NonNullable<OperationConditions['disarmed']> | null {
   return arming === 'disarmed' || arming === 'disarming' ? { state: arming, mode: disarmMode } : null;
 }
