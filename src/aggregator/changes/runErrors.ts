@@ -7,15 +7,15 @@ export class RunLost extends Error {
 }
 
 /** This process is ending while Proxmox is at work. The run is taken up again after the next start. */
-export class RunPaused extends Error {
+export class RunInterrupted extends Error {
   constructor(what: string) {
     super(`this server stopped following ${what}`);
-    this.name = 'RunPaused';
+    this.name = 'RunInterrupted';
   }
 }
 
 /** The store failed, for example because its disk is full. The run is taken over like one whose process died. */
-export class RunStoreFailure extends RunPaused {
+export class RunStoreFailure extends RunInterrupted {
   constructor(uuid: string, cause: unknown) {
     super(`run ${uuid}, because the store failed`);
     this.name = 'RunStoreFailure';

@@ -6,7 +6,7 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionPatch, DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
 import { type ActionEnd, type Evidence, unknownEnd } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
-import { RunPaused } from '../runErrors.ts';
+import { RunInterrupted } from '../runErrors.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
@@ -104,7 +104,7 @@ export class RequestTask {
     try {
       end = await this.#options.taskRunner.finish(this.#job, dispatch, this.#context);
     } catch (error) {
-      if (!(error instanceof RunPaused)) throw error;
+      if (!(error instanceof RunInterrupted)) throw error;
       await this.#options.store.change(this.#record, { lease_expires_at_ms: 0 });
       return;
     }

@@ -10,7 +10,7 @@ import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { leaseMs, renewLease } from './keepLease.ts';
 import { patience } from './patience.ts';
-import { RunLost, RunPaused, RunStoreFailure } from '../runErrors.ts';
+import { RunLost, RunInterrupted, RunStoreFailure } from '../runErrors.ts';
 import { planEvent } from './runView.ts';
 import { type RunWork, RunWorker } from './runWorker.ts';
 
@@ -204,7 +204,7 @@ export class RunEngine {
       .catch(async (error: unknown) => {
         if (error instanceof RunLost) return logger.warn(error.message, { run: uuid });
         if (error instanceof RunStoreFailure) logger.warn(error.message, { run: uuid, error: error.cause });
-        else if (!(error instanceof RunPaused))
+        else if (!(error instanceof RunInterrupted))
           logger.error('a run ended in a defect; it is taken up again', { run: uuid, error });
         await store.runs.change(found.run, { lease_expires_at_ms: 0 });
       })

@@ -7,7 +7,7 @@ import { isStoreFailure } from '../../store/storeFailure.ts';
 import { endWith } from '../judgeOutcome.ts';
 import { keepLease, maxInterruptionMs, renewLease } from './keepLease.ts';
 import type { Patiently } from './patience.ts';
-import { RunLost, RunPaused, RunStoreFailure } from '../runErrors.ts';
+import { RunLost, RunInterrupted, RunStoreFailure } from '../runErrors.ts';
 import { doneEvent, overallOf, progressEvent, runCompletion } from './runView.ts';
 
 /** What the work on an item may ask of its run. */
@@ -23,7 +23,7 @@ export interface RunControl {
   readonly stillOwn: () => Promise<void>;
 }
 
-/** Does one item and returns its end; rejects only for defects, and with `RunLost` and `RunPaused`. */
+/** Does one item and returns its end; rejects only for defects, and with `RunLost` and `RunInterrupted`. */
 export type DoItem = (item: RunItemRecord, control: RunControl) => Promise<RunItemRecord>;
 
 /** How the items of one run are executed. */
@@ -86,7 +86,7 @@ export class RunWorker {
     };
   }
 
-  /** Resolves when the run has ended. Rejects with `RunLost` and `RunPaused`, but only once no item is in progress here. */
+  /** Resolves when the run has ended. Rejects with `RunLost` and `RunInterrupted`, but only once no item is in progress here. */
   async run(): Promise<void> {
     const lease = keepLease(this.#run, { ...this.#options, runs: this.#options.store.runs });
     try {
@@ -227,7 +227,7 @@ export class RunWorker {
     try {
       return await this.#work.doItem(item, { ...this.#control, save });
     } catch (error) {
-      if (error instanceof RunLost || error instanceof RunPaused) throw error;
+      if (error instanceof RunLost || error instanceof RunInterrupted) throw error;
       if (isStoreFailure(error)) throw new RunStoreFailure(uuid, error);
       // A defect in one change affects only that change.
       logger.error('a change ended in a defect', { run: uuid, index: item.item_index, error });
@@ -239,7 +239,7 @@ export class RunWorker {
   }
 
   #throwIfStopped(): void {
-    if (this.#options.isStopped() || this.#failure !== null) throw new RunPaused(`run ${this.#run.run_uuid}`);
+    if (this.#options.isStopped() || this.#failure !== null) throw new RunInterrupted(`run ${this.#run.run_uuid}`);
   }
 
   async #current(): Promise<RunRecord | undefined> {

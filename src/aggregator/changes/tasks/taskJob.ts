@@ -62,7 +62,7 @@ export interface TaskJob<Result extends object> {
 /** The connection between a job and whatever records it. */
 export interface TaskContext {
   readonly cluster: IntentCluster;
-  /** Whether this process is shutting down. The runner then rejects with `RunPaused`, and the task continues in Proxmox. */
+  /** Whether this process is shutting down. The runner then rejects with `RunInterrupted`, and the task continues in Proxmox. */
   readonly isStopped: () => boolean;
   /** Whether a user cancelled the run. */
   readonly isCancelled?: () => Promise<boolean>;

@@ -2,7 +2,7 @@ import { type Clock, delay } from '../../../base/clock.ts';
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { mayHaveHappened, mayHaveStartedTask, saysTaskNotRecorded } from '../../../pve/mayHaveHappened.ts';
-import { RunPaused } from '../runErrors.ts';
+import { RunInterrupted } from '../runErrors.ts';
 import { findTaskCandidates, type SentCall } from './findTask.ts';
 import { followTask } from './followTask.ts';
 import { listRecentTasks, type TaskQuery } from './listTasks.ts';
@@ -238,7 +238,7 @@ export class TaskRunner {
   }
 
   async #checkIn(context: TaskContext): Promise<void> {
-    if (context.isStopped()) throw new RunPaused(`a change in ${context.cluster.key}`);
+    if (context.isStopped()) throw new RunInterrupted(`a change in ${context.cluster.key}`);
     await context.onPoll?.();
   }
 
