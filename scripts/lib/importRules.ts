@@ -38,10 +38,12 @@ const acyclicFolders = ['src/aggregator/', 'src/aggregator/changes/', 'src/domai
 
 /** Returns the static and dynamic imports of a source file. */
 export function importsOf(file: string, source: string): Import[] {
-  return [...source.matchAll(/(?:\bfrom |\bimport |\bimport\(\s*)'([\w@.][\w@./:-]*)'/g)].map(([, name = '']) => ({
-    file,
-    target: name.startsWith('.') ? path.posix.join(path.posix.dirname(file), name) : name,
-  }));
+  return [...source.matchAll(/(?:\bfrom |\bimport |\bimport\(\s*)'([\w@.][\w@./:-]*)'/g)].map(
+    ([, name = '']) => ({
+      file,
+      target: name.startsWith('.') ? path.posix.join(path.posix.dirname(file), name) : name,
+    }),
+  );
 }
 
 /** Returns one message for each import that points the wrong way, and for each cycle between folders. */

@@ -1,8 +1,8 @@
 import type { Clock } from '../base/clock.ts';
-import { makerOf, makersOf } from './identity/keyMakers.ts';
-import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
 import type { ActorOfKey } from './changes/intentActor.ts';
 import { type ConfiguredKey, configuredKeyId, type KeyIdentity } from './identity/apiKeys.ts';
+import { makerOf, makersOf } from './identity/keyMakers.ts';
+import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
 
 /** Looks keys up by their id, for runs that continue without the request that started them. */
 export function createActorOfKey(

@@ -8,6 +8,10 @@ import type { Logger } from '../base/logger.ts';
 import { productVersion } from '../base/productVersion.ts';
 import { type AggregatorConfig, siteConfigSchema } from '../contract/aggregatorConfig.ts';
 import { actorSchema, permissionListSchema } from '../contract/intent/permissions.ts';
+import { KeysUsageError, keysUsage, readKeysCommand } from './cli/keysCommand.ts';
+import { readSyncArguments, SyncUsageError, syncUsage } from './cli/syncArguments.ts';
+import { exitCodeOf, runSync, SyncFailure } from './cli/syncCommand.ts';
+import { showProgress } from './cli/syncProgress.ts';
 import {
   ConfigError,
   decodeConfig,
@@ -18,11 +22,7 @@ import {
   secretsOf,
 } from './config.ts';
 import { KeyRefusal } from './identity/keyRepository.ts';
-import { KeysUsageError, keysUsage, readKeysCommand } from './cli/keysCommand.ts';
 import { reportLines } from './netbox/reportLines.ts';
-import { readSyncArguments, SyncUsageError, syncUsage } from './cli/syncArguments.ts';
-import { exitCodeOf, runSync, SyncFailure } from './cli/syncCommand.ts';
-import { showProgress } from './cli/syncProgress.ts';
 import { openAggregator } from './openAggregator.ts';
 import { CredentialVault } from './plugin/credentialVault.ts';
 import { RegistrationRefusal } from './plugin/registrationRefusal.ts';

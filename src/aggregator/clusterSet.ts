@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
+import type { IntentCluster } from './changes/intentCluster.ts';
 import type { PveClusterReader } from './collect/clusterReader.ts';
-import { createReaders } from './createReaders.ts';
 import type { ChangingFleetCollector } from './collect/fleetCollector.ts';
 import type { ResolvedCluster, ResolvedConfig } from './config.ts';
-import type { IntentCluster } from './changes/intentCluster.ts';
+import { createReaders } from './createReaders.ts';
 
 /**
  * The clusters of an aggregator: those of its configuration first, then those that are added while it runs. The lists grow and

@@ -9,8 +9,8 @@ import {
   type HistoryConfig,
 } from '../contract/aggregatorConfig.ts';
 import { parsePveToken, pveTokenText } from '../contract/pveToken.ts';
-import { type ResolvedNetBox, resolveNetBox } from './netbox/resolveNetBox.ts';
 import type { ConfiguredKey } from './identity/apiKeys.ts';
+import { type ResolvedNetBox, resolveNetBox } from './netbox/resolveNetBox.ts';
 import type { ResolvedStore } from './store/store.ts';
 
 /** How an endpoint is logged in to, secrets resolved. */

@@ -1,8 +1,8 @@
-import { authoritiesOf } from '../http/caFile.ts';
 import type { Clock } from '../base/clock.ts';
 import type { ClusterEndpoint } from '../contract/model/cluster.ts';
 import { parsePveToken } from '../contract/pveToken.ts';
 import { NoAuthorities, readAuthorities } from '../http/authorities.ts';
+import { authoritiesOf } from '../http/caFile.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import {
@@ -13,9 +13,9 @@ import {
   sendDestroy,
 } from '../pve/pveClient.ts';
 import type { ConsoleWish, PveConsole } from '../pve/pveConsole.ts';
-import type { ResolvedConfig, ResolvedEndpoint } from './config.ts';
 import { PveClusterReader } from './collect/clusterReader.ts';
 import { EndpointSet } from './collect/endpointSet.ts';
+import type { ResolvedConfig, ResolvedEndpoint } from './config.ts';
 
 /** One reader per cluster. Endpoints are numbered in the order of the configuration, from 1 unless said otherwise. */
 export function createReaders(

@@ -1,4 +1,3 @@
-import type { FleetSource } from '../domain/store/fleetSource.ts';
 import type * as z from 'zod';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
@@ -6,6 +5,7 @@ import type { FleetEvents } from '../contract/model/fleetEvent.ts';
 import type { GuestDetail } from '../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import type { Route } from '../contract/routes.ts';
+import type { FleetSource } from '../domain/store/fleetSource.ts';
 import type { EventsFilter, EventsQuery } from './timelineClient.ts';
 
 /** A live connection to one aggregator, or the outcome of trying. */

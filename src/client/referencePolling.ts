@@ -4,10 +4,10 @@ import type { FleetError } from '../contract/model/fleetError.ts';
 import type { GuestDetail } from '../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import { routes } from '../contract/routes.ts';
-import { looksLikeHtml } from '../http/html.ts';
-import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
 import type { ServerCapabilities } from '../domain/store/fleetSource.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
+import { looksLikeHtml } from '../http/html.ts';
+import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
 import type { HttpClient } from './httpClient.ts';
 import {
   type Answer,

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { everyCluster } from '../../src/domain/fleet/clusterNames.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
@@ -6,7 +7,6 @@ import { searchFleet } from '../../src/ui/search/search.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../src/ui/tree/treeFilter.ts';
 import type { FleetTree } from '../../src/ui/tree/treeRow.ts';
-import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,

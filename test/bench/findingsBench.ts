@@ -1,7 +1,7 @@
-import { haDocument } from '../../src/ui/checks/haDocument.ts';
-import { problemsOf } from '../../src/ui/checks/problems.ts';
 import { findFindings } from '../../src/ha/checks/findFindings.ts';
 import type { ClusterPicture } from '../../src/ha/prediction/clusterPicture.ts';
+import { haDocument } from '../../src/ui/checks/haDocument.ts';
+import { problemsOf } from '../../src/ui/checks/problems.ts';
 import {
   buildCluster,
   buildGuest,

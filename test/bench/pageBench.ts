@@ -1,6 +1,6 @@
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import type { ToPage } from '../../src/contract/page.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { Emitter } from '../../src/base/event.ts';
-import type { ConsolePage, PageContent } from '../../src/ui/pages/consolePage.ts';
 import { ShownPage } from '../../src/extension/webviews/shownPage.ts';
+import type { ConsolePage, PageContent } from '../../src/ui/pages/consolePage.ts';
 import { access, closePages, eventually } from './support/access.ts';
 
 const content: PageContent = {

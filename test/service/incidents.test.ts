@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../src/base/clock.ts';
-import { SurvivalWatch } from '../../src/domain/prediction/survivalWatch.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
-import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
+import { SurvivalWatch } from '../../src/domain/prediction/survivalWatch.ts';
 import { createAuthority, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import type { LiveCluster } from '../../src/simulator/world/world.ts';
+import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
+import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { buildError, FakeConnection } from '../support/fleetBuilders.ts';
 import { type Service, startService } from './harness.ts';
 

@@ -4,9 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
-import { readSyncArguments, type SyncArguments, SyncUsageError } from '../../src/aggregator/cli/syncArguments.ts';
+import {
+  readSyncArguments,
+  type SyncArguments,
+  SyncUsageError,
+} from '../../src/aggregator/cli/syncArguments.ts';
 import { exitCodes, SyncFailure } from '../../src/aggregator/cli/syncCommand.ts';
+import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
 import { takeUpdateLock } from '../../src/aggregator/netbox/updateLock.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { makersOf } from '../../src/aggregator/identity/keyMakers.ts';
 import { KeysUsageError, readKeysCommand } from '../../src/aggregator/cli/keysCommand.ts';
+import { makersOf } from '../../src/aggregator/identity/keyMakers.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { asked, request } from './support/deletionRecords.ts';
 import { describeOnEngines } from './support/engines.ts';

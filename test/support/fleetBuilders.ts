@@ -2,8 +2,6 @@ import type * as z from 'zod';
 import { Emitter } from '../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../src/base/lifecycle.ts';
 import type { FleetConnection } from '../../src/client/connection.ts';
-import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';
-import { FleetStore } from '../../src/domain/store/fleetStore.ts';
 import type { EventsQuery } from '../../src/client/timelineClient.ts';
 import type {
   Cluster,
@@ -31,6 +29,8 @@ import { sectionNames } from '../../src/contract/model/sectionNames.ts';
 import type { ClusterStorage } from '../../src/contract/model/storage.ts';
 import { type Route, routePath } from '../../src/contract/routes.ts';
 import { fleetSchemaVersion } from '../../src/contract/version.ts';
+import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';
+import { FleetStore } from '../../src/domain/store/fleetStore.ts';
 
 /** The moment at which built records were read; the fake clock starts here as well. */
 export const builtAtMs = Date.UTC(2026, 0, 1);

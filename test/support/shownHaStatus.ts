@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
+import type { ToPage } from '../../src/contract/page.ts';
+import type { TableModel, TablePatch } from '../../src/contract/panels.ts';
+import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { type HaStatusHeader, haStatusHeader } from '../../src/ui/haStatus/haStatusHeader.ts';
 import { openHaStatusPage } from '../../src/ui/haStatus/haStatusPage.ts';
 import type { HaRecordTableId } from '../../src/ui/haStatus/haTableIds.ts';
-import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import type { ConsolePage } from '../../src/ui/pages/consolePage.ts';
 import { PageChanges } from '../../src/ui/pages/pageChanges.ts';
-import type { ToPage } from '../../src/contract/page.ts';
-import type { TableModel, TablePatch } from '../../src/contract/panels.ts';
 import { FakeClock } from './fakeClock.ts';
 
 type TableId = HaRecordTableId | 'findings';

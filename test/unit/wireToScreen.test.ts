@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { findDuplicates, markedCluster } from '../../src/aggregator/model/duplicates.ts';
+import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { isSameCluster } from '../../src/domain/notifications/sameCluster.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
-import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';
 import {
   CollectedCluster,

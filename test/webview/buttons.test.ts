@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { PageContent } from '../../src/ui/pages/consolePage.ts';
 import type { ActionButton } from '../../src/contract/panels.ts';
+import type { PageContent } from '../../src/ui/pages/consolePage.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';
 
 describe('buttons of a page', function () {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type DeletionFacts, deletionContent } from '../../src/ui/approvals/deletionPage.ts';
 import { deletionComparisonSchema } from '../../src/contract/intent/deletionRequest.ts';
+import { type DeletionFacts, deletionContent } from '../../src/ui/approvals/deletionPage.ts';
 import { meWith, nowMs, ownRequest, requestWith } from '../unit/ui/changes/deletionSupport.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';

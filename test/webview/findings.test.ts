@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { FindingsWatch } from '../../src/domain/prediction/findingsWatch.ts';
-import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { FindingsWatch } from '../../src/domain/prediction/findingsWatch.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,

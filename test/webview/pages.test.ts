@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import type { FleetRecords } from '../../src/contract/model/fleet.ts';
+import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { guestContent } from '../../src/ui/guest/guestContent.ts';
 import { GuestView } from '../../src/ui/guest/guestView.ts';
-import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
-import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,

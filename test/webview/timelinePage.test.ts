@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
+import { type FleetEvent, fleetEventKinds } from '../../src/contract/model/fleetEvent.ts';
 import { ListedTable } from '../../src/ui/table/listedTable.ts';
 import { eventTable, type TimelineFacts } from '../../src/ui/timeline/eventTable.ts';
 import { feedSources } from '../../src/ui/timeline/feedSources.ts';
 import { rangeMs, type TimelineChoice } from '../../src/ui/timeline/timelineChoice.ts';
 import { timelineContent } from '../../src/ui/timeline/timelineContent.ts';
 import { TimelineFeed } from '../../src/ui/timeline/timelineFeed.ts';
-import { type FleetEvent, fleetEventKinds } from '../../src/contract/model/fleetEvent.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../support/fleetBuilders.ts';
 import { only, openModel } from '../unit/ui/support.ts';
 import { assertLooksGood } from './support/looks.ts';

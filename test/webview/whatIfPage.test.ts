@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { stateView } from '../../src/domain/states/states.ts';
 import { failureAnswer } from '../../src/ui/prediction/failureAnswer.ts';
 import { foresightContent } from '../../src/ui/prediction/foresightPage.ts';
 import { maintenanceAnswer } from '../../src/ui/prediction/maintenanceAnswer.ts';
-import { stateView } from '../../src/domain/states/states.ts';
 import { guest, pictureWith, rule, service } from '../unit/ha/pictureBuilders.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';

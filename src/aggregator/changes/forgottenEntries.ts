@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import type { AuditResult } from '../audit/auditJournal.ts';
+import type { AuditRow } from '../database/schema.ts';
 import type { IntentStore } from '../store/intentStore.ts';
 import type { RunItemRecord } from '../store/runRepository.ts';
-import type { AuditRow } from '../database/schema.ts';
 
 /**
  * How long after its announcement an action that is at work nowhere counts as given up, milliseconds. Whoever writes its

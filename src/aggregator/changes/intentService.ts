@@ -7,17 +7,17 @@ import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { IntentStore } from '../store/intentStore.ts';
 import { ApplyService } from './apply/applyService.ts';
-import { RunEngine } from './runs/runEngine.ts';
 import { DeletionExecutor } from './approvals/deletionExecutor.ts';
 import { DeletionService } from './approvals/deletionService.ts';
+import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { ActorOfKey, IntentActor, MayAct } from './intentActor.ts';
 import type { IntentCluster } from './intentCluster.ts';
-import { CleanupScheduler } from './cleanupScheduler.ts';
 import { IntentRefusal } from './intentRefusal.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
 import { OperateService } from './operations/operateService.ts';
 import { makePlan, planSummary, seenOf } from './plan/makePlan.ts';
 import { readTaskLog } from './readTaskLog.ts';
+import { RunEngine } from './runs/runEngine.ts';
 import { TaskRunner } from './tasks/taskRunner.ts';
 
 export interface IntentServiceOptions {

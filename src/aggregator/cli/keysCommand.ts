@@ -7,8 +7,8 @@ import {
   permissions,
 } from '../../contract/intent/permissions.ts';
 import { serverActorSuffix } from '../changes/intentActor.ts';
-import type { Store } from '../store/store.ts';
 import { isUsable, type KeyChanger, type StoredKey } from '../identity/keyRepository.ts';
+import type { Store } from '../store/store.ts';
 
 /** What is wrong with the arguments of `keys`, for the person who typed them. */
 export class KeysUsageError extends Error {}

@@ -54,7 +54,9 @@ export function readSyncArguments(args: readonly string[]): SyncArguments | null
   if (values.delete === true && values.sweep === undefined)
     throw new SyncUsageError('--delete goes with --sweep CODE; the code is shown by --dry-run');
   if (values.adopt?.some((value) => value.includes('=') && !/^.+=(?:\d{1,15}|new)$/.test(value)))
-    throw new SyncUsageError('--adopt: expected NAME, NAME=ID with the ID of the object in NetBox, NAME=new or all');
+    throw new SyncUsageError(
+      '--adopt: expected NAME, NAME=ID with the ID of the object in NetBox, NAME=new or all',
+    );
   const timeoutS = /^\d{1,6}$/.test(values.timeout ?? '3600') ? Number(values.timeout ?? 3600) : 0;
   if (timeoutS < 1) throw new SyncUsageError('--timeout: a number of seconds from 1 to 999999');
   return {

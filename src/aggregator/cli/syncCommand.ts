@@ -6,16 +6,16 @@ import type { Logger } from '../../base/logger.ts';
 import { plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { createReaders } from '../createReaders.ts';
 import { createFleetCollector } from '../collect/fleetCollector.ts';
 import type { ResolvedConfig } from '../config.ts';
+import { createReaders } from '../createReaders.ts';
 import type { SyncProgress } from '../netbox/compareWithNetBox.ts';
 import { fleetAccess } from '../netbox/fleetAccess.ts';
 import { NetBoxRunFailure, type RunFleet, runNetBoxUpdate, SweepRefusal } from '../netbox/netboxRun.ts';
 import { openNetBox } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
-import { type SyncArguments, SyncUsageError } from './syncArguments.ts';
 import { takeUpdateLock } from '../netbox/updateLock.ts';
+import { type SyncArguments, SyncUsageError } from './syncArguments.ts';
 
 export const exitCodes = { done: 0, failed: 1, usage: 2, partLeft: 3, outOfTime: 4, busy: 5 } as const;
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];

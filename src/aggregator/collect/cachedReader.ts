@@ -3,7 +3,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
 import type { ClusterList, ClusterReader, EndpointAddress, ListPace, Reading } from '../collector.ts';
 import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
-import { counterparts, VerifiedReader, otherModelBesideMs } from './verifiedReader.ts';
+import { counterparts, otherModelBesideMs, VerifiedReader } from './verifiedReader.ts';
 
 /** How the rounds read the cluster. */
 export interface RoundsPace {

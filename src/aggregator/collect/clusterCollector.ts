@@ -17,17 +17,17 @@ import {
 import { moveBy, moveError, moveRecords, moveSections } from '../model/movedMoments.ts';
 import { sharedStorages, withTies } from '../model/tieRecords.ts';
 import { BalancedViews } from './balancedViews.ts';
+import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import type { PveClusterReader } from './clusterReader.ts';
 import { ClusterTraits } from './clusterTraits.ts';
+import { GuestConfigCache } from './guestConfigCache.ts';
 import type { GuestPace } from './guestPace.ts';
 import { createReadingTurns } from './guestReader.ts';
 import { MissedStarts } from './missedStarts.ts';
-import { SerialQueue } from './serialQueue.ts';
 import { reportedQuorum } from './reportedQuorum.ts';
 import { headSections, RoundReads } from './roundReads.ts';
-import { ClockJumpDetector } from './clockJumpDetector.ts';
-import { GuestConfigCache } from './guestConfigCache.ts';
+import { SerialQueue } from './serialQueue.ts';
 import { toFleetError } from './toFleetError.ts';
 import { withLimit } from './withLimit.ts';
 

@@ -12,21 +12,21 @@ import {
 } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
-import type { FleetCollector } from '../collector.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import type { FleetCollector } from '../collector.ts';
 import { toSeenTasks } from '../history/taskEvents.ts';
 import { diffRecords } from '../model/diff.ts';
 import { comparisonKey, findDuplicates, markedCluster } from '../model/duplicates.ts';
+import { CachedReader } from './cachedReader.ts';
 import { readClusterAddresses } from './clusterAddresses.ts';
 import { ClusterCollector } from './clusterCollector.ts';
 import { ClusterLoop } from './clusterLoop.ts';
 import type { PveClusterReader } from './clusterReader.ts';
 import { ConfigTasks } from './configTasks.ts';
+import { DelayedRefCount } from './delayedRefCount.ts';
 import { readGuestDetail } from './guestDetail.ts';
 import { GuestPace } from './guestPace.ts';
-import { DelayedRefCount } from './delayedRefCount.ts';
 import { PollPace, type PollPaceOptions } from './pollPace.ts';
-import { CachedReader } from './cachedReader.ts';
 import { withLimit } from './withLimit.ts';
 
 export interface FleetCollectorOptions {

@@ -5,10 +5,10 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { withLimit } from '../collect/withLimit.ts';
 import { toSeenTasks } from '../history/taskEvents.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
 
 /** How many tasks of a node are reported, the newest, and how many nodes of a cluster are asked at once. */
 const tasksPerNode = 100;

@@ -2,9 +2,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
 import { GuestPace } from '../collect/guestPace.ts';
 import type { FleetCollector } from '../collector.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
 import { GuestAddressIndex, usualForm } from './guestAddressIndex.ts';
 
 /** Somebody waits, so guests are read up to a hundred a second, over all clusters together. */

@@ -5,10 +5,10 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { configuredParts, sizesByStorage } from '../../pve/guestParts.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
 import type { GuestPace } from '../collect/guestPace.ts';
 import type { PlacedGuest } from '../collect/guestQueue.ts';
 import { GuestReader } from '../collect/guestReader.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
 import { readGuestInside } from './guestInside.ts';
 
 /** What is looked up of guests. */

@@ -2,8 +2,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { GuestBackups } from '../../contract/model/guestFacts.ts';
 import { readStorages } from '../../pve/clusterRecords.ts';
-import { readBackupsOn } from './backups.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import { readBackupsOn } from './backups.ts';
 
 /** How many backups of a guest are reported, the newest. */
 const backupLimit = 5;

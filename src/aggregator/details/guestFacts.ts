@@ -5,8 +5,8 @@ import type { GuestFacts, GuestReplication } from '../../contract/model/guestFac
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { type ReplicationState, readReplicationStates } from '../../pve/clusterRecords.ts';
 import { agentOsName, configuredParts } from '../../pve/guestParts.ts';
-import { toFleetError } from '../collect/toFleetError.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import { toFleetError } from '../collect/toFleetError.ts';
 import { readGuestInside, readHostName } from './guestInside.ts';
 
 type Inside = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;

@@ -4,8 +4,8 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestSnapshot } from '../../contract/model/guestSnapshot.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { readableConfig } from '../../pve/guestDetail.ts';
-import { toFleetError } from '../collect/toFleetError.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import { toFleetError } from '../collect/toFleetError.ts';
 
 /** Reads the configuration that a snapshot of a guest keeps. Never rejects for what Proxmox answers. */
 export async function readGuestSnapshot(

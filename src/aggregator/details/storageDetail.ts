@@ -6,8 +6,8 @@ import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import type { StorageDetail, ThinPool } from '../../contract/model/storageDetail.ts';
 import { readStorageFills, readThinPlaces, readThinPools } from '../../pve/clusterRecords.ts';
-import { toFleetError } from '../collect/toFleetError.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import { toFleetError } from '../collect/toFleetError.ts';
 import type { GuestAddressIndex } from './guestAddressIndex.ts';
 
 /** How long the configurations of guests are waited for; those that are late come with the next reading, milliseconds. */

@@ -1,5 +1,5 @@
-import type { FleetCollector } from '../collector.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import type { FleetCollector } from '../collector.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
 import type { RunFleet } from './netboxRun.ts';
 import { readFleetSource } from './readFleetSource.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { GoneGuest } from '../../netbox/plan.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
 import { isNumberFree } from '../changes/probe/guestNumber.ts';
+import type { ClusterPaths } from '../clusterPaths.ts';
 
 /**
  * Those whose number nobody has in their cluster. Proxmox leaves out of its lists what our token may not see, so a guest that

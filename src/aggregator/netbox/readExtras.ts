@@ -9,8 +9,8 @@ import {
   type StorageRecord,
 } from '../../pve/clusterRecords.ts';
 import { parseSnapshots } from '../../pve/guestSnapshots.ts';
-import { readBackupsOn } from '../details/backups.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import { readBackupsOn } from '../details/backups.ts';
 
 /** Reads what only the plugin keeps of a cluster. Never rejects; what cannot be read is `null`, and stays as it is in NetBox. */
 export async function readExtras(

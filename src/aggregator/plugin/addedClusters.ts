@@ -1,8 +1,8 @@
 import { pluginProxmoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import type { ClusterSet } from '../clusterSet.ts';
 import type { ResolvedCluster } from '../config.ts';
-import type { CredentialVault } from './credentialVault.ts';
 import type { PluginRecord } from '../store/pluginRecord.ts';
+import type { CredentialVault } from './credentialVault.ts';
 import { hostOf, originOf } from './pushedPlace.ts';
 import { credentialOf, type PushedSecrets } from './pveCredential.ts';
 

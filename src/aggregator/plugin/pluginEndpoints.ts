@@ -4,10 +4,10 @@ import { type PluginProxmox, pluginProxmoxSchema } from '../../contract/plugin/p
 import type { ClusterSet } from '../clusterSet.ts';
 import { withLimit } from '../collect/withLimit.ts';
 import type { FleetCollector } from '../collector.ts';
+import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import { type AddedClusters, clusterOf, placeOf, secretsOf } from './addedClusters.ts';
 import type { Registration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
-import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import { hostOf } from './pushedPlace.ts';
 import { credentialOf, type PushedSecrets } from './pveCredential.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';

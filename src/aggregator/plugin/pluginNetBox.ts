@@ -2,8 +2,8 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
 import { type PluginNetBox, pluginNetBoxSchema } from '../../contract/plugin/pluginEndpoints.ts';
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
-import type { CredentialVault } from './credentialVault.ts';
 import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
+import type { CredentialVault } from './credentialVault.ts';
 import { hostOf, originOf } from './pushedPlace.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';
 

@@ -1,8 +1,8 @@
 import type { ResolvedConfig } from '../config.ts';
+import type { PluginRepository } from '../store/pluginRecord.ts';
 import { isRead, secretsOf, toCluster } from './addedClusters.ts';
 import type { CredentialVault } from './credentialVault.ts';
 import { PluginNetBoxPlace } from './pluginNetBox.ts';
-import type { PluginRepository } from '../store/pluginRecord.ts';
 
 /**
  * A configuration with the clusters and the NetBox that the plugin has registered, for a command that runs beside the server. What

@@ -1,6 +1,6 @@
 import { consoleRoutes } from '../../contract/consoles.ts';
-import type { ConsoleService } from '../consoleProxy/consoleService.ts';
 import { IntentRefusal } from '../changes/intentRefusal.ts';
+import type { ConsoleService } from '../consoleProxy/consoleService.ts';
 import type { ConsoleSockets } from './consoleSockets.ts';
 import { identityOf } from './identityRoutes.ts';
 import { toReplyError } from './intentRoutes.ts';

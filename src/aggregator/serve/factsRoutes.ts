@@ -1,11 +1,11 @@
 import type { Clock } from '../../base/clock.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { routes } from '../../contract/routes.ts';
-import type { FleetCollector } from '../collector.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import type { FleetCollector } from '../collector.ts';
 import { readFailedTasks } from '../details/failedTasks.ts';
-import { readGuestBackups } from '../details/guestBackups.ts';
 import type { FleetAddressIndex } from '../details/fleetAddressIndex.ts';
+import { readGuestBackups } from '../details/guestBackups.ts';
 import { readGuestFacts } from '../details/guestFacts.ts';
 import { readGuestSnapshot } from '../details/guestSnapshot.ts';
 import { readStorageDetail } from '../details/storageDetail.ts';

@@ -3,11 +3,11 @@ import { requestActions } from '../../contract/intent/deletionRequest.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { actorSchema, noteOnPermissions } from '../../contract/intent/permissions.ts';
 import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';
+import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import type { FirstKeyOffer } from '../identity/firstKeyOffer.ts';
 import { isUsable, type KeyChanger, KeyRefusal, type StoredKey } from '../identity/keyRepository.ts';
 import type { KeyRing } from '../identity/keyRing.ts';
 import type { Store } from '../store/store.ts';
-import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import { permissionMissing, ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 

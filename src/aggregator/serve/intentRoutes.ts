@@ -1,24 +1,27 @@
 import type { FastifyRequest } from 'fastify';
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type {
+  DeletionExecution,
+  DeletionRequest,
+  DeletionTarget,
+} from '../../contract/intent/deletionRequest.ts';
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
+import type { PlanReply } from '../../contract/intent/plan.ts';
+import type { ApplyRequest, IntentRun } from '../../contract/intent/run.ts';
 import { operateRoutes } from '../../contract/operate/operateRoutes.ts';
 import { pluginRoutes } from '../../contract/plugin/pluginRoutes.ts';
-import { toWireRun } from '../changes/runs/runView.ts';
 import { toWireDeletion } from '../changes/approvals/deletionView.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
+import type { IntentCluster } from '../changes/intentCluster.ts';
 import { IntentRefusal } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { asNetBoxMeans } from '../changes/netBoxWish.ts';
 import { defaultConcurrency } from '../changes/operations/concurrency.ts';
 import { diffsHash } from '../changes/plan/planHash.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
-import type { PlanReply } from '../../contract/intent/plan.ts';
-import type { ApplyRequest, IntentRun } from '../../contract/intent/run.ts';
-import type { DeletionExecution, DeletionTarget } from '../../contract/intent/deletionRequest.ts';
-import type { IntentCluster } from '../changes/intentCluster.ts';
-import type { DeletionRecord } from '../store/deletionRepository.ts';
+import { toWireRun } from '../changes/runs/runView.ts';
 import { isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
+import type { DeletionRecord } from '../store/deletionRepository.ts';
 import { identityOf } from './identityRoutes.ts';
 import { registerPublishedVerbs } from './publishedVerbs.ts';
 import { ReplyError } from './replyError.ts';

@@ -1,6 +1,6 @@
 import { type NetBoxState, netboxRoutes } from '../../contract/netboxRoutes.ts';
-import { NetBoxBusy, type NetBoxSyncService } from '../netbox/netboxSyncService.ts';
 import { NetBoxRunFailure } from '../netbox/netboxRun.ts';
+import { NetBoxBusy, type NetBoxSyncService } from '../netbox/netboxSyncService.ts';
 import { identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';

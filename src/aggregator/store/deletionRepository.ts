@@ -5,8 +5,13 @@ import {
   type RequestTarget,
   requestTargetSchema,
 } from '../../contract/intent/deletionRequest.ts';
+import type {
+  DeletionRequestRow,
+  DeletionRequestsTable,
+  DeletionStepRow,
+  StoreSchema,
+} from '../database/schema.ts';
 import { isLeaseOver } from './leaseEnd.ts';
-import type { DeletionRequestRow, DeletionRequestsTable, DeletionStepRow, StoreSchema } from '../database/schema.ts';
 import { storedJson } from './storedJson.ts';
 
 const openStates = ['pending', 'approved', 'executing'] as const;

@@ -2,6 +2,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
+import type {
+  StoreSchema,
+  TimelineEventRow,
+  TimelineEventsTable,
+  TimelineLaneRow,
+} from '../database/schema.ts';
 import {
   clockSlackMs,
   eventId,
@@ -13,7 +19,6 @@ import {
   type SeenTask,
 } from '../history/historyStore.ts';
 import { taskEvent } from '../history/taskEvents.ts';
-import type { StoreSchema, TimelineEventRow, TimelineEventsTable, TimelineLaneRow } from '../database/schema.ts';
 
 /** Rows written by one statement; SQLite takes 32,766 values in one, PostgreSQL 65,535. */
 const rowsPerStatement = 500;

@@ -1,6 +1,7 @@
 import { type Kysely, sql } from 'kysely';
 import { type Migration, Migrator } from 'kysely/migration';
 import type { Dialect } from '../database/dialect.ts';
+import type { StoreSchema } from '../database/schema.ts';
 import { firstTables } from './migrations/001FirstTables.ts';
 import { timelineTables } from './migrations/002Timeline.ts';
 import { keyRotation } from './migrations/003KeyRotation.ts';
@@ -17,7 +18,6 @@ import { earlierRotations } from './migrations/013EarlierRotations.ts';
 import { sentCalls } from './migrations/014SentCalls.ts';
 import { runContinuation } from './migrations/015RunContinuation.ts';
 import { writeProbeTable } from './migrations/016WriteProbe.ts';
-import type { StoreSchema } from '../database/schema.ts';
 import { StoreError } from './storeError.ts';
 
 /** Steps in the order of their names. A step that shipped is never edited; a change is a new step. */

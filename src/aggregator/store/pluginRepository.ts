@@ -1,8 +1,8 @@
 import type { Kysely } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
-import type { PluginRepository } from './pluginRecord.ts';
 import type { StoreSchema } from '../database/schema.ts';
+import type { PluginRepository } from './pluginRecord.ts';
 
 /** What NetBox's plugin registered. */
 export function pluginRepository(options: {

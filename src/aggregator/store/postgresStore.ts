@@ -2,9 +2,9 @@ import { Kysely, PostgresDialect, type PostgresPool, type PostgresPoolClient } f
 import pg from 'pg';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { StoreSchema } from '../database/schema.ts';
 import { OutageWatch } from './outageWatch.ts';
 import { placeOfUrl } from './postgresPlace.ts';
-import type { StoreSchema } from '../database/schema.ts';
 import { StoreAway } from './storeAway.ts';
 import { StoreError } from './storeError.ts';
 

@@ -1,8 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Kysely, Updateable } from 'kysely';
+import type {
+  IntentRunItemRow,
+  IntentRunRow,
+  IntentRunsTable,
+  RunEventRow,
+  StoreSchema,
+} from '../database/schema.ts';
 import { isLeaseOver } from './leaseEnd.ts';
 import { migrationClaims } from './migrationClaims.ts';
-import type { IntentRunItemRow, IntentRunRow, IntentRunsTable, RunEventRow, StoreSchema } from '../database/schema.ts';
 
 /** A run as it is stored. */
 export type RunRecord = Omit<IntentRunRow, 'id' | 'version'>;

@@ -2,13 +2,13 @@ import type { Kysely } from 'kysely';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
+import type { Dialect } from '../database/dialect.ts';
+import type { StoreSchema } from '../database/schema.ts';
 import type { HistoryStore } from '../history/historyStore.ts';
 import type { KeyRepository } from '../identity/keyRepository.ts';
-import type { PluginRepository } from './pluginRecord.ts';
 import type { AcknowledgementRepository } from './acknowledgementRepository.ts';
-import type { Dialect } from '../database/dialect.ts';
 import type { IntentStore } from './intentStore.ts';
-import type { StoreSchema } from '../database/schema.ts';
+import type { PluginRepository } from './pluginRecord.ts';
 import type { SettingsRepository } from './settingsRepository.ts';
 import type { StoreClock } from './storeClock.ts';
 

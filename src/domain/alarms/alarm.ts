@@ -1,8 +1,8 @@
-import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
+import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 
 /** Whether nothing is lost yet: such an alarm tells what hurts only once something else fails. */
 export function isRisk({ kind }: Pick<Alarm, 'kind'>): boolean {

@@ -1,4 +1,3 @@
-import { alarmKind } from './alarmKinds.ts';
 import type { Clock } from '../../base/clock.ts';
 import { firstNames } from '../../base/format.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
@@ -6,7 +5,7 @@ import { toConsoleId } from '../model/fleetIds.ts';
 import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Alarm, isRisk } from './alarm.ts';
-import { type AlarmKind, alarmKinds } from './alarmKinds.ts';
+import { type AlarmKind, alarmKind, alarmKinds } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { steadyNews } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
@@ -163,7 +162,8 @@ export class AlarmRegistry {
   /** What is found at the first look may be old, so nobody says since when. */
   #withTime(clusterId: string, alarm: Alarm): Alarm {
     const before = this.#seen.get(clusterId);
-    if (alarm.sinceMs !== null || alarmKind(alarm.kind).isTimedLocally !== true || before === undefined) return alarm;
+    if (alarm.sinceMs !== null || alarmKind(alarm.kind).isTimedLocally !== true || before === undefined)
+      return alarm;
     const seenMs = before.get(alarm.id);
     if (seenMs === null) return alarm;
     const nowMs = this.#clock.now();

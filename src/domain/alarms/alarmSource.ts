@@ -1,9 +1,9 @@
 import type { Finding } from '../../ha/checks/finding.ts';
-import type { Survival } from '../states/survival.ts';
 import type { ClusterContext, LastKnownReason } from '../model/clusterContext.ts';
 import type { JoinedRecords } from '../model/joinedRecords.ts';
 import type { Judgement } from '../model/judgement.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
+import type { Survival } from '../states/survival.ts';
 
 /** As much of the fleet model as alarms are made from. */
 export interface AlarmSource extends JoinedRecords {

@@ -1,9 +1,9 @@
 import { type CountdownMark, countdownText } from '../../contract/countdown.ts';
 import { fenceS, recoveryAfterTakeoverS, recoveryS } from '../../ha/prediction/timeline.ts';
-import type { AlarmSource } from './alarmSource.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { restartsElsewhere } from '../states/haResourceStates.ts';
 import { isDeclared, isLossMomentKnown, isNodeLost } from '../states/nodeStates.ts';
+import type { AlarmSource } from './alarmSource.ts';
 
 /** What HA does, and when, about a node that is out of sight. */
 export interface Failover {

@@ -1,12 +1,12 @@
 import { firstNames, plural } from '../../base/format.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { recoverButton, verbButton } from '../text/verbButton.ts';
 import { offStates, whyItShouldRun } from '../states/guestStates.ts';
 import { isMeantToRun } from '../states/haResourceStates.ts';
 import { nameText, resourceLabel } from '../text/labels.ts';
+import { recoverButton, verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
-import { type AlarmKind } from './alarmKinds.ts';
+import type { AlarmKind } from './alarmKinds.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
 import { storagesText } from './guestStorages.ts';

@@ -1,9 +1,9 @@
 import { firstNames, plural } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import { verbButton } from '../text/verbButton.ts';
 import { isMeantToRun } from '../states/haResourceStates.ts';
 import { plannedOffline, type ShutdownMode } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
+import { verbButton } from '../text/verbButton.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';

@@ -3,12 +3,12 @@ import { plural } from '../../base/format.ts';
 import { capitalized } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../contract/panels.ts';
-import { haSummaryRoute } from './bannerParts.ts';
 import type { ModelConnection } from '../model/connectedRecords.ts';
 import { unreadParts } from '../model/unreadParts.ts';
 import { connectionStateView, failureState, isRefusal } from '../states/freshnessStates.ts';
 import { explainFleetError } from '../text/errorText.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
+import { haSummaryRoute } from './bannerParts.ts';
 import type { ClusterScene } from './clusterScene.ts';
 
 /** How long a first read may take before it counts as no answer, milliseconds. */

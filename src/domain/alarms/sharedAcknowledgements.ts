@@ -1,7 +1,7 @@
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
-import { nameOf } from '../text/actorName.ts';
 import type { ClusterEntry, ConnectedRecords } from '../model/connectedRecords.ts';
 import { toConsoleId } from '../model/fleetIds.ts';
+import { nameOf } from '../text/actorName.ts';
 import type { KeptAcknowledgement } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
 

@@ -1,10 +1,10 @@
 import { plural } from '../../base/format.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
-import { drainButton, verbButton } from '../text/verbButton.ts';
 import { isNodeLost } from '../states/nodeStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
+import { drainButton, verbButton } from '../text/verbButton.ts';
 import { type Alarm, clusterAlarm, saidBy } from './alarm.ts';
 import type { ClusterScene } from './clusterScene.ts';
 

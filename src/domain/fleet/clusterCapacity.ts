@@ -1,8 +1,8 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
-import type { FleetModel } from './fleetModel.ts';
 import { isNodeLost } from '../states/nodeStates.ts';
+import type { FleetModel } from './fleetModel.ts';
 
 /** Something that a cluster has so much of. */
 export interface Share {

@@ -1,5 +1,5 @@
-import { nameText } from '../text/labels.ts';
 import { toConsoleId } from '../model/fleetIds.ts';
+import { nameText } from '../text/labels.ts';
 import type { ClusterEntry, FleetModel } from './fleetModel.ts';
 
 /**

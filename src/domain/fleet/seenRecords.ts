@@ -1,7 +1,7 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { FleetRecord } from '../../contract/model/fleet.ts';
-import type { FleetModel, ModelChange } from './fleetModel.ts';
 import { memberKinds } from '../model/judgement.ts';
+import type { FleetModel, ModelChange } from './fleetModel.ts';
 
 /** What of a record matters to somebody, as plain data. */
 export type FieldsOf = (record: FleetRecord) => unknown;

@@ -1,12 +1,12 @@
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
-import { type Survival, unknownSurvivalBadge } from '../states/survival.ts';
-import type { NetBoxNote } from './netboxNote.ts';
-import type { Rights } from './rights.ts';
 import { lastKnownState } from '../states/states.ts';
+import { type Survival, unknownSurvivalBadge } from '../states/survival.ts';
 import type { LastKnownReason } from './clusterContext.ts';
 import type { LossFates } from './lossFates.ts';
+import type { NetBoxNote } from './netboxNote.ts';
+import type { Rights } from './rights.ts';
 
 /**
  * What was worked out beside everything else, by id of the cluster or node it is about. It goes with its subject, so that

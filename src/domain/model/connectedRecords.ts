@@ -1,6 +1,5 @@
 import type { DisposableStore } from '../../base/lifecycle.ts';
 import { compareNatural } from '../../base/text.ts';
-import type { FleetSource } from '../store/fleetSource.ts';
 import type { Cluster, ClusterEndpoint } from '../../contract/model/cluster.ts';
 import type { FleetRecord, FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetListName } from '../../contract/model/fleetLists.ts';
@@ -8,6 +7,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import type { FleetSource } from '../store/fleetSource.ts';
 import { parseConsoleId, type RecordKind, toConsoleId } from './fleetIds.ts';
 import { listOfKind } from './recordLinks.ts';
 

@@ -1,9 +1,9 @@
 import { firstNames } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { FleetModel } from '../fleet/fleetModel.ts';
 import { type Alarm, isRisk, isStanding } from '../alarms/alarm.ts';
 import { steadyNews } from '../alarms/alarmText.ts';
 import { nameIn } from '../alarms/guestNames.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
 import { placedNews, placeName } from './placedNews.ts';
 
 /** About ten lines of a narrow side bar, and six. */

@@ -1,4 +1,11 @@
-import { alarmKinds, isNotified, type NoticeKind, type NotificationRule, type NotifiedAlarmKind, notificationOf } from '../alarms/alarmKinds.ts';
+import {
+  alarmKinds,
+  isNotified,
+  type NoticeKind,
+  type NotificationRule,
+  type NotifiedAlarmKind,
+  notificationOf,
+} from '../alarms/alarmKinds.ts';
 import type { TaskAddress } from '../model/taskAddress.ts';
 
 /** Notifications about the later course of an alarm. */
@@ -15,7 +22,10 @@ type FollowUp = keyof typeof followUps;
 export type EdgeName = NotifiedAlarmKind | FollowUp;
 
 /** All transitions, in the order in which simultaneous ones are shown. */
-export const edgeNames: readonly EdgeName[] = [...alarmKinds.filter(isNotified), ...(Object.keys(followUps) as FollowUp[])];
+export const edgeNames: readonly EdgeName[] = [
+  ...alarmKinds.filter(isNotified),
+  ...(Object.keys(followUps) as FollowUp[]),
+];
 
 /** Returns when a transition causes a notification. */
 export function edgeRule(edge: EdgeName): NotificationRule {

@@ -1,5 +1,5 @@
-import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
 import type { Alarm } from '../alarms/alarm.ts';
+import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
 import type { EdgeName, NoticeSettings } from './noticeKinds.ts';
 
 /** Something that is bad now and worth a notice once it has stood for a while. */
@@ -21,9 +21,10 @@ export function signsOf(
     if (!isNotified(edge) || alarm.acknowledged !== null) return [];
     const ageMs = alarm.sinceMs === null ? null : nowMs - alarm.sinceMs;
     if (edge === 'resourceStuck' && ageMs !== null && ageMs < settings.stuckAfterMs) return [];
-    const own = alarmKind(edge).scope === 'guests'
-      ? alarm.guests.map(({ id }) => ({ edge, subject: id, alarm }))
-      : [{ edge, subject: alarm.id, alarm }];
+    const own =
+      alarmKind(edge).scope === 'guests'
+        ? alarm.guests.map(({ id }) => ({ edge, subject: id, alarm }))
+        : [{ edge, subject: alarm.id, alarm }];
     const isLong = edge === 'haOff' && ageMs !== null && ageMs >= settings.disarmReminderMs;
     return [
       ...own,

@@ -2,9 +2,9 @@ import { firstNames, formatAge, formatDuration, plural } from '../../base/format
 import type { PageAction } from '../../contract/panels.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { steadyNews } from '../alarms/alarmText.ts';
-import { taskAt } from '../model/taskAddress.ts';
 import { clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
+import { taskAt } from '../model/taskAddress.ts';
 import { marginText } from '../states/quorumStates.ts';
 import type { DueEdge } from './clusterEdges.ts';
 import type { EdgeName, NoticeButton } from './noticeKinds.ts';

@@ -1,7 +1,7 @@
+import type { Alarm } from '../alarms/alarm.ts';
 import { clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { nameText } from '../text/labels.ts';
-import type { Alarm } from '../alarms/alarm.ts';
 
 /** News of one alarm with the name of its cluster or connection, which stands behind what is lost. */
 export function placedNews(model: FleetModel, alarm: Alarm, news: string): string {

@@ -2,10 +2,10 @@ import type { Clock } from '../../base/clock.ts';
 import { plural } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { steadyNews } from '../alarms/alarmText.ts';
-import { placedNews } from './placedNews.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { Notice, NoticeSettings } from './noticeKinds.ts';
 import { linkFree } from './noticeWords.ts';
+import { placedNews } from './placedNews.ts';
 
 /** How long the first readings may take before the summary is made, milliseconds. */
 const firstReadingsMs = 10_000;

@@ -3,9 +3,9 @@ import type { FleetRecord } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { isManagerRead } from '../../ha/prediction/drainProgress.ts';
-import { tieFields } from './relevantFields.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { SeenRecords } from '../fleet/seenRecords.ts';
+import { tieFields } from './relevantFields.ts';
 
 /** What of a guest decides about where it can run; load of guests changes all the time and moves nothing. */
 export function decidingFields(guest: Guest): unknown[] {

@@ -6,9 +6,9 @@ import { restNeededMs } from '../../ha/checks/bestNode.ts';
 import { findFindings } from '../../ha/checks/findFindings.ts';
 import type { FindingsInput } from '../../ha/checks/finding.ts';
 import { disarmedDueMs } from '../../ha/checks/stack.ts';
-import { pictureOf } from './pictureOf.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { SeenRecords } from '../fleet/seenRecords.ts';
+import { pictureOf } from './pictureOf.ts';
 import { relevantFields } from './relevantFields.ts';
 
 /** How long news are gathered before a cluster is looked at, milliseconds. */

@@ -6,10 +6,10 @@ import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
 import { foreseeLosses, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { LossFates } from '../model/lossFates.ts';
+import { nodesToLose, survivalState } from '../states/survival.ts';
 import { DecidingRecords } from './decidingRecords.ts';
 import { drainsOf } from './drains.ts';
 import { pictureOf } from './pictureOf.ts';
-import { nodesToLose, survivalState } from '../states/survival.ts';
 
 /** How long news are gathered before a cluster is looked at, so that a burst of them is one look; milliseconds. */
 const settleMs = 2_000;

@@ -1,9 +1,9 @@
 import { clockText } from '../../base/clockText.ts';
 import { formatAge, formatDuration } from '../../base/format.ts';
-import type { ConnectionState } from '../store/fleetSource.ts';
 import type { Cluster, ClusterEndpoint, Section } from '../../contract/model/cluster.ts';
 import type { FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import type { ConnectionState } from '../store/fleetSource.ts';
 import { notReportedState, stateView } from './states.ts';
 
 /** What freshness needs to know of the connection a cluster came over. */

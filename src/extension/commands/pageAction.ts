@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
-import { taskAt } from '../../domain/model/taskAddress.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
+import { taskAt } from '../../domain/model/taskAddress.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 import { withoutHttps, withoutVerify } from '../connections/tlsChoices.ts';
 import { askModal, showError } from '../messages.ts';
 import type { Services } from '../services.ts';

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import { explainFleetError } from '../../domain/text/errorText.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
 import { askModal, withNotice } from '../messages.ts';
 import type { ConnectionSecret, SecretReading } from '../storage/connectionSecrets.ts';
 import {

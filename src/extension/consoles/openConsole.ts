@@ -1,12 +1,8 @@
 import * as vscode from 'vscode';
 import { RefusedByServer } from '../../client/contractCalls.ts';
-import {
-  type ConsoleSubject,
-  consoleRefusal,
-  consoleSubject,
-} from '../../ui/consoles/consoleSubject.ts';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../contract/consoles.ts';
+import { intentSentence } from '../../ui/changes/intentErrors.ts';
+import { type ConsoleSubject, consoleRefusal, consoleSubject } from '../../ui/consoles/consoleSubject.ts';
 import { OperatorError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
 import type { WriteViews } from '../deletion/writeViews.ts';

@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { comparisonTexts } from '../../ui/approvals/deletionComparison.ts';
 import type { DeletionAddress } from '../../ui/approvals/deletionRows.ts';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
+import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { deletionScheme } from '../documentSchemes.ts';
 
 /** Comparisons of deletion requests with their guests, in the editor's own view of differences. */

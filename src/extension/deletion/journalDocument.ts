@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { journalText } from '../../ui/activity/journalText.ts';
+import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { journalScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 

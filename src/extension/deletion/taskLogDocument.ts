@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
+import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
+import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { taskLogText, taskTitle } from '../../ui/changes/taskLogText.ts';
-import { type TaskAddress } from '../../domain/model/taskAddress.ts';
-import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { taskLogScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 

@@ -2,16 +2,11 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { FindingsWatch } from '../../domain/prediction/findingsWatch.ts';
-import { type HaDocument, haDocument } from '../../ui/checks/haDocument.ts';
-import {
-  alarmProblems,
-  type Problem,
-  type ProblemRange,
-  problemsOf,
-} from '../../ui/checks/problems.ts';
-import { pictureOf } from '../../domain/prediction/pictureOf.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import { FindingsWatch } from '../../domain/prediction/findingsWatch.ts';
+import { pictureOf } from '../../domain/prediction/pictureOf.ts';
+import { type HaDocument, haDocument } from '../../ui/checks/haDocument.ts';
+import { alarmProblems, type Problem, type ProblemRange, problemsOf } from '../../ui/checks/problems.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { disarmedLimitMs, disarmedSetting } from '../settings/disarmedSetting.ts';

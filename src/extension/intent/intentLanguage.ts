@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { completionsAt, hoverAt, type IntentFacts } from '../../ui/documents/assist.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { OpenIntent } from './openIntent.ts';
 import type { OpenIntents } from './openIntents.ts';
 

@@ -2,13 +2,8 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import { formatDuration } from '../../base/format.ts';
-import {
-  longWatchButtons,
-  longWatchSentence,
-  watchLimitMs,
-  watchLong,
-} from '../../ui/changes/longWatch.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import { longWatchButtons, longWatchSentence, watchLimitMs, watchLong } from '../../ui/changes/longWatch.ts';
 import { showWarning, withNotice } from '../messages.ts';
 
 export interface WatchedWork {

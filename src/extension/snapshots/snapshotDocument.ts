@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
-import { type ComparedSide, sideName, sideText } from '../../ui/guest/snapshotComparison.ts';
-import { errorSentence } from '../../domain/text/errorText.ts';
 import { routes } from '../../contract/routes.ts';
+import { errorSentence } from '../../domain/text/errorText.ts';
+import { type ComparedSide, sideName, sideText } from '../../ui/guest/snapshotComparison.ts';
 import type { ActiveConnection } from '../connections/connectionRegistry.ts';
 import { snapshotScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';

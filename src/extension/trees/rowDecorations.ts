@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { EdgeLetter } from '../../ui/text/rowWords.ts';
 import { type Tone, tones } from '../../contract/stateView.ts';
+import type { EdgeLetter } from '../../ui/text/rowWords.ts';
 
 const scheme = 'proxbox-row';
 

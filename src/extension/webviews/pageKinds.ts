@@ -1,7 +1,7 @@
-import type { PlanSources } from '../../ui/plans/planPage.ts';
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import type { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import type { OpenPage } from '../../ui/pages/consolePage.ts';
+import type { PlanSources } from '../../ui/plans/planPage.ts';
 
 /** What some pages need beside the fleet, loaded when the first of them is opened. */
 export interface PageSources {
@@ -55,8 +55,7 @@ export const pageKinds = {
     (await import('../../ui/timeline/timelinePage.ts')).openTimelinePage,
   'proxbox.capacity': async (): Promise<OpenPage> =>
     (await import('../../ui/capacity/capacityPage.ts')).openCapacityPage,
-  'proxbox.tasks': async (): Promise<OpenPage> =>
-    (await import('../../ui/tasks/tasksPage.ts')).openTasksPage,
+  'proxbox.tasks': async (): Promise<OpenPage> => (await import('../../ui/tasks/tasksPage.ts')).openTasksPage,
   'proxbox.whatIf': async (): Promise<OpenPage> =>
     (await import('../../ui/prediction/foresightPage.ts')).openForesightPage,
 };

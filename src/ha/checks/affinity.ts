@@ -1,5 +1,5 @@
-import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import { nodeChoice } from '../placement.ts';
+import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import type { RestingPicture } from './atRest.ts';
 import { about, type Finding } from './finding.ts';
 import { said, saidAll } from './findingText.ts';

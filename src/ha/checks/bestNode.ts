@@ -1,6 +1,6 @@
 import { plural } from '../../base/format.ts';
-import { reportedFailback } from '../prediction/reportedFailback.ts';
 import { nodeChoice } from '../placement.ts';
+import { reportedFailback } from '../prediction/reportedFailback.ts';
 import type { RestingPicture } from './atRest.ts';
 import { about, type FamilyFindings, type Finding, type FindingsInput } from './finding.ts';
 import { said, saidAll } from './findingText.ts';

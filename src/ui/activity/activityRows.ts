@@ -2,16 +2,16 @@ import { formatAge, formatDuration, plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
-import { itemLabel, operateTitle, opWord } from '../changes/operateWords.ts';
+import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 import { itemStanding } from '../changes/itemStanding.ts';
-import { journalDeed, journalState, taskOfEntry } from './journalStates.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
+import { itemLabel, operateTitle, opWord } from '../changes/operateWords.ts';
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
-import { type TaskAddress } from '../../domain/model/taskAddress.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
+import { journalDeed, journalState, taskOfEntry } from './journalStates.ts';
 
 /**
  * Rows of the Activity view: runs with their items, then what the journal tells, newest first.

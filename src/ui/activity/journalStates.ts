@@ -3,11 +3,11 @@ import { plainText } from '../../base/text.ts';
 import { type AuditEntry, auditedChangeSchema } from '../../contract/intent/audit.ts';
 import { requestActions } from '../../contract/intent/deletionRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
 import { outcomeState } from '../changes/runStates.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
-import { type TaskAddress } from '../../domain/model/taskAddress.ts';
 
 const requestDetails = z.object({
   action: z.enum(requestActions),

@@ -1,8 +1,8 @@
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Banner } from '../../contract/panels.ts';
-import type { ComparisonReading } from './deletionComparison.ts';
 import { wordsOf } from '../changes/requestWords.ts';
+import type { ComparisonReading } from './deletionComparison.ts';
 
 /** What is certain after a request that did not succeed. */
 function failedWords({ outcome }: DeletionRequest, done: string): string {

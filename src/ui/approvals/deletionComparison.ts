@@ -2,9 +2,9 @@ import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Block, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { explained, section, text } from '../pages/blocks.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
+import { explained, section, text } from '../pages/blocks.ts';
 
 /** Comparison with the live guest, as far as it got. */
 export type ComparisonReading =

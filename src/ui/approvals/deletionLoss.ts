@@ -1,9 +1,9 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
-import type { ComparisonReading } from './deletionComparison.ts';
 import { disksOf, disksText } from '../changes/disksText.ts';
 import { haChanges, haText } from '../changes/planWords.ts';
+import type { ComparisonReading } from './deletionComparison.ts';
 
 /** What would be lost, as it was when asked, a line each. */
 export function lostLines(request: DeletionRequest, serverNowMs: number): string[] {

@@ -3,11 +3,11 @@ import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
 
 /** Closed requests are shown for so long, milliseconds. */
 const closedShownMs = 30 * 24 * 3600_000;

@@ -4,10 +4,10 @@ import type { DeletionRequest, DeletionState } from '../../contract/intent/delet
 import type { Notice, NoticeSettings } from '../../domain/notifications/noticeKinds.ts';
 import { linkFree } from '../../domain/notifications/noticeWords.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 import { needsMyDecision } from '../changes/deletionStates.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
 import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
 
 /** Requests of a server as they were seen last, and as whom. */
 interface Seen {

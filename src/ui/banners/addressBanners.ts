@@ -1,11 +1,11 @@
 import type { ClusterEndpoint } from '../../contract/model/cluster.ts';
 import type { FleetErrorCode } from '../../contract/model/fleetError.ts';
 import type { Banner } from '../../contract/panels.ts';
+import { banner } from '../../domain/alarms/bannerParts.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeLost } from '../../domain/states/nodeStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { banner } from '../../domain/alarms/bannerParts.ts';
 
 /** An address is silent for a moment while its node is updated, milliseconds. */
 const briefMs = 30_000;

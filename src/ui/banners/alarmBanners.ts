@@ -1,13 +1,13 @@
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { clockText } from '../../base/clockText.ts';
 import { plural } from '../../base/format.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
+import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { pageNews, steadyNews } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { unreadParts } from '../../domain/model/unreadParts.ts';
-import { whyOff } from '../operations/whyOff.ts';
-import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
-import { pageNews, steadyNews } from '../../domain/alarms/alarmText.ts';
 import { placedNews } from '../../domain/notifications/placedNews.ts';
+import { whyOff } from '../operations/whyOff.ts';
 
 /** Guests named on a page before the rest is only counted. */
 const namedAtMost = 12;

@@ -1,9 +1,9 @@
 import { plainText } from '../../base/text.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { haRoutesFloor } from '../../contract/version.ts';
+import { connectionButton, haSummaryRoute } from '../../domain/alarms/bannerParts.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { connectionButton, haSummaryRoute } from '../../domain/alarms/bannerParts.ts';
 
 /** What lasts about a server: how old it is, how the way to it is secured, whether it is simulated. Its failures are alarms. */
 export function connectionBanners(connection: ModelConnection): Banner[] {

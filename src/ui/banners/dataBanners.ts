@@ -4,11 +4,11 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { MissingRight } from '../../contract/model/missingRight.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
 import type { Banner } from '../../contract/panels.ts';
-import { isOnObject, missingRightWords } from '../../ha/checks/hiddenParts.ts';
+import { banner, connectionButton, refreshButton } from '../../domain/alarms/bannerParts.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { banner, connectionButton, refreshButton } from '../../domain/alarms/bannerParts.ts';
+import { isOnObject, missingRightWords } from '../../ha/checks/hiddenParts.ts';
 
 /** Addresses of a cluster that do not answer, or whose transport is not safe. */
 export function transportBanners(entry: ClusterEntry): Banner[] {

@@ -1,10 +1,10 @@
 import type { Banner } from '../../contract/panels.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import { banner } from '../../domain/alarms/bannerParts.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { isNodeLost, isUnseenByHa } from '../../domain/states/nodeStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { banner } from '../../domain/alarms/bannerParts.ts';
 
 /** The move of groups to rules, and what it waits for. */
 export function migrationBanners(model: FleetModel, entry: ClusterEntry, context: ClusterContext): Banner[] {

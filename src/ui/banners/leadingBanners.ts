@@ -1,9 +1,9 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Banner } from '../../contract/panels.ts';
-import { alarmBanners } from './alarmBanners.ts';
 import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { alarmBanners } from './alarmBanners.ts';
 import { silentBanners } from './pageBanners.ts';
 
 /**

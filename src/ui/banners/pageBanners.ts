@@ -1,8 +1,8 @@
 import type { Banner } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { alarmBanner, alarmBanners } from './alarmBanners.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { addressBanners } from './addressBanners.ts';
+import { alarmBanner, alarmBanners } from './alarmBanners.ts';
 import { connectionBanners } from './connectionBanners.ts';
 import { duplicateBanners, rightsBanners, sectionBanners, transportBanners } from './dataBanners.ts';
 import { migrationBanners } from './haBanners.ts';

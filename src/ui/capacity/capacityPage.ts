@@ -1,6 +1,6 @@
 import type { PageInput } from '../../contract/page.ts';
-import { leadingBanners } from '../banners/leadingBanners.ts';
 import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
+import { leadingBanners } from '../banners/leadingBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
 import { clusterChoice } from '../pages/clusterChoice.ts';

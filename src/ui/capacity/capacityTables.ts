@@ -1,13 +1,19 @@
 import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { missingRightFor, missingRightWords, whyHidden } from '../../ha/checks/hiddenParts.ts';
+import {
+  clusterCapacity,
+  cpuText,
+  ratioOf,
+  roomText,
+  type Share,
+} from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { clusterState } from '../quorum/clusterState.ts';
 import { freeText } from '../../domain/states/storageStates.ts';
-import { ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { clusterCapacity, cpuText, ratioOf, roomText, type Share } from '../../domain/fleet/clusterCapacity.ts';
+import { missingRightFor, missingRightWords, whyHidden } from '../../ha/checks/hiddenParts.ts';
+import { clusterState } from '../quorum/clusterState.ts';
+import { ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
 
 /** What clusters have left, the one with the least memory first. */
 export function clusterTable(model: FleetModel, entries: readonly ClusterEntry[], nowMs: number): TableModel {

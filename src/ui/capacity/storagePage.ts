@@ -1,4 +1,3 @@
-import { serverOf } from '../serverOf.ts';
 import { formatBytes, formatPercent, plural } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
@@ -6,17 +5,18 @@ import type { StorageDetail } from '../../contract/model/storageDetail.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { routes } from '../../contract/routes.ts';
-import { alarmBanners } from '../banners/alarmBanners.ts';
-import { ofProxmox } from '../guest/guestDetailParts.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
+import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
+import { alarmBanners } from '../banners/alarmBanners.ts';
+import { ofProxmox } from '../guest/guestDetailParts.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { explainFleetError } from '../../domain/text/errorText.ts';
-import { guestLabel, nameText, storageLabel } from '../../domain/text/labels.ts';
+import { serverOf } from '../serverOf.ts';
 import { growthText } from './growth.ts';
 
 /** How often it is read while the page is seen; sooner while guests are still being read, milliseconds. */

@@ -1,9 +1,9 @@
 import type { RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
+import type { DeskPicture } from './changesPoller.ts';
 import { deletionState } from './deletionStates.ts';
 import { runItemState } from './runStates.ts';
-import type { DeskPicture } from './changesPoller.ts';
 
 /** Requests of a server as they were read last; `failure` says that this is a memory. */
 export type KnownRequests = Pick<DeskPicture, 'requests' | 'failure'>;

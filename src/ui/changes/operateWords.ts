@@ -2,9 +2,9 @@ import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import { isVerb } from '../../contract/operate/verbs.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 import { changeLabel } from './planWords.ts';
 import { isItemEnded, isItemGood, runItemState } from './runStates.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
 
 /** "Shut Down vm 105 db-01", "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
 export function operateTitle({ results }: Pick<IntentRun, 'results'>): string | null {

@@ -1,10 +1,10 @@
-import { type TaskAddress } from '../../domain/model/taskAddress.ts';
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
-import { opWord } from './operateWords.ts';
+import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { guestLabel } from './guestLabel.ts';
+import { opWord } from './operateWords.ts';
 import { changeLabel } from './planWords.ts';
 import { wordsOf } from './requestWords.ts';
 import { isItemGood } from './runStates.ts';

@@ -1,6 +1,6 @@
 import type { StateView, Tone } from '../../contract/stateView.ts';
-import type { Finding, FindingSeverity } from '../../ha/checks/finding.ts';
 import { stateView } from '../../domain/states/states.ts';
+import type { Finding, FindingSeverity } from '../../ha/checks/finding.ts';
 
 const severities: Readonly<Record<FindingSeverity, readonly [label: string, tone: Tone, icon: string]>> = {
   error: ['error', 'fail', 'error'],

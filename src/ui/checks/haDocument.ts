@@ -2,10 +2,10 @@ import { plainText } from '../../base/text.ts';
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import { whyNotRead } from '../../ha/checks/notChecked.ts';
+import { byCodeUnit } from '../../ha/haRecords.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
-import { byCodeUnit } from '../../ha/haRecords.ts';
 
 /** Something that has a line of its own. */
 export type Anchor = 'cluster' | 'votes' | 'stack' | 'unmanaged' | `${'group' | 'rule' | 'sid'}:${string}`;

@@ -1,7 +1,7 @@
-import type { Finding, FindingCode, FindingSeverity } from '../../ha/checks/finding.ts';
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
-import { type AlarmKind } from '../../domain/alarms/alarmKinds.ts';
+import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { steadyNews } from '../../domain/alarms/alarmText.ts';
+import type { Finding, FindingCode, FindingSeverity } from '../../ha/checks/finding.ts';
 import type { Anchor, HaDocument } from './haDocument.ts';
 
 /** A place on one line, counted from 0. */

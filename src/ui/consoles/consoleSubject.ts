@@ -1,10 +1,10 @@
 import { plainText } from '../../base/text.ts';
 import type { ConsoleRequest } from '../../contract/consoles.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { type OperateRefusal, operateRefusal } from '../operations/operateGate.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
+import { type OperateRefusal, operateRefusal } from '../operations/operateGate.ts';
 
 /** A guest or node whose console can be opened. */
 export interface ConsoleSubject {

@@ -3,10 +3,10 @@ import { plainText } from '../../base/text.ts';
 import type { LoadPoint } from '../../contract/model/guestDetail.ts';
 import type { Block, Line, PageBlock } from '../../contract/page.ts';
 import type { ActionButton, Card } from '../../contract/panels.ts';
-import { placementBlock } from '../prediction/placementBlock.ts';
+import { stateView } from '../../domain/states/states.ts';
 import { buttons, ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/consolePage.ts';
-import { stateView } from '../../domain/states/states.ts';
+import { placementBlock } from '../prediction/placementBlock.ts';
 import type { GuestPageModel } from './guestModel.ts';
 
 /**

@@ -2,8 +2,8 @@ import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guestDeta
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Fact, PageAction } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { PlacementPart } from '../prediction/placementWords.ts';
 import type { Standing } from '../pages/consolePage.ts';
+import type { PlacementPart } from '../prediction/placementWords.ts';
 
 export interface GuestTaskRow {
   readonly upid: string;

@@ -1,4 +1,3 @@
-import { serverOf } from '../serverOf.ts';
 import type * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import type { GuestBackups, GuestFacts } from '../../contract/model/guestFacts.ts';
@@ -6,15 +5,16 @@ import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTim
 import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { type Route, routes } from '../../contract/routes.ts';
-import { consoleRefusal, consoleSubject } from '../consoles/consoleSubject.ts';
-import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
+import { consoleRefusal, consoleSubject } from '../consoles/consoleSubject.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
 import { guestButton, guestButtons, guestHaButtons } from '../operations/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { text } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
+import { serverOf } from '../serverOf.ts';
 import { guestContent } from './guestContent.ts';
 import type { GuestReading } from './guestPageFacts.ts';
 import { GuestReadings } from './guestReadings.ts';

@@ -1,8 +1,8 @@
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 
 /** Parts of a guest's detail that fail each by themselves and keep what was read of them last. */
 export const guestParts = ['config', 'status', 'snapshots', 'tasks', 'load'] as const;

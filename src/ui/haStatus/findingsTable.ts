@@ -1,14 +1,14 @@
 import type { PageAction, TableModel, TablePatch, TableRow } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import type { Finding } from '../../ha/checks/finding.ts';
-import { saidAll } from '../../ha/checks/findingText.ts';
-import { clusterColumn } from './haTables.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import type { Finding } from '../../ha/checks/finding.ts';
+import { saidAll } from '../../ha/checks/findingText.ts';
+import { findingState } from '../checks/findingWords.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
-import { findingState } from '../checks/findingWords.ts';
+import { clusterColumn } from './haTables.ts';
 
 /** The table of findings on the HA status page: built once, then only what differs. */
 export class FindingsTable {

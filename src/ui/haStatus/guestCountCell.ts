@@ -1,6 +1,6 @@
 import type { Cell } from '../../contract/panels.ts';
-import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 
 /** How many guests are on a node, as far as the token may see them. */
 export function guestCountCell(model: FleetModel, clusterId: string, node: string): Cell {

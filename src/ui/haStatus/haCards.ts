@@ -3,20 +3,20 @@ import type { Card, Fact } from '../../contract/panels.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
 import { newsText } from '../../domain/alarms/alarmText.ts';
 import { clusterCapacity, cpuText, roomText } from '../../domain/fleet/clusterCapacity.ts';
-import { type Survival, unknownSurvivalBadge } from '../../domain/states/survival.ts';
-import { netboxFacts } from '../netbox/netboxFacts.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { MemberKind, Tally } from '../../domain/model/judgement.ts';
-import { clusterState } from '../quorum/clusterState.ts';
-import { minorityNodes } from '../quorum/minorityNodes.ts';
 import { tlsState } from '../../domain/states/freshnessStates.ts';
 import { schedulerText } from '../../domain/states/haStackStates.ts';
 import { modeBadge, voteFigures } from '../../domain/states/quorumStates.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { toneIcons } from '../text/rowWords.ts';
+import { type Survival, unknownSurvivalBadge } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { netboxFacts } from '../netbox/netboxFacts.ts';
+import { clusterState } from '../quorum/clusterState.ts';
+import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { toneIcons } from '../text/rowWords.ts';
 
 /** A card with a headline. */
 export interface ClusterCard extends Card {

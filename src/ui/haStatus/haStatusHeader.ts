@@ -1,9 +1,9 @@
 import type { Banner } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { alarmAnnouncement } from '../banners/alarmBanners.ts';
-import { pageBanners, silentBanners } from '../banners/pageBanners.ts';
 import { clusterDisplayName, everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { alarmAnnouncement } from '../banners/alarmBanners.ts';
+import { pageBanners, silentBanners } from '../banners/pageBanners.ts';
 import { type CardGroup, cardGroup, cardRow, worstFreshness } from './haCards.ts';
 
 export interface HaStatusHeader {

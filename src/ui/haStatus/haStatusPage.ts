@@ -1,14 +1,14 @@
 import type { PageBlock, PageInput, SectionBlock } from '../../contract/page.ts';
-import { FindingsTable } from './findingsTable.ts';
-import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { everyCluster, shownClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
 import { haStackButtons } from '../operations/verbButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
 import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { ConsolePage, LiveTable, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import { FindingsTable } from './findingsTable.ts';
 import type { CardGroup } from './haCards.ts';
 import { HaRecordTable } from './haRecordTable.ts';
 import { haStatusHeader } from './haStatusHeader.ts';

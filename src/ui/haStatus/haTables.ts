@@ -2,8 +2,8 @@ import type { Column, TableRow } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { MemberKind } from '../../domain/model/judgement.ts';
-import { menuWords } from '../operations/unfitVerbs.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { menuWords } from '../operations/unfitVerbs.ts';
 import { cellsOf } from './haTableCells.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 

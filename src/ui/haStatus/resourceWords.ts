@@ -1,9 +1,9 @@
 import { plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { Cell } from '../../contract/panels.ts';
-import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
+import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { countCell, flagCell } from '../table/tableCells.ts';
 
 /** What is configured of an HA resource, in the words that its row, its page and its hover share. */

@@ -1,7 +1,7 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { NetBoxNote } from '../../domain/model/netboxNote.ts';
 import { changesBySubject, driftWords } from './driftWords.ts';
 import type { NetBoxPicture } from './netboxPoller.ts';
-import type { NetBoxNote } from '../../domain/model/netboxNote.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 
 /** Tells the model what NetBox has of its clusters, nodes and guests, for tree, pages and menus. */

@@ -2,8 +2,8 @@ import { clockText } from '../../base/clockText.ts';
 import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { stateView } from '../../domain/states/states.ts';
+import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { type ClusterDrift, driftByCluster, driftCount } from './clusterDrift.ts';
 import type { NetBoxPicture } from './netboxPoller.ts';
 

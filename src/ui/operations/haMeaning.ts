@@ -3,9 +3,9 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { HaResourceVerb } from '../../contract/operate/haVerbNames.ts';
 import { type HaWish, haWishes } from '../../contract/operate/haVerbs.ts';
-import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { outlookOf } from './haOutlook.ts';
 
 /** What each requested state means, for those who choose one. */

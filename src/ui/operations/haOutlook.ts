@@ -1,12 +1,12 @@
 import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { pictureOf } from '../../domain/prediction/pictureOf.ts';
+import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { afterChange, type ChangeOutlook, type ForeseenMove } from '../../ha/checks/afterChange.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { findingState } from '../checks/findingWords.ts';
-import { pictureOf } from '../../domain/prediction/pictureOf.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 
 /** Lines of each kind that are said one by one. */
 const listed = 6;

@@ -1,11 +1,11 @@
 import { plural } from '../../base/format.ts';
 import type { NodeVerb } from '../../contract/operate/nodeVerbs.ts';
-import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
-import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
-import { pictureOf } from '../../domain/prediction/pictureOf.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { pictureOf } from '../../domain/prediction/pictureOf.ts';
 import { wantedWord } from '../../domain/states/haResourceStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
+import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
 
 /** How long a node waits for a guest without HA to shut down, unless the guest's `startup` option sets another timeout. */
 const shutdownTimeoutS = 180;

@@ -1,8 +1,8 @@
 import { guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
 import { haResourceVerbNames } from '../../contract/operate/haVerbNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { OperateRefusal } from './operateGate.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
+import type { OperateRefusal } from './operateGate.ts';
 import { gateOf, type Order } from './whyOff.ts';
 
 /** What can be done to records, in the groups by which menus tell that all of it is off. */

@@ -1,10 +1,10 @@
 import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 import type { Confirmation, ProtectionLevel } from '../changes/applyConfirmation.ts';
 import { changeLabel } from '../changes/planWords.ts';
 import type { GuestRowVerb } from './operateGate.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
 
 const listed = 12;
 

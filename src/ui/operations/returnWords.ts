@@ -2,8 +2,8 @@ import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
-import { changeLabel } from '../changes/planWords.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { changeLabel } from '../changes/planWords.ts';
 
 const listed = 10;
 

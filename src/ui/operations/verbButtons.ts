@@ -2,8 +2,9 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { declarationOf, guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
 import type { ActionButton } from '../../contract/panels.ts';
-import type { DeskPicture } from '../changes/changesPoller.ts';
 import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
+import { recoverButton, verbButton } from '../../domain/text/verbButton.ts';
+import type { DeskPicture } from '../changes/changesPoller.ts';
 import {
   type GuestPlace,
   type GuestRowVerb,
@@ -13,7 +14,6 @@ import {
   type OperateRefusal,
   operateRefusal,
 } from './operateGate.ts';
-import { recoverButton, verbButton } from '../../domain/text/verbButton.ts';
 
 /** What a guest's page offers: every verb that its kind knows, off with the reason where it cannot work now. */
 export function guestButtons(

@@ -3,6 +3,7 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { isGuestVerb } from '../../contract/operate/guest/guestVerbs.ts';
 import type { VerbName } from '../../contract/operate/verbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { Rights } from '../../domain/model/rights.ts';
 import { isNodeLost } from '../../domain/states/nodeStates.ts';
 import { missingGuest } from './missingGuest.ts';
 import {
@@ -15,7 +16,6 @@ import {
   privilegeRefusal,
   refusal,
 } from './operateGate.ts';
-import type { Rights } from '../../domain/model/rights.ts';
 
 /** Everything that is ordered from rows, pages, the palette and alarms. */
 export type Order = VerbName | 'drain' | 'recover';

@@ -1,7 +1,7 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
-import { NotDone } from './notDone.ts';
 import type { IntentFinding, ReadIntent } from '../documents/readIntent.ts';
+import { NotDone } from './notDone.ts';
 
 export interface IntentTargetOptions {
   readonly model: FleetModel;

@@ -3,8 +3,8 @@ import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { LastKnownReason } from '../../domain/model/clusterContext.ts';
 import { voteFigures } from '../../domain/states/quorumStates.ts';
-import type { PlanStanding } from './planStates.ts';
 import { changesOf, countsOf } from '../changes/planWords.ts';
+import type { PlanStanding } from './planStates.ts';
 
 /** Everything that decides whether a plan may be applied. */
 export interface GateFacts {

@@ -5,17 +5,17 @@ import type { IntentRun } from '../../contract/intent/run.ts';
 import type { PageInput } from '../../contract/page.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import type { TaskAddress } from '../../domain/model/taskAddress.ts';
+import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
-import type { IntentSession } from './intentSession.ts';
 import { itemStanding, type KnownRequests } from '../changes/itemStanding.ts';
+import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import type { IntentSession } from './intentSession.ts';
 import { NotDone } from './notDone.ts';
 import { planContent } from './planContent.ts';
 import type { PlanView } from './planView.ts';
 import { RunFollower } from './runFollower.ts';
-import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { toPlanView } from './toPlanView.ts';
-import type { ChangesPoller } from '../changes/changesPoller.ts';
 
 /** An intent document, and what its editor does for the page of its plan. */
 export interface PlannedDocument {

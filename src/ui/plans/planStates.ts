@@ -2,8 +2,8 @@ import type { IntentOp } from '../../contract/intent/diff.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import { isVerb, type VerbName } from '../../contract/operate/verbs.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { verbWords } from '../../domain/text/verbWords.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { verbWords } from '../../domain/text/verbWords.ts';
 
 /** How a plan stands. */
 export type PlanStanding =

@@ -5,10 +5,10 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState, notReportedState, stateText } from '../../domain/states/states.ts';
 import { itemStanding, type KnownRequests } from '../changes/itemStanding.ts';
-import { opState, verdictState } from './planStates.ts';
-import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';
 import { changeLabel, shortId } from '../changes/planWords.ts';
 import { isItemEnded, isItemGood, runItemState, runState } from '../changes/runStates.ts';
+import { opState, verdictState } from './planStates.ts';
+import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';
 
 /** A run as the console follows it. */
 export interface RunPicture {

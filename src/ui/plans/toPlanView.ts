@@ -4,9 +4,6 @@ import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { ActionButton, Banner } from '../../contract/panels.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { KnownRequests } from '../changes/itemStanding.ts';
-import type { ApplyRefusal } from './planGate.ts';
-import { opState, type PlanStanding, planState, verdictState } from './planStates.ts';
-import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
 import {
   changeLabel,
   changesOf,
@@ -17,6 +14,9 @@ import {
   haText,
   shortId,
 } from '../changes/planWords.ts';
+import type { ApplyRefusal } from './planGate.ts';
+import { opState, type PlanStanding, planState, verdictState } from './planStates.ts';
+import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
 import { type RunPicture, rowOfItem, rowRun, runSection } from './runSection.ts';
 
 /** Everything that is known of a plan and its run. */

@@ -1,11 +1,11 @@
 import { formatDuration, plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
+import { stateView } from '../../domain/states/states.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
-import { stateView } from '../../domain/states/states.ts';
 import { fateCounts } from './fateCounts.ts';
 import type { ForesightAnswer, GuestFate, NodeColumn } from './foresightAnswer.ts';
 import {

@@ -1,8 +1,8 @@
 import { plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { pictureNow } from '../../domain/prediction/pictureOf.ts';
+import { whatIf } from '../../ha/prediction/whatIf.ts';
 
 /**
  * What becomes of a started resource when its node dies, or now that it is lost, as foreseen now. Nothing is promised that

@@ -4,16 +4,16 @@ import type { PageInput } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { pictureNow } from '../../domain/prediction/pictureOf.ts';
+import { notReportedState } from '../../domain/states/states.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { lines, ownButton, section, text } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { pageText } from '../pages/pageText.ts';
 import { parseQuestion } from '../pages/question.ts';
-import { notReportedState } from '../../domain/states/states.ts';
 import { failureAnswer } from './failureAnswer.ts';
 import type { ForesightAnswer } from './foresightAnswer.ts';
 import { maintenanceAnswer } from './maintenanceAnswer.ts';
-import { pictureNow } from '../../domain/prediction/pictureOf.ts';
 
 /** How long news are gathered before a page is answered anew, milliseconds. */
 const renewMs = 1_000;

@@ -6,10 +6,10 @@ import type {
 } from '../../contract/model/placementExplanation.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { schedulerWords } from '../haStatus/haCards.ts';
-import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { PlacementPart } from './placementWords.ts';
 
 /** Why an HA resource is where it is, in words. */

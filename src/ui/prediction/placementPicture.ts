@@ -2,9 +2,9 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { FatedResource, TargetNode } from '../../contract/model/whatIf.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
-import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { GuestCell, GuestFate, NodeColumn } from './foresightAnswer.ts';
 
 /** Cells drawn per node, those first of which something becomes; the rest is counted. */

@@ -1,8 +1,8 @@
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { steadyNews } from '../../domain/alarms/alarmText.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { unreadParts } from '../../domain/model/unreadParts.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
 import { rollUpIcon } from '../text/rowWords.ts';

@@ -1,18 +1,17 @@
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { formatAge, plural } from '../../base/format.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { joinedNews, newsText, steadyNews, tickOf } from '../../domain/alarms/alarmText.ts';
 import { nameIn } from '../../domain/alarms/guestNames.ts';
-import { placedNews } from '../../domain/notifications/placedNews.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import { placedNews } from '../../domain/notifications/placedNews.ts';
 import { marginText, voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
-
-import { type CommandLink, editorCommandLink, iconFreeText, markdownText } from '../text/markdown.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { type CommandLink, editorCommandLink, iconFreeText, markdownText } from '../text/markdown.ts';
 
 /** What the status bar item shows. */
 export interface QuorumSummary {

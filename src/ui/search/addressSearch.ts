@@ -1,9 +1,9 @@
-import { serverOf } from '../serverOf.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
 import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import { serverOf } from '../serverOf.ts';
 import { parseQuery } from './search.ts';
 
 /** Pause after the last key, and from one question to the next while servers still read addresses, milliseconds. */
@@ -98,7 +98,9 @@ export class AddressSearch implements Disposable {
         const query = this.#queryFor(connection, wanted);
         if (query === null) return;
         // An older server has no such question, and one that is away says so by itself.
-        const answer = await serverOf(connection).read(routes.guestSearch, {}, query).catch(() => null);
+        const answer = await serverOf(connection)
+          .read(routes.guestSearch, {}, query)
+          .catch(() => null);
         if (answer !== null && this.#wanted === wanted) this.#answers.set(connection.id, answer);
       }),
     );

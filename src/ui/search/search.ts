@@ -1,13 +1,13 @@
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
-import { sidOf } from '../../ha/prediction/guestIds.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
+import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperateRefusal } from '../operations/operateGate.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { iconFreeText } from '../text/markdown.ts';
-import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { haystackOf } from '../tree/treeFilter.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
 

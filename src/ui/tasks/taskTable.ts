@@ -3,15 +3,15 @@ import { plainText } from '../../base/text.ts';
 import type { FailedTask, FailedTasks } from '../../contract/model/failedTasks.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { TableModel, TableRow } from '../../contract/panels.ts';
+import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import { toConsoleId } from '../../domain/model/fleetIds.ts';
+import { explainFleetError } from '../../domain/text/errorText.ts';
+import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { taskState, taskWord } from '../guest/guestTasks.ts';
-import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
-import { toConsoleId } from '../../domain/model/fleetIds.ts';
-import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { stateCell } from '../table/tableCells.ts';
-import { explainFleetError } from '../../domain/text/errorText.ts';
 import { momentText } from '../timeline/timeText.ts';
-import { guestLabel, nameText } from '../../domain/text/labels.ts';
 
 /** What one server said, or why it did not. */
 export interface ServerTasks {

@@ -1,20 +1,20 @@
-import { serverOf } from '../serverOf.ts';
 import * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { Banner } from '../../contract/panels.ts';
 import { routes } from '../../contract/routes.ts';
-import { leadingBanners, watchBanners } from '../banners/leadingBanners.ts';
 import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { stateView } from '../../domain/states/states.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { leadingBanners, watchBanners } from '../banners/leadingBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { listChoice, liveTable, ownButton } from '../pages/blocks.ts';
 import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { parseQuestion } from '../pages/question.ts';
-import { stateView } from '../../domain/states/states.ts';
+import { serverOf } from '../serverOf.ts';
 import { ListedTable } from '../table/listedTable.ts';
-import { nameText } from '../../domain/text/labels.ts';
 import { rangeStartMs, type TaskRange, taskRanges } from './taskRange.ts';
 import { failedTaskTable, type ServerTasks } from './taskTable.ts';
 

@@ -1,6 +1,6 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
-import { toConsoleId } from '../../domain/model/fleetIds.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { toConsoleId } from '../../domain/model/fleetIds.ts';
 
 /**
  * Console id of the record that an event is about, for commands that are called on its row: the resource, guest, node, rule

@@ -3,8 +3,8 @@ import { plainText } from '../../base/text.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { PageAction, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { taskState, taskWord } from '../guest/guestTasks.ts';
 import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
+import { taskState, taskWord } from '../guest/guestTasks.ts';
 import { laneState } from './laneStates.ts';
 import { momentText } from './timeText.ts';
 

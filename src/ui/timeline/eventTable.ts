@@ -1,8 +1,8 @@
 import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { Column, PageAction, TableModel } from '../../contract/panels.ts';
-import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
 import { askedStops } from './askedStops.ts';
 import { recordOfEvent } from './eventRecord.ts';

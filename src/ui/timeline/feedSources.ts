@@ -1,7 +1,7 @@
-import { serverOf } from '../serverOf.ts';
 import type { EventsFilter } from '../../client/timelineClient.ts';
 import { everyCluster } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import { serverOf } from '../serverOf.ts';
 import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
 import type { FeedSource } from './timelineFeed.ts';
 

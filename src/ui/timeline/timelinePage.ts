@@ -1,8 +1,8 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type FleetEventKind, fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import type { PageInput } from '../../contract/page.ts';
-import { watchBanners } from '../banners/leadingBanners.ts';
 import { everyCluster } from '../../domain/fleet/clusterNames.ts';
+import { watchBanners } from '../banners/leadingBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { parseQuestion } from '../pages/question.ts';

@@ -1,10 +1,10 @@
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { leadingAlarms, steadyNews } from '../../domain/alarms/alarmText.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { failoverFacts, failoverOf } from '../../domain/alarms/failover.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { edgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
 import { recordsInRow, rowOf } from './guestPairs.ts';
 import { type MemberPlace, memberRow } from './memberRows.ts';
-import { edgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
 import type { RenderedRow } from './treeRowParts.ts';
 
 /**

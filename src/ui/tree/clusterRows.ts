@@ -3,14 +3,14 @@ import { plural, roughDuration } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { isStanding } from '../../domain/alarms/alarm.ts';
 import { joinedNews, rowNews } from '../../domain/alarms/alarmText.ts';
-import type { Survival } from '../../domain/states/survival.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import { clusterRefusal, connectionStateView } from '../../domain/states/freshnessStates.ts';
+import type { Survival } from '../../domain/states/survival.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { offTags } from '../operations/offWords.ts';
 import { unfitForCluster, unfitTags } from '../operations/unfitVerbs.ts';
 import { clusterState } from '../quorum/clusterState.ts';
-import { clusterRefusal, connectionStateView } from '../../domain/states/freshnessStates.ts';
-import { nameText } from '../../domain/text/labels.ts';
 import type { TreeRow } from './treeRow.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 

@@ -2,14 +2,14 @@ import { clockTextWithSeconds } from '../../base/clockText.ts';
 import { redactData } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import { newsText } from '../../domain/alarms/alarmText.ts';
-import { nodesText, tallyText } from '../haStatus/haCards.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
-import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { clusterState } from '../quorum/clusterState.ts';
+import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
 import { voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { guestLabel, nameText, resourceLabel } from '../../domain/text/labels.ts';
+import { nodesText, tallyText } from '../haStatus/haCards.ts';
+import { clusterState } from '../quorum/clusterState.ts';
 import { ticketText } from '../text/markdown.ts';
 
 /** Id of the object a row shows, as people write it: "prod/vm:105", "prod/pve4"; `null` for rows without a record. */

@@ -1,8 +1,6 @@
-import { guestGroupKinds, type GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { compareNatural } from '../../base/text.ts';
+import { type GuestGroupKind, guestGroupKinds } from '../../domain/model/guestGroupKinds.ts';
 import { nameText } from '../../domain/text/labels.ts';
-
-
 
 /** What the reader chose for the guests in the tree; `automatic` lists those with HA apart, and groups many others by node. */
 export const guestGroupings = ['automatic', ...guestGroupKinds, 'none'] as const;

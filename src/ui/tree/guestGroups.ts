@@ -1,7 +1,7 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { inOrder } from '../../domain/model/memberOrder.ts';
 import { compareGroupKeys, effectiveGroupKind, type GuestGrouping } from './guestGrouping.ts';
-import { type GuestGroupKind } from '../../domain/model/guestGroupKinds.ts';
 import { guestGroupId } from './treeIds.ts';
 
 /** What the groups are made over. */

@@ -1,10 +1,7 @@
 import { formatPercent, plural } from '../../base/format.ts';
-import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { failoverFacts, failoverOf, isCounting } from '../../domain/alarms/failover.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { offTags } from '../operations/offWords.ts';
-import { unfitForGuest, unfitForResource, unfitTags } from '../operations/unfitVerbs.ts';
-import { failoverFacts, failoverOf, isCounting } from '../../domain/alarms/failover.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
@@ -12,9 +9,12 @@ import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
 import { groupWords, ruleWords } from '../../domain/states/placementStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { freeText } from '../../domain/states/storageStates.ts';
-import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
-import { guestKindWord } from '../text/rowWords.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
+import { offTags } from '../operations/offWords.ts';
+import { unfitForGuest, unfitForResource, unfitTags } from '../operations/unfitVerbs.ts';
+import { guestKindWord } from '../text/rowWords.ts';
+import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
 
 /** Where a member row stands: in its list, or as a link under "Needs attention". */

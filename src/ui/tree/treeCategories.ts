@@ -2,9 +2,9 @@ import { clockText } from '../../base/clockText.ts';
 import { plural } from '../../base/format.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { MissingRight } from '../../contract/model/missingRight.ts';
-import { missingRightFor, missingRightWords } from '../../ha/checks/hiddenParts.ts';
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import type { MemberKind } from '../../domain/model/judgement.ts';
+import { missingRightFor, missingRightWords } from '../../ha/checks/hiddenParts.ts';
 import { noteRow } from './plainRows.ts';
 import type { TreeRow } from './treeRow.ts';
 

@@ -1,7 +1,7 @@
 import { plural } from '../../base/format.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { recordsInRow } from './guestPairs.ts';
 import type { TreeFilter } from './treeRow.ts';
 

@@ -1,8 +1,8 @@
 import { plural } from '../../base/format.ts';
-import { alarmBrief } from '../../domain/notifications/alarmBrief.ts';
 import { steadyNews } from '../../domain/alarms/alarmText.ts';
-import { placedNews } from '../../domain/notifications/placedNews.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { alarmBrief } from '../../domain/notifications/alarmBrief.ts';
+import { placedNews } from '../../domain/notifications/placedNews.ts';
 import { categoryNames } from './treeCategories.ts';
 import { filterMessage } from './treeFilter.ts';
 import type { TreeMatches } from './treeMatches.ts';

@@ -1,5 +1,5 @@
-import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { isRisk, isStanding } from '../../domain/alarms/alarm.ts';
+import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type MemberKind, memberKinds } from '../../domain/model/judgement.ts';
 import { inOrder } from '../../domain/model/memberOrder.ts';

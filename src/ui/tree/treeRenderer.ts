@@ -1,11 +1,11 @@
 import type { Clock } from '../../base/clock.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { noteRow } from './plainRows.ts';
 import { attentionRow } from './attentionRows.ts';
 import { branchRow } from './branchRows.ts';
 import { clusterRow, connectionRow } from './clusterRows.ts';
 import { memberRow } from './memberRows.ts';
+import { noteRow } from './plainRows.ts';
 import { categoryNames, type NoteKind, renderNote } from './treeCategories.ts';
 import { attentionTarget, branchOfMore, clusterKeyOf } from './treeIds.ts';
 import { branchLimit, noMatchId, type TreeLists } from './treeLists.ts';

@@ -1,8 +1,8 @@
 import type { Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import type { GuestGrouping } from './guestGrouping.ts';
 import type { EdgeLetter } from '../text/rowWords.ts';
+import type { GuestGrouping } from './guestGrouping.ts';
 
 /** A row of the Clusters tree in finished words. Identity is in the label, state in the description. */
 export interface TreeRow {

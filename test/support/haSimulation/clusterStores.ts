@@ -1,7 +1,17 @@
 import { plainCopy } from '../../../src/base/plainCopy.ts';
 import { ClusterLocks } from '../../../src/ha/clusterLocks.ts';
-import { RoundFailure, type ServiceCapacity, type ServiceLoad, SimulationAbort } from '../../../src/ha/haEnvironment.ts';
-import type { LrmRecord, ManagerRecord, ServiceConfig, StoredManagerRecord } from '../../../src/ha/haRecords.ts';
+import {
+  RoundFailure,
+  type ServiceCapacity,
+  type ServiceLoad,
+  SimulationAbort,
+} from '../../../src/ha/haEnvironment.ts';
+import type {
+  LrmRecord,
+  ManagerRecord,
+  ServiceConfig,
+  StoredManagerRecord,
+} from '../../../src/ha/haRecords.ts';
 import type { Section } from '../../../src/ha/rules/sections.ts';
 import { Watchdogs } from '../../../src/ha/watchdogs.ts';
 import type { Scenario } from './scenario.ts';

@@ -6,7 +6,12 @@ import {
   StoreFailure,
 } from '../../../src/ha/haEnvironment.ts';
 import type { HaEventFields } from '../../../src/ha/haEvent.ts';
-import type { LrmRecord, ManagerRecord, ServiceConfig, StoredManagerRecord } from '../../../src/ha/haRecords.ts';
+import type {
+  LrmRecord,
+  ManagerRecord,
+  ServiceConfig,
+  StoredManagerRecord,
+} from '../../../src/ha/haRecords.ts';
 import type { Section } from '../../../src/ha/rules/sections.ts';
 import type { ClusterStores } from './clusterStores.ts';
 import type { SimulatedServices } from './simulatedServices.ts';

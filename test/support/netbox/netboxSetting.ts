@@ -1,6 +1,6 @@
-import { parseConfig, resolveConfig } from '../../../src/aggregator/config.ts';
 import type { SyncArguments } from '../../../src/aggregator/cli/syncArguments.ts';
 import { runSync } from '../../../src/aggregator/cli/syncCommand.ts';
+import { parseConfig, resolveConfig } from '../../../src/aggregator/config.ts';
 import { systemClock } from '../../../src/base/clock.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import type { AggregatorConfigInput } from '../../../src/contract/aggregatorConfig.ts';

@@ -3,8 +3,8 @@ import { AccessCheck } from '../../../src/aggregator/serve/access/accessCheck.ts
 import { ReplyError } from '../../../src/aggregator/serve/replyError.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
 import { replyFailure } from '../../../src/client/clientError.ts';
-import { errorSentence } from '../../../src/domain/text/errorText.ts';
 import type { FleetError } from '../../../src/contract/model/fleetError.ts';
+import { errorSentence } from '../../../src/domain/text/errorText.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 
 function failureOf(status: number, body: unknown, headers: Record<string, string> = {}): FleetError {

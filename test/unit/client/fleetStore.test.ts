@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { fleetError } from '../../../src/client/clientError.ts';
-import { FleetStore } from '../../../src/domain/store/fleetStore.ts';
 import type { Cluster } from '../../../src/contract/model/cluster.ts';
+import { FleetStore } from '../../../src/domain/store/fleetStore.ts';
 import {
   buildCluster,
   buildDelta,

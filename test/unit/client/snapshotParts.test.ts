@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { partFrames } from '../../../src/aggregator/serve/stream/frames.ts';
 import { EventStreamParser } from '../../../src/client/eventStream.ts';
-import { FleetStore } from '../../../src/domain/store/fleetStore.ts';
 import { emptyRecords, type FleetRecords, fleetPartSchema } from '../../../src/contract/model/fleet.ts';
 import { fleetListNames } from '../../../src/contract/model/fleetLists.ts';
+import { FleetStore } from '../../../src/domain/store/fleetStore.ts';
 import { createRandom } from '../../../src/simulator/world/random.ts';
 import {
   buildCluster,

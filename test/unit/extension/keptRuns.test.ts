@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { RunPlace } from '../../../src/ui/plans/intentSession.ts';
 import { KeptRuns } from '../../../src/extension/intent/keptRuns.ts';
+import type { RunPlace } from '../../../src/ui/plans/intentSession.ts';
 
 type Open = Parameters<KeptRuns['note']>[0];
 type Services = ConstructorParameters<typeof KeptRuns>[0];

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { withVerbMenus } from '../../../scripts/lib/verbMenus.ts';
-import { menuWords, unfitOnPage } from '../../../src/ui/operations/unfitVerbs.ts';
-import { verbWords } from '../../../src/domain/text/verbWords.ts';
-import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { guestVerbNames } from '../../../src/contract/operate/guest/guestVerbs.ts';
+import { verbWords } from '../../../src/domain/text/verbWords.ts';
+import { menuWords, unfitOnPage } from '../../../src/ui/operations/unfitVerbs.ts';
+import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { buildCluster, buildFleet, buildGuest, buildResource } from '../../support/fleetBuilders.ts';
 import { openModel } from '../ui/support.ts';
 

@@ -2,10 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
+import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
 import { noticeKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import { verbWords } from '../../../src/domain/text/verbWords.ts';
-import { guestGroupingLabels, guestGroupings } from '../../../src/ui/tree/guestGrouping.ts';
-import { aggregatorConfigSchema } from '../../../src/contract/aggregatorConfig.ts';
 import {
   chooseTls,
   draftNode,
@@ -25,6 +24,7 @@ import {
   parseConnectionSettings,
 } from '../../../src/extension/settings/connectionSettings.ts';
 import { parseNetBoxSetting, toNetBoxInput } from '../../../src/extension/settings/netboxSetting.ts';
+import { guestGroupingLabels, guestGroupings } from '../../../src/ui/tree/guestGrouping.ts';
 
 const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
   version: string;

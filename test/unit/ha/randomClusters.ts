@@ -1,9 +1,9 @@
 import type { HaRule } from '../../../src/contract/model/placement.ts';
-import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { byCodeUnit } from '../../../src/ha/haRecords.ts';
+import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { buildCluster, buildMaster, buildNode } from '../../support/fleetBuilders.ts';
 import { runScenario } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { buildCluster, buildMaster, buildNode } from '../../support/fleetBuilders.ts';
 import { gib, guest, pictureWith, rule, service } from './pictureBuilders.ts';
 
 /** A small cluster with rules, the same for a seed in every run, as a scenario for the engine and as a picture. */

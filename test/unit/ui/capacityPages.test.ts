@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import type { TableModel } from '../../../src/contract/panels.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { growthText } from '../../../src/ui/capacity/growth.ts';
 import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
-import type { TableModel } from '../../../src/contract/panels.ts';
 import { settle } from '../../support/fakeClock.ts';
 import {
   buildCluster,

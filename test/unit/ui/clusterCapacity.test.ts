@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { clusterCapacity, cpuText, roomText } from '../../../src/domain/fleet/clusterCapacity.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
+import { clusterCapacity, cpuText, roomText } from '../../../src/domain/fleet/clusterCapacity.ts';
 import {
   buildCluster,
   buildFleet,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import type { TableModel } from '../../../src/contract/panels.ts';
 import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
 import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';
 import { aboutFailedTasks, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
-import type { TableModel } from '../../../src/contract/panels.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildError, buildFleet, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
 import { only, openModel } from './support.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { FindingsWatch } from '../../../src/domain/prediction/findingsWatch.ts';
-import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import type { TableRow } from '../../../src/contract/panels.ts';
+import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
+import { FindingsWatch } from '../../../src/domain/prediction/findingsWatch.ts';
 import {
   buildCluster,
   buildFencing,

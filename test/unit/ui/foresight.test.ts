@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import type { Clock } from '../../../src/base/clock.ts';
-import { DecidingRecords } from '../../../src/domain/prediction/decidingRecords.ts';
-import { failureAnswer } from '../../../src/ui/prediction/failureAnswer.ts';
-import { pictureNow } from '../../../src/domain/prediction/pictureOf.ts';
-import { nodesToLose, survivalState } from '../../../src/domain/states/survival.ts';
-import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
-import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import type { Guest } from '../../../src/contract/model/guest.ts';
 import type { GuestTies } from '../../../src/contract/model/guestTies.ts';
+import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
+import { DecidingRecords } from '../../../src/domain/prediction/decidingRecords.ts';
+import { pictureNow } from '../../../src/domain/prediction/pictureOf.ts';
+import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
+import { nodesToLose, survivalState } from '../../../src/domain/states/survival.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
+import { failureAnswer } from '../../../src/ui/prediction/failureAnswer.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import {
   buildCluster,

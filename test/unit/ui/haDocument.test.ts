@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { haDocument } from '../../../src/ui/checks/haDocument.ts';
-import { problemsOf } from '../../../src/ui/checks/problems.ts';
 import { findFindings } from '../../../src/ha/checks/findFindings.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { haDocument } from '../../../src/ui/checks/haDocument.ts';
+import { problemsOf } from '../../../src/ui/checks/problems.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../support/fleetBuilders.ts';
 import { guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
 

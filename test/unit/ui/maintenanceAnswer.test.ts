@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { drainFigures, drainSentence } from '../../../src/ui/prediction/drainWords.ts';
-import { maintenanceAnswer } from '../../../src/ui/prediction/maintenanceAnswer.ts';
 import type { DrainProgress } from '../../../src/contract/model/maintenance.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { drainFigures, drainSentence } from '../../../src/ui/prediction/drainWords.ts';
+import { maintenanceAnswer } from '../../../src/ui/prediction/maintenanceAnswer.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';
 import { guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { proxmoxUrl } from '../../../src/ui/proxmoxUrl.ts';
 import { clusterSchema } from '../../../src/contract/model/cluster.ts';
+import { proxmoxUrl } from '../../../src/ui/proxmoxUrl.ts';
 import { buildCluster, buildFleet } from '../../support/fleetBuilders.ts';
 import { openModel } from './support.ts';
 

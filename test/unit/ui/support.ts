@@ -1,6 +1,6 @@
-import { FleetModel, type ModelConnection } from '../../../src/domain/fleet/fleetModel.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import type { FleetEvent } from '../../../src/contract/model/fleetEvent.ts';
+import { FleetModel, type ModelConnection } from '../../../src/domain/fleet/fleetModel.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildEvent, builtAtMs, FakeConnection } from '../../support/fleetBuilders.ts';
 

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
 import type { EventsQuery } from '../../../src/client/timelineClient.ts';
+import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
+import type { Choice, Strip, StripSegment } from '../../../src/contract/page.ts';
+import type { Banner, TableModel } from '../../../src/contract/panels.ts';
 import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
 import { ListedTable } from '../../../src/ui/table/listedTable.ts';
 import { changeText, eventRow, subjectText } from '../../../src/ui/timeline/eventRows.ts';
@@ -17,9 +20,6 @@ import { rangeMs, type TimelineChoice } from '../../../src/ui/timeline/timelineC
 import { timelineContent } from '../../../src/ui/timeline/timelineContent.ts';
 import { TimelineFeed } from '../../../src/ui/timeline/timelineFeed.ts';
 import { axisMarks } from '../../../src/ui/timeline/timeText.ts';
-import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
-import type { Choice, Strip, StripSegment } from '../../../src/contract/page.ts';
-import type { Banner, TableModel } from '../../../src/contract/panels.ts';
 import {
   buildEvent,
   buildEvents,

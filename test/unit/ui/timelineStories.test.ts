@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { eventTable } from '../../../src/ui/timeline/eventTable.ts';
 import { type FleetEvent, fleetEventKinds } from '../../../src/contract/model/fleetEvent.ts';
 import type { MissingRight } from '../../../src/contract/model/missingRight.ts';
 import type { TableRow } from '../../../src/contract/panels.ts';
+import { eventTable } from '../../../src/ui/timeline/eventTable.ts';
 import { buildEvent, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
 import { guestMove, haMove, openModel } from './support.ts';
 

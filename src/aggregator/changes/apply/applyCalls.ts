@@ -1,7 +1,7 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
 import { ForbiddenChange, sendChange } from '../guest/sendChange.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
-import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { creationJob, resizeJob, settingsJob } from './changeJobs.ts';

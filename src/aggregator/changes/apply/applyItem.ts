@@ -8,12 +8,12 @@ import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
 import { makePlan, type PlannedChange, seenOf } from '../plan/makePlan.ts';
-import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { toAnnouncedText } from './announcedChange.ts';
-import { makeCalls } from './applyCalls.ts';
 import { doJournaled, endItem } from '../runs/journaledItem.ts';
 import type { RunControl } from '../runs/runEngine.ts';
 import { filedText } from '../runs/runView.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { toAnnouncedText } from './announcedChange.ts';
+import { makeCalls } from './applyCalls.ts';
 
 export interface ApplyItemOptions extends RunControl {
   readonly cluster: IntentCluster;

@@ -1,24 +1,24 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import { isSameActor } from '../../actorNames.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
+import type { IntentPlanRow } from '../../database/schema.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunWithItems } from '../../store/runRepository.ts';
-import type { IntentPlanRow } from '../../database/schema.ts';
-import { timeOfCluster } from '../clusterTime.ts';
 import type { DeletionService } from '../approvals/deletionService.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
+import { timeOfCluster } from '../clusterTime.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
-import { isSameActor } from '../../actorNames.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { makePlan, type Plan, seenOf } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
-import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { applyItem } from './applyItem.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { applyItem } from './applyItem.ts';
 
 export interface ApplyServiceOptions {
   readonly store: IntentStore;

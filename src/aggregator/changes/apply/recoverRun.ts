@@ -6,16 +6,16 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord } from '../../store/runRepository.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
-import type { TaskContext } from '../tasks/taskJob.ts';
-import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { readAnnounced } from './announcedChange.ts';
-import { endOfInterrupted, interruptedUnknown } from './interruptedChange.ts';
 import { completionOf, endItem } from '../runs/journaledItem.ts';
 import { maxInterruptionMs } from '../runs/keepLease.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
 import { filedText } from '../runs/runView.ts';
 import type { DoItem, RunControl, RunWork } from '../runs/runWorker.ts';
+import type { TaskContext } from '../tasks/taskJob.ts';
+import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { readAnnounced } from './announcedChange.ts';
+import { endOfInterrupted, interruptedUnknown } from './interruptedChange.ts';
 
 export interface RecoverRunOptions {
   readonly store: IntentStore;

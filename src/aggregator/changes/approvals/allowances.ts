@@ -1,9 +1,9 @@
 import type { Allowance } from '../../../contract/intent/deletionRequest.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
-import { actionOf } from './actions/guardedActions.ts';
-import { type IntentActor } from '../intentActor.ts';
 import { isSameActor } from '../../actorNames.ts';
+import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import type { IntentActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
+import { actionOf } from './actions/guardedActions.ts';
 import { sharedKeyRefusal } from './keyTrust.ts';
 
 const allowed: Allowance = { allowed: true, code: null, message: null };

@@ -9,8 +9,6 @@ import type {
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
-import type { ActionWish, Obstacle } from './actions/guardedAction.ts';
-import { actionOf, guardedActions, needOf } from './actions/guardedActions.ts';
 import { timeOfCluster } from '../clusterTime.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
@@ -18,6 +16,8 @@ import { IntentRefusal } from '../intentRefusal.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { lackFindings } from '../preflight/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { ActionWish, Obstacle } from './actions/guardedAction.ts';
+import { actionOf, guardedActions, needOf } from './actions/guardedActions.ts';
 import { mayApprove, mayReject } from './allowances.ts';
 import { materialOf } from './guestSnapshot.ts';
 import { sharedKeyRefusal } from './keyTrust.ts';

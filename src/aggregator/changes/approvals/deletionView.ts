@@ -1,8 +1,8 @@
 import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
 import { redactAnswer } from '../../../pve/redactAnswer.ts';
-import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { pick, seconds } from '../../database/rowOnWire.ts';
 import type { DeletionStepRow } from '../../database/schema.ts';
+import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';

@@ -1,6 +1,6 @@
 import type { Permission } from '../../../contract/intent/permissions.ts';
-import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
 import { isSameActor, personOf } from '../../actorNames.ts';
+import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 

@@ -1,9 +1,9 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
-import type { Obstacle } from './actions/guardedAction.ts';
-import { actionOf } from './actions/guardedActions.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
+import type { Obstacle } from './actions/guardedAction.ts';
+import { actionOf } from './actions/guardedActions.ts';
 import { type LiveGuest, materialOf } from './guestSnapshot.ts';
 import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
 

@@ -4,12 +4,10 @@ import { redactText } from '../../../base/redact.ts';
 import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionPatch, DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
-import { type ActionEnd, type Evidence, unknownEnd } from './actions/guardedAction.ts';
-import { actionOf } from './actions/guardedActions.ts';
-import { RunInterrupted } from '../runErrors.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
+import { RunInterrupted } from '../runErrors.ts';
 import {
   type CallResult,
   type Dispatch,
@@ -20,6 +18,8 @@ import {
   type Waiting,
 } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { type ActionEnd, type Evidence, unknownEnd } from './actions/guardedAction.ts';
+import { actionOf } from './actions/guardedActions.ts';
 import type { DeletionService } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { orderTakenBack } from './orderTakenBack.ts';

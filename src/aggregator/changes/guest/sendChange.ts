@@ -1,7 +1,7 @@
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import type { PreparedCall } from './preparedChange.ts';
 import { isDiskKey, isNicKey } from './deviceRules.ts';
+import type { PreparedCall } from './preparedChange.ts';
 
 type Kind = 'qemu' | 'lxc';
 

@@ -5,13 +5,13 @@ import { blockerMessage, operationBlocker } from '../../../contract/operate/prec
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import type { VerbName } from '../../../contract/operate/verbs.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { Patiently } from '../runs/patience.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { ClusterApi, IntentCluster } from '../intentCluster.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
 import { lackFindings } from '../preflight/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
+import type { Patiently } from '../runs/patience.ts';
 import { NodeOffline } from './operatedGuest.ts';
 import { alreadySo } from './operationEnd.ts';
 import type { Subject, SubjectName } from './subject.ts';

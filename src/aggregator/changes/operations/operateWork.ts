@@ -1,11 +1,11 @@
 import type { Clock } from '../../../base/clock.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
+import type { IntentCluster } from '../intentCluster.ts';
+import { findGuest } from '../probe/guestState.ts';
 import { endItem } from '../runs/journaledItem.ts';
 import { migrationTargetOf } from '../runs/runView.ts';
 import type { DoItem, RunWork } from '../runs/runWorker.ts';
-import type { IntentCluster } from '../intentCluster.ts';
-import { findGuest } from '../probe/guestState.ts';
 import { alreadyMigrating } from './migrationTargets.ts';
 import { readRemainingGuests } from './remainingGuests.ts';
 

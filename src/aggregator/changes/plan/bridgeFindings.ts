@@ -4,8 +4,8 @@ import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { wantedNics } from '../guest/guestParams.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { blocked, warning } from '../preflight/findings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 
 /**
  * Whether the node has the bridges of the wanted cards. Proxmox takes a card on a bridge that is not there, and then the guest

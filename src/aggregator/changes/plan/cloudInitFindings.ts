@@ -5,8 +5,8 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { cloudInitParams, inspectUserData } from '../guest/cloudInit.ts';
 import { isDiskKey } from '../guest/deviceRules.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { blocked, warning } from '../preflight/findings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 
 /** What is wrong or risky about cloud-init settings. */
 export function cloudInitFindings(

@@ -2,9 +2,9 @@ import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { WantedDevice } from '../guest/devices.ts';
+import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked, note } from '../preflight/findings.ts';
 import { fileFindings, type StorageLedger } from './storageFindings.ts';
 
 export interface DiskContext {

@@ -1,9 +1,9 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 
 /**
  * Whether the cards as they are written fit on their bridges. Proxmox refuses a container's card with a larger MTU than its

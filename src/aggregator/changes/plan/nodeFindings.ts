@@ -1,7 +1,7 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { blocked, warning } from '../preflight/findings.ts';
+import type { ClusterFacts } from '../probe/clusterFacts.ts';
 
 /** Whether a node can take a change now. */
 export function nodeFindings(facts: ClusterFacts, node: string, isCreation: boolean): PlanFinding[] {

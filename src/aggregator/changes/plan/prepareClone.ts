@@ -11,16 +11,16 @@ import { memoryOf } from '../guest/guestChanges.ts';
 import { cloneParams, settingParams, wantedDisks } from '../guest/guestParams.ts';
 import { liveDiskWish } from '../guest/liveDisk.ts';
 import { onceFindings } from '../guest/onlyOnce.ts';
+import type { PreparedCall } from '../guest/preparedChange.ts';
 import { guestPath } from '../intentCluster.ts';
+import { blocked } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inheritedBridgeFindings } from './bridgeFindings.ts';
 import { driveFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import { blocked } from '../preflight/findings.ts';
 import type { PlanLedgers } from './ledgers.ts';
 import { processorFindings } from './nodeFindings.ts';
-import type { PreparedCall } from '../guest/preparedChange.ts';
 import { standingFindings } from './standingSettings.ts';
 import { tagFindings } from './tagFindings.ts';
 

@@ -10,15 +10,15 @@ import {
   wantedRoot,
 } from '../guest/guestParams.ts';
 import { onceFindings } from '../guest/onlyOnce.ts';
+import { type PreparedChange, refused } from '../guest/preparedChange.ts';
+import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import type { PlanLedgers } from './ledgers.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
 import { prepareClone } from './prepareClone.ts';
-import { type PreparedChange, refused } from '../guest/preparedChange.ts';
 import { fileFindings } from './storageFindings.ts';
 import { tagFindings } from './tagFindings.ts';
 

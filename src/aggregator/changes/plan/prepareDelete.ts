@@ -3,14 +3,14 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { actionOf, guardedActions, needOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { neededBy } from '../probe/linkedClones.ts';
+import { type PreparedChange, refused } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfDeletion } from '../preflight/haConsequences.ts';
-import { nodeFindings } from './nodeFindings.ts';
-import { type PreparedChange, refused } from '../guest/preparedChange.ts';
-import { findGuest } from './prepareUpdate.ts';
 import { lackFindings } from '../preflight/rightsFindings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { neededBy } from '../probe/linkedClones.ts';
+import { nodeFindings } from './nodeFindings.ts';
+import { findGuest } from './prepareUpdate.ts';
 
 /**
  * Checks a deletion. It prepares no call: applying it files a request, and nothing here destroys.

@@ -1,8 +1,8 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { WantedDevice } from '../guest/devices.ts';
-import type { DiskContext } from './diskFindings.ts';
 import { blocked } from '../preflight/findings.ts';
+import type { DiskContext } from './diskFindings.ts';
 
 /**
  * Whether a guest that exists can get new disks where they are wanted. One that is replicated takes only those that are replicated

@@ -6,8 +6,8 @@ import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
 import { withModel } from '../guest/mergeDevice.ts';
-import type { GuestState } from '../probe/guestState.ts';
 import { warning } from '../preflight/findings.ts';
+import type { GuestState } from '../probe/guestState.ts';
 
 /** A configuration change of an existing guest. */
 export interface ConfigUpdate {

@@ -1,9 +1,9 @@
 import { maxDiskGib } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 
 /** Kinds of storage on which a new disk takes room only as it is written. */
 const thinTypes: ReadonlySet<string> = new Set([

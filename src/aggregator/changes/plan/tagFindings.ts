@@ -1,7 +1,7 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { tagsIn } from '../guest/tags.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { blocked } from '../preflight/findings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 
 /**
  * Whether the token may set and remove these tags: the options of the datacenter keep registered ones to administrators, and may

@@ -3,9 +3,9 @@ import type { PvePermissions } from '../../../pve/permissions.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
 import { sourceOf } from '../guest/devices.ts';
+import type { PreparedCall } from '../guest/preparedChange.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { blocked } from './findings.ts';
-import type { PreparedCall } from '../guest/preparedChange.ts';
 
 type Kind = 'qemu' | 'lxc';
 

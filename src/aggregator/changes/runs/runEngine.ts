@@ -8,9 +8,9 @@ import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepo
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
+import { RunInterrupted, RunLost, RunStoreFailure } from '../runErrors.ts';
 import { leaseMs, renewLease } from './keepLease.ts';
 import { patience } from './patience.ts';
-import { RunLost, RunInterrupted, RunStoreFailure } from '../runErrors.ts';
 import { planEvent } from './runView.ts';
 import { type RunWork, RunWorker } from './runWorker.ts';
 

@@ -5,9 +5,9 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/runRepository.ts';
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { endWith } from '../judgeOutcome.ts';
+import { RunInterrupted, RunLost, RunStoreFailure } from '../runErrors.ts';
 import { keepLease, maxInterruptionMs, renewLease } from './keepLease.ts';
 import type { Patiently } from './patience.ts';
-import { RunLost, RunInterrupted, RunStoreFailure } from '../runErrors.ts';
 import { doneEvent, overallOf, progressEvent, runCompletion } from './runView.ts';
 
 /** What the work on an item may ask of its run. */
@@ -239,7 +239,8 @@ export class RunWorker {
   }
 
   #throwIfStopped(): void {
-    if (this.#options.isStopped() || this.#failure !== null) throw new RunInterrupted(`run ${this.#run.run_uuid}`);
+    if (this.#options.isStopped() || this.#failure !== null)
+      throw new RunInterrupted(`run ${this.#run.run_uuid}`);
   }
 
   async #current(): Promise<RunRecord | undefined> {

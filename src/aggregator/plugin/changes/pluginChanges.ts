@@ -6,13 +6,13 @@ import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts
 import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
-import { toWireRun } from '../../changes/runs/runView.ts';
 import type { IntentActor } from '../../changes/intentActor.ts';
 import type { IntentCluster } from '../../changes/intentCluster.ts';
 import { IntentRefusal } from '../../changes/intentRefusal.ts';
 import type { IntentService } from '../../changes/intentService.ts';
-import { blocked } from '../../changes/preflight/findings.ts';
 import { diffsHash } from '../../changes/plan/planHash.ts';
+import { blocked } from '../../changes/preflight/findings.ts';
+import { toWireRun } from '../../changes/runs/runView.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import { type ApplyJob, readApplyJobs } from './branchChanges.ts';
 import { combinePlans, combineRuns, refusedRun, verdictForPlugin, verdictOf } from './combinedReplies.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
-import { ReplyError } from '../replyError.ts';
 import type { ApiKeyVerifier, KeyIdentity } from '../../identity/apiKeys.ts';
+import { ReplyError } from '../replyError.ts';
 import { clientGroup } from './clientGroup.ts';
 import { Lockout } from './lockout.ts';
 import { RateLimit } from './rateLimit.ts';

@@ -1,10 +1,10 @@
 import { plainText } from '../../../base/text.ts';
-import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
-import { guestLabel } from '../../../ui/changes/guestLabel.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
-import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
 import { errorSentence } from '../../../domain/text/errorText.ts';
+import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
+import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
+import { guestLabel } from '../../../ui/changes/guestLabel.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { askLine, showInfo } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import type { IntentClient } from '../../../client/intentClient.ts';
+import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionAddress } from '../../../ui/approvals/deletionRows.ts';
 import { allowanceOf, deletionState } from '../../../ui/changes/deletionStates.ts';
 import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { wordsOf } from '../../../ui/changes/requestWords.ts';
-import type { DeletionRequest } from '../../../contract/intent/deletionRequest.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError, rowIdOf } from '../commandRegistry.ts';

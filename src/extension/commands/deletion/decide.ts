@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import { capitalized } from '../../../base/text.ts';
+import type { DeletionRequest, DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import {
   approveConfirmation,
   deletionObstacle,
@@ -13,7 +14,6 @@ import { endSentence } from '../../../ui/changes/deletionStates.ts';
 import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { wordsOf } from '../../../ui/changes/requestWords.ts';
 import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
-import type { DeletionRequest, DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { watchInNotice } from '../../intent/watchInNotice.ts';

@@ -1,6 +1,6 @@
 import { compareNatural } from '../../../base/text.ts';
-import { parseConsoleId } from '../../../domain/fleet/fleetModel.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
+import { parseConsoleId } from '../../../domain/fleet/fleetModel.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { rowIdOf } from '../commandRegistry.ts';

@@ -1,5 +1,5 @@
-import { aboutForesight } from '../../../ui/prediction/foresightPage.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { aboutForesight } from '../../../ui/prediction/foresightPage.ts';
 import { chooseSome } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';

@@ -1,13 +1,13 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
 import { applyConfirmation } from '../../../ui/changes/applyConfirmation.ts';
-import { NotDone } from '../../../ui/plans/notDone.ts';
-import type { ApplyRefusal } from '../../../ui/plans/planGate.ts';
 import { changeLabel } from '../../../ui/changes/planWords.ts';
-import type { RunFollower } from '../../../ui/plans/runFollower.ts';
-import { runSentence } from '../../../ui/plans/runSection.ts';
 import { isItemEnded, isRunGood } from '../../../ui/changes/runStates.ts';
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
+import { NotDone } from '../../../ui/plans/notDone.ts';
+import type { ApplyRefusal } from '../../../ui/plans/planGate.ts';
+import type { RunFollower } from '../../../ui/plans/runFollower.ts';
+import { runSentence } from '../../../ui/plans/runSection.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntent } from '../../intent/openIntent.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';

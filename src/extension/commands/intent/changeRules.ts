@@ -1,5 +1,6 @@
 import { plural } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
+import type { IntentSettings, IntentSettingsPatch } from '../../../contract/intent/settings.ts';
 import { nameOf } from '../../../domain/text/actorName.ts';
 import {
   approvalRuleRows,
@@ -7,7 +8,6 @@ import {
   selfApprovalConfirmation,
   ttlFault,
 } from '../../../ui/approvals/approvalRules.ts';
-import type { IntentSettings, IntentSettingsPatch } from '../../../contract/intent/settings.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { askLine, showInfo } from '../../messages.ts';

@@ -1,6 +1,6 @@
-import { serverOf } from '../../../ui/serverOf.ts';
 import * as vscode from 'vscode';
 import { changeGuestText, newIntentPlace, newIntentText } from '../../../ui/documents/newIntent.ts';
+import { serverOf } from '../../../ui/serverOf.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntents } from '../../intent/openIntents.ts';
 import type { Services } from '../../services.ts';
@@ -27,7 +27,11 @@ export async function changeGuest(
   const connection = entry === undefined ? undefined : serverOf(entry);
   // Without an answer the document has examples instead.
   const detail = await connection?.guestDetail(guest.cluster, guest.vmid, 'hour').catch(() => null);
-  await documents.openNew(await freeUri(documents), changeGuestText(guest, detail?.config ?? null), entry?.id);
+  await documents.openNew(
+    await freeUri(documents),
+    changeGuestText(guest, detail?.config ?? null),
+    entry?.id,
+  );
 }
 
 /** Address of a document that is not saved yet, in the first folder where there is one. */

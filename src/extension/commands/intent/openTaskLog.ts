@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
+import type { TaskAddress } from '../../../domain/model/taskAddress.ts';
 import { knownTasks } from '../../../ui/changes/taskLogText.ts';
-import { type TaskAddress } from '../../../domain/model/taskAddress.ts';
 import { taskAddressSchema, taskLogUri } from '../../deletion/taskLogDocument.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';
 import { chooseOne } from '../../pick.ts';

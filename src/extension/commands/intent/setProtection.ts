@@ -1,5 +1,5 @@
-import { type ProtectionLevel, protectionLevels } from '../../../ui/changes/applyConfirmation.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import { type ProtectionLevel, protectionLevels } from '../../../ui/changes/applyConfirmation.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { protectionOf, setProtection } from '../../settings/protectionSetting.ts';

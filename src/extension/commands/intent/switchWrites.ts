@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { writesConfirmation, writesPhrase } from '../../../ui/changes/applyConfirmation.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
-import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { askModal, showInfo } from '../../messages.ts';

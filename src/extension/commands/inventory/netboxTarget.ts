@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import type { NetBoxReport } from '../../../contract/netboxReport.ts';
 import type { NetBoxPicture } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf, type NetBoxTarget, targetOfRow } from '../../../ui/netbox/netboxRows.ts';
-import type { NetBoxReport } from '../../../contract/netboxReport.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { withNotice } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';

@@ -1,11 +1,11 @@
 import { plural } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
+import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { driftByCluster } from '../../../ui/netbox/clusterDrift.ts';
 import type { NetBoxPicture } from '../../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../../ui/netbox/netboxRows.ts';
 import { adoptionText, deletionText } from '../../../ui/netbox/previewText.ts';
-import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { askModal, withNotice } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
+import type { Permission } from '../../../contract/intent/permissions.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { haRefusal, type OperateRefusal, operateRefusal } from '../../../ui/operations/operateGate.ts';
-import type { Permission } from '../../../contract/intent/permissions.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';

@@ -1,9 +1,9 @@
 import { compareNatural, plainText } from '../../../base/text.ts';
-import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { nodesText, parseNodes } from '../../../ui/operations/haSections.ts';
-import { resourceLabel } from '../../../domain/text/labels.ts';
 import type { HaGroupOptions } from '../../../contract/operate/haConfigVerbs.ts';
 import { haSectionName } from '../../../contract/operate/haVerbs.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { resourceLabel } from '../../../domain/text/labels.ts';
+import { nodesText, parseNodes } from '../../../ui/operations/haSections.ts';
 import { askLine } from '../../messages.ts';
 import { chooseOne, chooseSome } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';

@@ -1,6 +1,10 @@
 import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
+import type { HaGroup, HaRule } from '../../../contract/model/placement.ts';
+import type { HaGroupVerb, HaRuleVerb } from '../../../contract/operate/haConfigVerbs.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import { groupWords, ruleWords } from '../../../domain/states/placementStates.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
 import { type HaChange, outlookOf } from '../../../ui/operations/haOutlook.ts';
 import {
   draftOfGroup,
@@ -14,10 +18,6 @@ import {
   ruleOfDraft,
   ruleOptions,
 } from '../../../ui/operations/haSections.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
-import { groupWords, ruleWords } from '../../../domain/states/placementStates.ts';
-import type { HaGroup, HaRule } from '../../../contract/model/placement.ts';
-import type { HaGroupVerb, HaRuleVerb } from '../../../contract/operate/haConfigVerbs.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';

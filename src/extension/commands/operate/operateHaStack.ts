@@ -1,8 +1,8 @@
 import { plainText } from '../../../base/text.ts';
-import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { disarmLines, disarmModes } from '../../../ui/operations/haMeaning.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
 import type { HaStackVerb } from '../../../contract/operate/haVerbs.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
+import { disarmLines, disarmModes } from '../../../ui/operations/haMeaning.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';

@@ -1,18 +1,13 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
-import { changeLabel } from '../../../ui/changes/planWords.ts';
-import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import {
-  drainLines,
-  drainSteps,
-  leftoverLines,
-  undecidedSteps,
-} from '../../../ui/operations/drainWords.ts';
-import { nodeOffLines } from '../../../ui/operations/nodeOffWords.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { NodeVerb } from '../../../contract/operate/nodeVerbs.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { drainLines, drainSteps, leftoverLines, undecidedSteps } from '../../../ui/operations/drainWords.ts';
+import { nodeOffLines } from '../../../ui/operations/nodeOffWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { askModal, showWarning } from '../../messages.ts';

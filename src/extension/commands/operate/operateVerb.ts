@@ -1,11 +1,11 @@
 import { formatBytes } from '../../../base/format.ts';
-import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { isHaVerb } from '../../../ui/operations/operateGate.ts';
-import { verbWords } from '../../../domain/text/verbWords.ts';
 import { declarationOf, type GuestVerb, isGuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
 import { haGroupVerbs, haRuleVerbs } from '../../../contract/operate/haConfigVerbs.ts';
 import { haStackVerbs } from '../../../contract/operate/haVerbs.ts';
 import { nodeVerbs } from '../../../contract/operate/nodeVerbs.ts';
+import { verbWords } from '../../../domain/text/verbWords.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { isHaVerb } from '../../../ui/operations/operateGate.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';

@@ -1,10 +1,12 @@
 import * as vscode from 'vscode';
 import { forEachBounded } from '../../../base/boundedWork.ts';
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
-import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { taskAt } from '../../../domain/model/taskAddress.ts';
+import type { Guest } from '../../../contract/model/guest.ts';
+import type { HaResource } from '../../../contract/model/placement.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { taskAt } from '../../../domain/model/taskAddress.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { operateConfirmation } from '../../../ui/operations/operateConfirmation.ts';
 import {
   type FailedResource,
@@ -13,8 +15,6 @@ import {
   recoverLines,
   recoverSteps,
 } from '../../../ui/operations/recoverWords.ts';
-import type { Guest } from '../../../contract/model/guest.ts';
-import type { HaResource } from '../../../contract/model/placement.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { askModal } from '../../messages.ts';

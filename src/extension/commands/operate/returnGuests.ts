@@ -1,14 +1,9 @@
-import { intentSentence } from '../../../ui/changes/intentErrors.ts';
-import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { type KnownGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
-import {
-  haFollowers,
-  isInMaintenance,
-  returnLines,
-  stepLabel,
-} from '../../../ui/operations/returnWords.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
+import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
+import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { type KnownGuests, returnSteps } from '../../../ui/operations/returnSteps.ts';
+import { haFollowers, isInMaintenance, returnLines, stepLabel } from '../../../ui/operations/returnWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { askModal } from '../../messages.ts';
 import { chooseSome } from '../../pick.ts';

@@ -1,9 +1,9 @@
 import { systemClock } from '../../../base/clock.ts';
-import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
 import { declarationOf, type GuestVerb } from '../../../contract/operate/guest/guestVerbs.ts';
 import { textFault, type VerbOption } from '../../../contract/operate/verbOption.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { type OptionRow, optionRows } from '../../../ui/operations/optionRows.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import { askLine } from '../../messages.ts';
 import { chooseName, chooseOne, chooseSome } from '../../pick.ts';

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import * as z from 'zod';
-import { sideName } from '../../../ui/guest/snapshotComparison.ts';
-import { changeLabel } from '../../../ui/changes/planWords.ts';
-import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
-import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
 import type { Guest } from '../../../contract/model/guest.ts';
+import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
+import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
+import { sideName } from '../../../ui/guest/snapshotComparison.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';
 import { chooseOne } from '../../pick.ts';

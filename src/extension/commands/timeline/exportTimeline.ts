@@ -1,16 +1,12 @@
-import { serverOf } from '../../../ui/serverOf.ts';
 import { systemClock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import { toFleetError } from '../../../client/clientError.ts';
 import type { EventsFilter } from '../../../client/timelineClient.ts';
-import { errorSentence } from '../../../domain/text/errorText.ts';
-import { chosenConnections } from '../../../ui/timeline/feedSources.ts';
-import {
-  rangeMs,
-  type TimelineChoice,
-  timelineChoiceSchema,
-} from '../../../ui/timeline/timelineChoice.ts';
 import { fleetEventKinds } from '../../../contract/model/fleetEvent.ts';
+import { errorSentence } from '../../../domain/text/errorText.ts';
+import { serverOf } from '../../../ui/serverOf.ts';
+import { chosenConnections } from '../../../ui/timeline/feedSources.ts';
+import { rangeMs, type TimelineChoice, timelineChoiceSchema } from '../../../ui/timeline/timelineChoice.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';

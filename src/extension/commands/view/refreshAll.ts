@@ -1,7 +1,7 @@
-import { serverOf } from '../../../ui/serverOf.ts';
 import * as vscode from 'vscode';
 import { toFleetError } from '../../../client/clientError.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
+import { serverOf } from '../../../ui/serverOf.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
 import { sendRemoval } from '../../../../src/aggregator/changes/operations/sendRemoval.ts';
 import { sendVerb } from '../../../../src/aggregator/changes/operations/sendVerb.ts';
+import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
 import type { GuestVerbDeclaration } from '../../../../src/contract/operate/guest/guestVerb.ts';
 import { guestVerbs } from '../../../../src/contract/operate/guest/guestVerbs.ts';
 import { PveClient, type PveEndpoint, sendDestroy } from '../../../../src/pve/pveClient.ts';
@@ -30,11 +30,7 @@ function filesWith(pattern: RegExp, among = (file: string): boolean => file !== 
 const canSend = /\bsendDestroy\b/;
 /** Ways to a symbol without naming it. */
 const findsSymbols = /\b(getOwnPropertySymbols|getOwnPropertyDescriptors|ownKeys)\b/;
-const passesOn = [
-  'aggregator/createReaders.ts',
-  'aggregator/collect/endpointSet.ts',
-  'pve/pveClient.ts',
-];
+const passesOn = ['aggregator/createReaders.ts', 'aggregator/collect/endpointSet.ts', 'pve/pveClient.ts'];
 
 describe('the way to destroy', () => {
   it('is taken by exactly two modules, and by one that removes snapshots and ends tasks', () => {

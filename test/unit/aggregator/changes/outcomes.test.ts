@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
-import { journalState } from '../../../../src/ui/activity/journalStates.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import { journalState } from '../../../../src/ui/activity/journalStates.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { DeletionHarness, destroyUpid, mira, target, tom, wish } from './deletionHarness.ts';
 import { actorNamed, FakeCluster, lost, settingsWith } from './fakeCluster.ts';

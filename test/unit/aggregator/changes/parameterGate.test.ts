@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import type { PreparedCall } from '../../../../src/aggregator/changes/guest/preparedChange.ts';
 import { ForbiddenChange, sendChange } from '../../../../src/aggregator/changes/guest/sendChange.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
-import type { PreparedCall } from '../../../../src/aggregator/changes/guest/preparedChange.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { guestPayloadSchema } from '../../../../src/contract/intent/guestPayload.ts';
 import { publicKey } from '../../../support/publicKey.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { queuedItem } from '../../../../src/aggregator/changes/runs/queuedItem.ts';
-import { RunEngine } from '../../../../src/aggregator/changes/runs/runEngine.ts';
 import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
 import { operateWork } from '../../../../src/aggregator/changes/operations/operateWork.ts';
+import { queuedItem } from '../../../../src/aggregator/changes/runs/queuedItem.ts';
+import { RunEngine } from '../../../../src/aggregator/changes/runs/runEngine.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { GuestPace } from '../../../../src/aggregator/collect/guestPace.ts';
 import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigCache.ts';
+import { GuestPace } from '../../../../src/aggregator/collect/guestPace.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';

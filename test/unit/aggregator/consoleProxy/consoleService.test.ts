@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import type { WebSocket } from 'ws';
-import { type ConsoleActor, ConsoleService } from '../../../../src/aggregator/consoleProxy/consoleService.ts';
 import type { IntentCluster } from '../../../../src/aggregator/changes/intentCluster.ts';
 import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { type ConsoleActor, ConsoleService } from '../../../../src/aggregator/consoleProxy/consoleService.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import type { PveConsole } from '../../../../src/pve/pveConsole.ts';

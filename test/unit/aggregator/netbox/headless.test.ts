@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { showProgress } from '../../../../src/aggregator/cli/syncProgress.ts';
 import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
 import { NetBoxSyncService } from '../../../../src/aggregator/netbox/netboxSyncService.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
-import { showProgress } from '../../../../src/aggregator/cli/syncProgress.ts';
 import { takeUpdateLock } from '../../../../src/aggregator/netbox/updateLock.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';

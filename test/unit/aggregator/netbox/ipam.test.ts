@@ -7,8 +7,9 @@ import {
   paths,
   plain,
   putCluster,
+  remarkLabels,
   rowOf,
-  remarkLabels, settle,
+  settle,
   valuesOf,
 } from '../../../support/netbox/existingData.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';

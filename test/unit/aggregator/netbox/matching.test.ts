@@ -8,7 +8,8 @@ import {
   putCluster,
   putDevice,
   putNamed,
-  remarkLabels, settle,
+  remarkLabels,
+  settle,
   valuesOf,
 } from '../../../support/netbox/existingData.ts';
 import { fleetOf, macOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';

@@ -7,8 +7,9 @@ import {
   plain,
   putCluster,
   putNamed,
+  remarkLabels,
   rowOf,
-  remarkLabels, settle,
+  settle,
   valuesOf,
 } from '../../../support/netbox/existingData.ts';
 import { fleetOf, macOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
@@ -52,10 +53,7 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     ];
     const before = await entered();
     const { plan } = await settle(netbox, guest('Shop\nsecond line', ['shop']), { adopt: ['all'] });
-    assert.deepEqual(
-      remarkLabels(plan),
-      ['web net0', 'web scsi0'],
-    );
+    assert.deepEqual(remarkLabels(plan), ['web net0', 'web scsi0']);
     await settle(netbox, guest(null, [], { disks: [], nics: [] }));
     assert.deepEqual(await entered(), before);
     assert.partialDeepStrictEqual(await rowOf(netbox, vms, vm), { memory: 4096, tags: [{ id: tag }] });
@@ -158,10 +156,7 @@ describeOnNetBox('ownership per field', (use, isReal) => {
       await netbox.put(disks, { virtual_machine: vm, name, size });
     const fleet = fleetOf({ guests: { 101: { name: 'db' } } });
     const { plan } = await settle(netbox, fleet, { adopt: ['all'] });
-    assert.deepEqual(
-      remarkLabels(plan),
-      ['db scsi0', 'db root', 'db data'],
-    );
+    assert.deepEqual(remarkLabels(plan), ['db scsi0', 'db root', 'db data']);
     assert.equal((await netbox.all(disks)).length, 2);
     await settle(netbox, fleet, { adopt: ['disk:prod/101/scsi0'] });
     assert.equal((await netbox.all(disks)).length, 3);

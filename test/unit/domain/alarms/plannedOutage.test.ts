@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { failoverMarks, failoverOf } from '../../../../src/domain/alarms/failover.ts';
 import type { Lrm } from '../../../../src/contract/model/node.ts';
+import { failoverMarks, failoverOf } from '../../../../src/domain/alarms/failover.ts';
 import {
   buildGuest,
   buildLostNode,

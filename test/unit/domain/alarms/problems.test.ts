@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { pictureOf } from '../../../../src/domain/prediction/pictureOf.ts';
 import { haDocument } from '../../../../src/ui/checks/haDocument.ts';
 import { alarmProblems } from '../../../../src/ui/checks/problems.ts';
-import { pictureOf } from '../../../../src/domain/prediction/pictureOf.ts';
 import { buildGuest, buildLostNode } from '../../../support/fleetBuilders.ts';
 import { openAlarms } from './support.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { guestVerbNames } from '../../../../src/contract/operate/guest/guestVerbs.ts';
 import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
+import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { guestRefusal } from '../../../../src/ui/operations/operateGate.ts';
-import { guestVerbNames } from '../../../../src/contract/operate/guest/guestVerbs.ts';
-import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
 import { buildGuest, buildNode, buildNodeRule, buildResource } from '../../../support/fleetBuilders.ts';
 import { fleet, openAlarms } from './support.ts';
 

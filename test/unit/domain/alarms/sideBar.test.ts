@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { alarmBrief } from '../../../../src/domain/notifications/alarmBrief.ts';
+import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
   buildGuest,

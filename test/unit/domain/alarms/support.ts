@@ -1,6 +1,6 @@
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { newsText } from '../../../../src/domain/alarms/alarmText.ts';
 import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
-import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   buildCluster,
   buildGuest,

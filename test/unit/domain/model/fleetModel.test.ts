@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import type { Guest } from '../../../../src/contract/model/guest.ts';
 import {
   FleetModel,
   type ModelChange,
@@ -8,7 +9,6 @@ import {
   toConsoleId,
 } from '../../../../src/domain/fleet/fleetModel.ts';
 import { stateView } from '../../../../src/domain/states/states.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildCluster,

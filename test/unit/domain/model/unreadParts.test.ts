@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { cardGroup } from '../../../../src/ui/haStatus/haCards.ts';
-import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import type { Section, SectionName } from '../../../../src/contract/model/cluster.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { cardGroup } from '../../../../src/ui/haStatus/haCards.ts';
+import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
   buildDelta,
   buildError,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Notice } from '../../../../src/domain/notifications/noticeKinds.ts';
 import { tellAtStart } from '../../../../src/domain/notifications/startSummary.ts';
-import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   buildCluster,
   buildFleet,

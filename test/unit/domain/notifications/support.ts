@@ -1,8 +1,8 @@
-import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
-import type { Notice } from '../../../../src/domain/notifications/noticeKinds.ts';
-import type { NoticeKind } from '../../../../src/domain/alarms/alarmKinds.ts';
-import { NoticeWatch } from '../../../../src/domain/notifications/noticeWatch.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import type { NoticeKind } from '../../../../src/domain/alarms/alarmKinds.ts';
+import type { Notice } from '../../../../src/domain/notifications/noticeKinds.ts';
+import { NoticeWatch } from '../../../../src/domain/notifications/noticeWatch.ts';
+import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
 import {
   buildCluster,
   buildGuest,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import type { Section } from '../../../../src/contract/model/cluster.ts';
 import { pageBanners } from '../../../../src/ui/banners/pageBanners.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
-import type { Section } from '../../../../src/contract/model/cluster.ts';
 import { buildError, buildFleet, builtAtMs, type ClusterOverrides } from '../../../support/fleetBuilders.ts';
 import { only, openModel } from '../../ui/support.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
+import type { Quorum } from '../../../../src/contract/model/cluster.ts';
 import { clusterContext } from '../../../../src/domain/model/clusterContext.ts';
 import {
   connectionStateView,
@@ -29,7 +29,7 @@ import {
 } from '../../../../src/domain/states/placementStates.ts';
 import { modeBadge, quorumDeviceState, quorumState } from '../../../../src/domain/states/quorumStates.ts';
 import { lastKnownState, stateText, stateView } from '../../../../src/domain/states/states.ts';
-import type { Quorum } from '../../../../src/contract/model/cluster.ts';
+import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
 import {
   buildCluster,
   buildError,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { activityRows } from '../../../../src/ui/activity/activityRows.ts';
 import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
+import { activityRows } from '../../../../src/ui/activity/activityRows.ts';
 import { nowMs, pictureWith, requestWith } from './deletionSupport.ts';
 
 const run = (fields: object = {}) =>

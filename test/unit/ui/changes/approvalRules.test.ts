@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { intentSettingsPatchSchema, intentSettingsSchema } from '../../../../src/contract/intent/settings.ts';
 import {
   approvalRuleRows,
   selfApprovalConfirmation,
   ttlFault,
 } from '../../../../src/ui/approvals/approvalRules.ts';
-import { intentSettingsPatchSchema, intentSettingsSchema } from '../../../../src/contract/intent/settings.ts';
 
 describe('the approval rules of a server', () => {
   it('are shown as the server told them, and what it did not tell in the safe reading', () => {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
 import { RefusedByServer } from '../../../../src/client/contractCalls.ts';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
-import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
 import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
+import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { meWith, requestWith } from './deletionSupport.ts';
 

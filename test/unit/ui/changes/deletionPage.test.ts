@@ -1,4 +1,9 @@
 import assert from 'node:assert/strict';
+import {
+  type DeletionComparison,
+  deletionComparisonSchema,
+} from '../../../../src/contract/intent/deletionRequest.ts';
+import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { comparisonTexts } from '../../../../src/ui/approvals/deletionComparison.ts';
 import {
   approveConfirmation,
@@ -10,11 +15,6 @@ import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
 import { disksText } from '../../../../src/ui/changes/disksText.ts';
 import type { PageContent } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import {
-  type DeletionComparison,
-  deletionComparisonSchema,
-} from '../../../../src/contract/intent/deletionRequest.ts';
-import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { meWith, nowMs, ownRequest, requestWith } from './deletionSupport.ts';
 
 const compared = (fields: Record<string, unknown>): DeletionComparison =>

@@ -1,9 +1,9 @@
-import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
 import {
   type DeletionRequest,
   deletionRequestSchema,
 } from '../../../../src/contract/intent/deletionRequest.ts';
 import { type Me, meSchema } from '../../../../src/contract/intent/identity.ts';
+import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
 
 export const nowMs = Date.UTC(2026, 0, 10, 12);
 

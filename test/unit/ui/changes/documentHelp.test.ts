@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { completionsAt, type IntentFacts } from '../../../../src/ui/documents/assist.ts';
 import { intentJsonSchema } from '../../../../src/ui/documents/documentSchema.ts';
 import { newIntentText } from '../../../../src/ui/documents/newIntent.ts';
-import { planFindings } from '../../../../src/ui/plans/planFindings.ts';
 import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
-import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
+import { planFindings } from '../../../../src/ui/plans/planFindings.ts';
 
 const document = (...guest: string[]): string =>
   [

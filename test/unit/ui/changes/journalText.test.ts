@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { journalText } from '../../../../src/ui/activity/journalText.ts';
 import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
+import { journalText } from '../../../../src/ui/activity/journalText.ts';
 
 const entry = (fields: object) =>
   auditEntrySchema.parse({

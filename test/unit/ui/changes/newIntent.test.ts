@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { changeGuestText, newIntentPlace, newIntentText } from '../../../../src/ui/documents/newIntent.ts';
-import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
 import { intentDocumentSchema } from '../../../../src/contract/intent/intentDocument.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { changeGuestText, newIntentPlace, newIntentText } from '../../../../src/ui/documents/newIntent.ts';
+import { readIntent } from '../../../../src/ui/documents/readIntent.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 

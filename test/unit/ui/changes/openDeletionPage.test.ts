@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import type { IntentClient } from '../../../../src/client/intentClient.ts';
-import { aboutDeletion, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
-import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
-import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
-import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
-import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import {
   type DeletionRequest,
   deletionComparisonSchema,
 } from '../../../../src/contract/intent/deletionRequest.ts';
+import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
+import { aboutDeletion, openDeletionPage } from '../../../../src/ui/approvals/deletionPage.ts';
+import { ChangesPoller } from '../../../../src/ui/changes/changesPoller.ts';
+import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
+import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { meWith, requestWith } from './deletionSupport.ts';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { deletionState, endSentence } from '../../../../src/ui/changes/deletionStates.ts';
-import { journalState } from '../../../../src/ui/activity/journalStates.ts';
-import { runSentence } from '../../../../src/ui/plans/runSection.ts';
-import { runItemState, runState } from '../../../../src/ui/changes/runStates.ts';
-import { stateText } from '../../../../src/domain/states/states.ts';
 import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
 import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
+import { stateText } from '../../../../src/domain/states/states.ts';
+import { journalState } from '../../../../src/ui/activity/journalStates.ts';
+import { deletionState, endSentence } from '../../../../src/ui/changes/deletionStates.ts';
+import { runItemState, runState } from '../../../../src/ui/changes/runStates.ts';
+import { runSentence } from '../../../../src/ui/plans/runSection.ts';
 
 const run = (outcome: string | undefined, status = 'succeeded') =>
   runSchema.parse({

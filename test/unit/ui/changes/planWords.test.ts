@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { applyConfirmation, writesConfirmation } from '../../../../src/ui/changes/applyConfirmation.ts';
 import { planDiff } from '../../../../src/ui/plans/planDiff.ts';
-import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { buildPlan, wireVerdict } from './support.ts';
 
 const verdict = (over: object, op: 'create' | 'update' | 'delete' = 'update') =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
 import { rejectionQuestion, rejectionReport } from '../../../../src/ui/approvals/rejection.ts';
+import { allowanceOf } from '../../../../src/ui/changes/deletionStates.ts';
 import { requestWith } from './deletionSupport.ts';
 
 describe('rejecting deletion requests', () => {

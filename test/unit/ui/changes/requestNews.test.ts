@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { RequestNews } from '../../../../src/ui/approvals/requestNews.ts';
 import type { DeletionRequest } from '../../../../src/contract/intent/deletionRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
+import { RequestNews } from '../../../../src/ui/approvals/requestNews.ts';
 import { meWith, ownRequest, pictureWith, requestWith } from './deletionSupport.ts';
 
 describe('news of deletion requests', () => {

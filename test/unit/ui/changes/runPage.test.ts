@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { Emitter } from '../../../../src/base/event.ts';
 import { toDisposable } from '../../../../src/base/lifecycle.ts';
-import { aboutRun, openPlanPage } from '../../../../src/ui/plans/planPage.ts';
-import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
 import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
+import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { aboutRun, openPlanPage } from '../../../../src/ui/plans/planPage.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { pictureWith, requestWith } from './deletionSupport.ts';
 import { buildRun, FakePort } from './support.ts';

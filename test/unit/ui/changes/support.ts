@@ -1,9 +1,9 @@
-import type { ApplyOrder, IntentPort, RunHandlers } from '../../../../src/ui/changes/intentPort.ts';
-import { IntentSession } from '../../../../src/ui/plans/intentSession.ts';
-import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import type { IntentOp } from '../../../../src/contract/intent/diff.ts';
 import { type PlanReply, planReplySchema } from '../../../../src/contract/intent/plan.ts';
 import { type IntentRun, runSchema } from '../../../../src/contract/intent/run.ts';
+import { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
+import type { ApplyOrder, IntentPort, RunHandlers } from '../../../../src/ui/changes/intentPort.ts';
+import { IntentSession } from '../../../../src/ui/plans/intentSession.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildCluster,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { knownTasks, taskLogText, taskOfRun, taskTitle } from '../../../../src/ui/changes/taskLogText.ts';
-import { taskAt } from '../../../../src/domain/model/taskAddress.ts';
 import { deletionRequestSchema } from '../../../../src/contract/intent/deletionRequest.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { taskLogSchema, upidSchema } from '../../../../src/contract/intent/taskLog.ts';
+import { taskAt } from '../../../../src/domain/model/taskAddress.ts';
+import { knownTasks, taskLogText, taskOfRun, taskTitle } from '../../../../src/ui/changes/taskLogText.ts';
 
 const upid = (start: string, type = 'qmclone', id = '9000'): string =>
   `UPID:pve1:0001A2B3:0012C4D5:${start}:${type}:${id}:ops@pve!console:`;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
+import type { ModelChange } from '../../../../src/domain/fleet/fleetModel.ts';
 import type { GuestPageModel } from '../../../../src/ui/guest/guestModel.ts';
 import type { GuestReading } from '../../../../src/ui/guest/guestPageFacts.ts';
 import { taskState } from '../../../../src/ui/guest/guestTasks.ts';
 import { GuestView } from '../../../../src/ui/guest/guestView.ts';
-import type { ModelChange } from '../../../../src/domain/fleet/fleetModel.ts';
-import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
-import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
 import {
   buildCluster,
   buildDetail,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
+import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe.ts';
 import type { GuestReading } from '../../../../src/ui/guest/guestPageFacts.ts';
 import { GuestReadings } from '../../../../src/ui/guest/guestReadings.ts';
 import { GuestView } from '../../../../src/ui/guest/guestView.ts';
-import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
-import type { LoadTimeframe } from '../../../../src/contract/model/loadTimeframe.ts';
 import { buildDetail, buildError, buildFleet, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 

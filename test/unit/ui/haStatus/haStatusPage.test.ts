@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
+import type { Banner, Cell, TableRow } from '../../../../src/contract/panels.ts';
 import { everyCluster } from '../../../../src/domain/fleet/clusterNames.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { isRefusal } from '../../../../src/domain/states/freshnessStates.ts';
 import { stateView } from '../../../../src/domain/states/states.ts';
-import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
-import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
-import type { Banner, Cell, TableRow } from '../../../../src/contract/panels.ts';
 import {
   buildCluster,
   buildError,

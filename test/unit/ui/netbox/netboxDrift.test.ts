@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { driftDocument } from '../../../../src/ui/netbox/driftDocument.ts';
-import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { netboxFacts } from '../../../../src/ui/netbox/netboxFacts.ts';
 import { noteNetBox } from '../../../../src/ui/netbox/netboxNotes.ts';
+import type { NetBoxPicture } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 import { differenceOfAllKinds, objectUrl } from './pageBench.ts';

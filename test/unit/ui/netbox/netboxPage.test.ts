@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
+import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { differenceOfAllKinds, objectUrl, openBench, type PageBench } from './pageBench.ts';
 import { reportOf } from './support.ts';
 

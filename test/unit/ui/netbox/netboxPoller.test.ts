@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
 import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
-import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
 import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
+import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { reportOf, stateOf } from './support.ts';
 

@@ -1,8 +1,8 @@
 import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
-import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
-import { openNetBoxPage } from '../../../../src/ui/netbox/netboxPage.ts';
-import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
+import { openNetBoxPage } from '../../../../src/ui/netbox/netboxPage.ts';
+import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
+import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 import { changeOf, reportOf, stateOf } from './support.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { drainLines, drainSteps, leftoverLines } from '../../../../src/ui/operations/drainWords.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
+import { drainLines, drainSteps, leftoverLines } from '../../../../src/ui/operations/drainWords.ts';
 
 const plan = drainPlanSchema.parse({
   steps: [

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { optionRows } from '../../../../src/ui/operations/optionRows.ts';
-import { inRunOrder } from '../../../../src/ui/operations/runOrder.ts';
 import { snapshot } from '../../../../src/contract/operate/guest/snapshots.ts';
 import { optionChoicesSchema } from '../../../../src/contract/operate/optionChoices.ts';
 import { textFault } from '../../../../src/contract/operate/verbOption.ts';
 import { verbOptionsSchema } from '../../../../src/contract/operate/verbs.ts';
+import { optionRows } from '../../../../src/ui/operations/optionRows.ts';
+import { inRunOrder } from '../../../../src/ui/operations/runOrder.ts';
 
 describe('what an option of a verb can be', () => {
   it('is listed with what speaks for and against each, as text', () => {

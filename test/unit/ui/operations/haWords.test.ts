@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import type { Guest } from '../../../../src/contract/model/guest.ts';
+import { haGroupVerbs, haRuleVerbs } from '../../../../src/contract/operate/haConfigVerbs.ts';
 import { haMeaning, rulesAfterRemoval } from '../../../../src/ui/operations/haMeaning.ts';
 import { outlookOf } from '../../../../src/ui/operations/haOutlook.ts';
 import {
@@ -17,8 +19,6 @@ import {
   recoverLines,
   recoverSteps,
 } from '../../../../src/ui/operations/recoverWords.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
-import { haGroupVerbs, haRuleVerbs } from '../../../../src/contract/operate/haConfigVerbs.ts';
 import {
   buildFleet,
   buildGroup,

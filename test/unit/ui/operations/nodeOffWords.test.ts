@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { nodeOffLines } from '../../../../src/ui/operations/nodeOffWords.ts';
 import type { NodeVerb } from '../../../../src/contract/operate/nodeVerbs.ts';
+import { nodeOffLines } from '../../../../src/ui/operations/nodeOffWords.ts';
 import {
   buildCluster,
   buildFencing,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { operateConfirmation } from '../../../../src/ui/operations/operateConfirmation.ts';
-import { guestRefusal, operateRefusal } from '../../../../src/ui/operations/operateGate.ts';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import { guestSchema } from '../../../../src/contract/model/guest.ts';
+import { operateConfirmation } from '../../../../src/ui/operations/operateConfirmation.ts';
+import { guestRefusal, operateRefusal } from '../../../../src/ui/operations/operateGate.ts';
 
 const guest = guestSchema.parse({
   ...{ id: 'guest:lab/105', cluster: 'lab', vmid: 105, kind: 'qemu', name: 'db-01', status: 'running' },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { operatedSentence, operateTitle } from '../../../../src/ui/changes/operateWords.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
+import { operatedSentence, operateTitle } from '../../../../src/ui/changes/operateWords.ts';
 
 /** How a run is called, and how its end is reported. */
 const reported = (...results: readonly object[]): (string | null)[] => {

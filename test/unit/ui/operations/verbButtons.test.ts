@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { meSchema } from '../../../../src/contract/intent/identity.ts';
+import type { ActionButton } from '../../../../src/contract/panels.ts';
 import type { DeskPicture } from '../../../../src/ui/changes/changesPoller.ts';
 import { offSentences } from '../../../../src/ui/operations/offWords.ts';
 import { guestButtons, guestHaButtons, haStackButtons } from '../../../../src/ui/operations/verbButtons.ts';
-import { meSchema } from '../../../../src/contract/intent/identity.ts';
-import type { ActionButton } from '../../../../src/contract/panels.ts';
 import { buildCluster, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 

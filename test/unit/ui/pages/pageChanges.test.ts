@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import type { TableRow } from '../../../../src/contract/panels.ts';
 import { lines, section, text } from '../../../../src/ui/pages/blocks.ts';
 import type { PageContent } from '../../../../src/ui/pages/consolePage.ts';
 import { PageChanges } from '../../../../src/ui/pages/pageChanges.ts';
 import { ListedTable } from '../../../../src/ui/table/listedTable.ts';
-import type { TableRow } from '../../../../src/contract/panels.ts';
 
 const content = (fields: Partial<PageContent> = {}): PageContent => ({
   tab: 'Page',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { aboutForesight, openForesightPage } from '../../../../src/ui/prediction/foresightPage.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { aboutForesight, openForesightPage } from '../../../../src/ui/prediction/foresightPage.ts';
 import { buildFleet, buildNode } from '../../../support/fleetBuilders.ts';
 import { only, openModel } from '../support.ts';
 

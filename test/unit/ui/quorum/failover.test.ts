@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   type Failover,
   failoverFacts,
@@ -6,8 +8,6 @@ import {
   failoverOf,
 } from '../../../../src/domain/alarms/failover.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
-import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
-import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   buildCluster,
   buildFencing,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
-import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   buildCluster,
   buildError,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import { editorCommandLink, markdownText } from '../../../../src/ui/text/markdown.ts';
 import {
   clusterSummary,
   copyId,
@@ -7,7 +8,6 @@ import {
   copyMarkdown,
   copyName,
 } from '../../../../src/ui/tree/copyText.ts';
-import { editorCommandLink, markdownText } from '../../../../src/ui/text/markdown.ts';
 import {
   buildFleet,
   buildLostNode,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
-import { errorSentence, explainFleetError } from '../../../../src/domain/text/errorText.ts';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
+import { errorSentence, explainFleetError } from '../../../../src/domain/text/errorText.ts';
 import { buildError, builtAtMs } from '../../../support/fleetBuilders.ts';
 
 const codes = fleetErrorCodeSchema.unwrap().options;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { stateView } from '../../../../src/domain/states/states.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
 import type { FleetTree, TreeRow } from '../../../../src/ui/tree/treeRow.ts';
-import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
   buildCluster,
   buildError,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
   type GuestGrouping,
@@ -7,7 +8,6 @@ import {
   parseGuestGrouping,
 } from '../../../../src/ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
-import type { Guest } from '../../../../src/contract/model/guest.ts';
 import {
   buildCluster,
   buildFleet,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { copyJson } from '../../../../src/ui/tree/copyText.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { type GuestGrouping, guestGroupings } from '../../../../src/ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
 import type { FleetTree } from '../../../../src/ui/tree/treeRow.ts';
-import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { buildFleet, buildGuest, buildResource } from '../../../support/fleetBuilders.ts';
 import { seeded } from '../../../support/randomGuests.ts';
 import { only, openModel } from '../support.ts';

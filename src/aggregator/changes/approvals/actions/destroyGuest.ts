@@ -1,11 +1,11 @@
 import { plural } from '../../../../base/format.ts';
-import { replacement } from '../replacement.ts';
-import { readTakenAlong } from '../takenAlong.ts';
+import { permissionFor } from '../../intentActor.ts';
 import { destroyLxc } from '../../irreversible/destroyLxc.ts';
 import { destroyQemu } from '../../irreversible/destroyQemu.ts';
-import { permissionFor } from '../../intentActor.ts';
 import { judgeOutcome } from '../../judgeOutcome.ts';
 import { linkedClones, neededBy } from '../../probe/linkedClones.ts';
+import { replacement } from '../replacement.ts';
+import { readTakenAlong } from '../takenAlong.ts';
 import { type ActionEnd, type GuardedAction, unknownEnd } from './guardedAction.ts';
 import { leftVolumes } from './leftVolumes.ts';
 import { notRemoved } from './notRemoved.ts';

@@ -1,9 +1,13 @@
-import type { RequestAction, RequestTarget, TakenAlong } from '../../../../contract/intent/deletionRequest.ts';
+import type {
+  RequestAction,
+  RequestTarget,
+  TakenAlong,
+} from '../../../../contract/intent/deletionRequest.ts';
 import type { Outcome } from '../../../../contract/intent/outcome.ts';
 import type { DeletionRecord } from '../../../store/deletionRepository.ts';
-import type { LiveGuest } from '../guestSnapshot.ts';
 import type { IntentCluster } from '../../intentCluster.ts';
 import { judgeOutcome } from '../../judgeOutcome.ts';
+import type { LiveGuest } from '../guestSnapshot.ts';
 
 /** Why something cannot be done to a guest as it is now: a reason for programs and a whole sentence. */
 export interface Obstacle {

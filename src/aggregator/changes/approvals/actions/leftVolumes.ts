@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { parsePermissions } from '../../../../pve/permissions.ts';
 import { parsePveRows } from '../../../../pve/values.ts';
-import type { LiveGuest } from '../guestSnapshot.ts';
 import { storageOf, volumesOf } from '../../guest/volumes.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
+import type { LiveGuest } from '../guestSnapshot.ts';
 
 const contentRow = z.object({ volid: z.string().min(1) });
 
