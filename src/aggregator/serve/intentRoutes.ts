@@ -38,6 +38,7 @@ interface PluginChanges {
 /** Handles the deletions that users requested in NetBox. */
 interface NetBoxDeletions {
   carryOut(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution>;
+  markPending(target: DeletionTarget, actor: IntentActor): Promise<number>;
   withdraw(target: DeletionTarget, actor: IntentActor): Promise<number | null>;
 }
 
