@@ -3,13 +3,13 @@ import { systemClock } from '../../base/clock.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import { type GuestVerb, guestVerbs } from '../../contract/operate/guest/guestVerbs.ts';
 import { type DispatchedVerb, publishedVerbRoutes } from '../../contract/operate/publishedVerbs.ts';
-import { requirePermission } from '../changes/approvals/requestGuards.ts';
 import type { IntentActor } from '../changes/intentActor.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
 import { IntentRefusal } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { readOperatedGuest } from '../changes/operations/operatedGuest.ts';
-import type { RunItemRecord, RunRecord } from '../store/runRepository.ts';
+import { requireRunPermissions } from '../changes/runPermissions.ts';
+import type { RunItemRecord, RunWithItems } from '../store/runRepository.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { runName } from './runName.ts';
 import { streamMigration } from './stream/migrationStream.ts';
@@ -129,10 +129,10 @@ function registerVerbsOf(
   );
 
   /** The newest run that began this task. */
-  const runOf = async (upid: string): Promise<RunRecord> => {
+  const runOf = async (upid: string): Promise<RunWithItems> => {
     const page = await runs.list({ limit: 200 });
     const found = page.runs.find(({ items }) => items.some((item) => item.upid === upid));
-    if (found !== undefined) return found.run;
+    if (found !== undefined) return found;
     throw new IntentRefusal(404, 'task_unknown', `No migration ${upid} was begun here lately.`);
   };
 
@@ -140,16 +140,16 @@ function registerVerbsOf(
     routes.cancelMigration,
     refusing(async ({ params }, request) => {
       const actor = actorOf(request);
-      const run = await runOf(params.upid);
-      if (run.actor !== actor.actor) requirePermission(actor, 'admin');
-      await intent.runs.cancel(run.run_uuid, actor);
+      const found = await runOf(params.upid);
+      requireRunPermissions(actor, found);
+      await intent.runs.cancel(found.run.run_uuid, actor);
       return { cancelled: true };
     }),
   );
 
   registrar.route(routes.migrationStream, async (input, request, reply) => {
     const { params } = input;
-    const { run_uuid: uuid } = await refusing(() => runOf(params.upid))(input, request);
+    const { run_uuid: uuid } = (await refusing(() => runOf(params.upid))(input, request)).run;
     reply.hijack();
     streamMigration(reply.raw, intent, { uuid, vmid: params.vmid, upid: params.upid });
   });

@@ -59,8 +59,9 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     summary: 'Tries to end a migration; the guest stays where it was',
     params: z.strictObject({ vmid, upid: z.string().min(1).max(255) }),
     query: noQuery,
-    oneOf: ['admin'],
-    permissionRule: 'Needs admin, unless the same actor started the migration.',
+    oneOf: ['operate_guests', 'admin'],
+    permissionRule:
+      'Needs admin, or every permission that the steps of its run need. The actor who started the run needs neither.',
     reply: z.object({ cancelled: z.boolean() }),
   }),
 });

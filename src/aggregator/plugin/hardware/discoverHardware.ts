@@ -93,7 +93,7 @@ async function discoverNode(
           nicNames: node.interfaces.map(({ name }) => name),
         }),
     );
-    await writer.write(node, facts, options.writesMacs);
+    await writer.save(node, facts, options.writesMacs);
     return facts.errors;
   } catch (error) {
     if (error instanceof SshFailure) return [`SSH to ${host} failed: ${error.message}`];

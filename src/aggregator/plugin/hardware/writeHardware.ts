@@ -24,7 +24,7 @@ export class HardwareWriter {
   }
 
   /** What the node did not report stays as it is. */
-  async write(
+  async save(
     { device, state, interfaces }: NodeRecord,
     facts: HardwareFacts,
     writesMacs: boolean,

@@ -118,15 +118,15 @@ describe('the way to destroy', () => {
     for (const file of passesOn) assert.ok(filesWith(canSend).includes(file), file);
     // Whoever could destroy otherwise has to name the type or the method of Proxmox's HTTP interface.
     assert.deepEqual(filesWith(/\bPve(Destroyer|Endpoint)\b/), [
-      'aggregator/createReaders.ts',
-      'aggregator/collect/endpointSet.ts',
+      'aggregator/changes/intentCluster.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
       'aggregator/changes/irreversible/destroyQemu.ts',
-      'aggregator/changes/intentCluster.ts',
+      'aggregator/collect/endpointSet.ts',
+      'aggregator/createReaders.ts',
       'pve/pveClient.ts',
     ]);
     const talksToProxmox = (file: string): boolean =>
-      /^(pve|aggregator\/(collect|intent|model))\//.test(file);
+      /^(pve|aggregator\/(collect|changes|model|createReaders))\b/.test(file);
     assert.deepEqual(filesWith(/['"`]DELETE['"`]/, talksToProxmox), ['pve/pveClient.ts']);
   });
 
@@ -175,11 +175,11 @@ describe('the way to destroy', () => {
         /^aggregator\/(?!cli\.ts|serve\/stream\/)/.test(file),
       ),
       [
-        'aggregator/createReaders.ts',
-        'aggregator/collect/endpointSet.ts',
-        'aggregator/changes/irreversible/sendRollback.ts',
         'aggregator/changes/guest/sendChange.ts',
+        'aggregator/changes/irreversible/sendRollback.ts',
         'aggregator/changes/operations/sendVerb.ts',
+        'aggregator/collect/endpointSet.ts',
+        'aggregator/createReaders.ts',
       ],
     );
   });
