@@ -44,7 +44,7 @@ describe('a process that is killed while it gives orders to HA', () => {
     );
 
   for (const diesAfter of [false, true]) {
-    it(`at any moment ${diesAfter ? 'right after' : 'before'} a contact gives none twice and tells each end as it is`, async () => {
+    it(`at any moment ${diesAfter ? 'right after' : 'before'} a contact sends each order once and completes the run after the restart`, async () => {
       const ends = new Set<string>();
       let contacts = 0;
       for (; ; contacts += 1) {
@@ -72,7 +72,7 @@ describe('a process that is killed while it gives orders to HA', () => {
         }
       }
       assert.ok(contacts > 30, `only ${contacts} moments were tried`);
-      assert.deepEqual([...ends].sort(), ['cancelled', 'failed', 'succeeded']);
+      assert.deepEqual([...ends].sort(), ['succeeded']);
     });
   }
 });
