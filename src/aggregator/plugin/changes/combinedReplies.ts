@@ -61,7 +61,7 @@ export function verdictForPlugin(
     ...planned,
     verdict: worst?.verdict ?? planned.verdict,
     reason: worst?.code ?? planned.reason,
-    message: `${guest}: ${sentences.join(' ')}`,
+    message: `${guest}: ${[...new Set(sentences)].join(' ')}`,
     findings,
   };
 }
