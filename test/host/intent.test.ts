@@ -67,12 +67,17 @@ describe('intent documents in a real extension host', () => {
     await closePages();
   });
 
-  /** Opens the document; the editor takes over what lies on disk only after it noticed. */
+  /** Opens the document with its original text. Auto save and the file watcher may both lag behind the previous test. */
   const show = async (): Promise<vscode.TextEditor> => {
     const editor = await vscode.window.showTextDocument(uri);
     await eventually(
-      'the document as it lies on disk',
-      () => (editor.document.getText() === text ? true : undefined),
+      'the original text',
+      async () => {
+        if (editor.document.getText() === text) return true;
+        await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
+        await vscode.commands.executeCommand('workbench.action.files.revert');
+        return undefined;
+      },
       () => editor.document.getText(),
     );
     return editor;
