@@ -188,10 +188,12 @@ export async function maintainNode(
   argument: unknown,
 ): Promise<void> {
   const { model } = services;
-  const called = model.node(knownRecordId(model, argument) ?? '');
-  const id = called?.id ?? (await pickBySearch(model, 'is:node', 'Which node?'))?.id;
-  const node = called ?? (id === undefined ? undefined : model.node(id));
-  if (node !== undefined) openMaintenanceTerminal(model, model.clusterIdOf(node.id), node.name, isOn);
+  const called = knownRecordId(model, argument) ?? '';
+  const id =
+    model.node(called) === undefined ? (await pickBySearch(model, 'is:node', 'Which node?'))?.id : called;
+  if (id === undefined) return;
+  const node = model.node(id);
+  if (node !== undefined) openMaintenanceTerminal(model, model.clusterIdOf(id), node.name, isOn);
 }
 
 /** Opens a terminal with the command that puts a node into HA maintenance or takes it out. */
