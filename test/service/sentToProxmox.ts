@@ -393,9 +393,12 @@ function sentForHa(service: Asked, put: PutGuest): Readonly<Record<string, Sent>
     async prepare(vmid) {
       put({ vmid, ...spec });
       const state = spec.ha?.state;
-      // HA takes notice with its next round.
-      if (state !== undefined)
-        await until(() => store.managerStatus?.service_status[`vm:${vmid}`]?.state === state);
+      if (state === undefined) return;
+      // HA notices the resource in its next round, and reports it as starting until its node confirms the start.
+      await until(() => {
+        const status = store.managerStatus?.service_status[`vm:${vmid}`];
+        return status?.state === state && (state !== 'started' || Boolean(status.running));
+      });
     },
     order: (vmid) => runOf(service, [{ ...step, vmid }]),
     truth: (vmid) => (isSo(vmid) ? 'wanted' : 'before'),

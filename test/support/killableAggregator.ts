@@ -17,6 +17,8 @@ export async function bundleAggregator(folder: string): Promise<void> {
     bundle: true,
     platform: 'node',
     format: 'esm',
+    // Optional native addons of ssh2.
+    external: ['cpu-features', '*/sshcrypto.node'],
     banner: {
       js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
     },
