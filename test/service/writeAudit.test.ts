@@ -53,16 +53,12 @@ class WriteTour {
   }
 
   async #guests(): Promise<void> {
-    const cases = Object.entries(sentForGuests(this.#service));
-    const work = async (): Promise<void> => {
-      for (let next = cases.pop(); next !== undefined; next = cases.pop()) {
-        const [name, sent] = next;
-        const vmid = this.#nextVmid++;
-        await sent.prepare(vmid);
-        await this.#complete(sent.order(vmid), name);
-      }
-    };
-    await Promise.all(Array.from({ length: 3 }, work));
+    // One at a time: concurrent requests can share a guest list that was read before a case added its guest.
+    for (const [name, sent] of Object.entries(sentForGuests(this.#service))) {
+      const vmid = this.#nextVmid++;
+      await sent.prepare(vmid);
+      await this.#complete(sent.order(vmid), name);
+    }
   }
 
   /** Options and guest types that change the call. */
