@@ -46,10 +46,17 @@ describe('the console in a workbench', function () {
     await tree.waitForRow('lab', (row) => row.description.includes('quorate 3/3 · can lose 1'));
     await tree.waitForRow('edge-01', (row) => row.description.includes('standalone'));
     await waitForStatus(/^rule "lonely" infeasible · .* · prod · demo$/);
-    await tree.expand('lab');
-    await tree.expand('prod');
-    await tree.waitForRow('HA Rules');
-    await tree.waitForRow('HA Groups');
+    // A redraw during the first readings can undo an expansion.
+    await waitUntil(
+      'the HA rules of prod and the HA groups of lab',
+      async () => {
+        await tree.expand('lab');
+        await tree.expand('prod');
+        const labels = await tree.labels();
+        return labels.includes('HA Rules') && labels.includes('HA Groups');
+      },
+      120_000,
+    );
   });
 
   it('gives every row words for screen readers', async () => {
@@ -66,15 +73,21 @@ describe('the console in a workbench', function () {
 
   it('has the menu of its kind on a row of the page', async () => {
     const frame = await workbench.webviewFrame('HA status: prod');
-    // The user's permissions are read separately from the cluster, and may arrive after the rows.
-    await frame
-      .locator('#resources tbody tr[data-id*="/vm:"][data-vscode-context*="why_writesOff"]', {
-        hasText: 'px-01',
-      })
-      .first()
-      .click({ button: 'right', timeout: 90_000 });
+    const row = frame.locator('#resources tbody tr[data-id*="/vm:"]', { hasText: 'px-01' }).first();
     const entries = workbench.page.locator('.monaco-menu .action-label');
-    await entries.first().waitFor();
+    // This entry depends on the user's permissions and on workspace trust, which may be known later than the rows.
+    await waitUntil(
+      'the menu to offer turning on writes',
+      async () => {
+        await row.click({ button: 'right' });
+        await entries.first().waitFor();
+        if ((await entries.filter({ hasText: 'Turn On Writes…' }).count()) > 0) return true;
+        await workbench.page.keyboard.press('Escape');
+        await entries.first().waitFor({ state: 'hidden' });
+        return false;
+      },
+      120_000,
+    );
     const labels = (await entries.allInnerTexts()).map((text) => text.trim()).filter((text) => text !== '');
     assert.deepEqual(labels, [
       'Open Guest',
