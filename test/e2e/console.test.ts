@@ -130,17 +130,32 @@ describe('the console in a workbench', function () {
     await tree.expand('Guests');
     await tree.waitForRow('running', (row) => /guests?$/.test(row.description));
     await workbench.screenshot('guests-by-state');
-    await tree.pane.locator('.pane-header').hover();
-    await tree.pane.locator('.pane-header .codicon-toolbar-more').click();
-    await workbench.page.locator('.monaco-menu .action-label', { hasText: 'Group Guests By' }).hover();
-    const ticked = workbench.page.locator('.monaco-menu .action-label', { hasText: '✓' });
-    await ticked.waitFor();
-    assert.deepEqual(
-      (await ticked.allInnerTexts()).map((text) => text.trim()),
-      ['✓ State'],
-    );
-    await workbench.screenshot('group-by');
-    await workbench.page.locator('.monaco-menu .action-label', { hasText: /^None$/ }).click();
+    const entry = (hasText: string | RegExp) =>
+      workbench.page.locator('.monaco-menu .action-label', { hasText });
+    // The editor closes an open menu when it redraws the view's title.
+    const inMenu = (what: string, act: () => Promise<void>): Promise<unknown> =>
+      waitUntil(
+        what,
+        async () => {
+          await workbench.page.keyboard.press('Escape');
+          await workbench.page.keyboard.press('Escape');
+          await tree.pane.locator('.pane-header').hover();
+          await tree.pane.locator('.pane-header .codicon-toolbar-more').click({ timeout: 10_000 });
+          await entry('Group Guests By').hover({ timeout: 10_000 });
+          await entry('✓').waitFor({ timeout: 10_000 });
+          await act();
+          return true;
+        },
+        90_000,
+      );
+    await inMenu('the chosen grouping to be ticked', async () => {
+      assert.deepEqual(
+        (await entry('✓').allInnerTexts()).map((text) => text.trim()),
+        ['✓ State'],
+      );
+      await workbench.screenshot('group-by');
+    });
+    await inMenu('None to be chosen', () => entry(/^None$/).click({ timeout: 10_000 }));
     await waitUntil('the groups to go', async () => !(await tree.labels()).includes('running'), roundMs);
     await tree.collapse('Guests');
   });
