@@ -231,7 +231,7 @@ describe('everyday jobs from the row where the trouble shows', function () {
     await menu('pve1', 'Enter Maintenance in Terminal…');
     await terminalText(
       workbench,
-      /ssh root@192\.0\.2\.11 ha-manager crm-command node-maintenance enable pve1/,
+      /ssh root@127\.1\.0\.1 ha-manager crm-command node-maintenance enable pve1/,
     );
     // Enter would send it to a real node: the shell is played here.
     steps += 1;
