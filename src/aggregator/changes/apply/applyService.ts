@@ -36,8 +36,10 @@ export interface ApplyCommand {
   readonly planHash: string | null;
 }
 
-/** Begins runs that apply changes. One change after the other, as the contract has it. An interrupted apply is never
- * continued: its changes can contain passwords, so they are not stored, and its plan expires. */
+/**
+ * Starts runs that apply changes in order. An interrupted run is not resumed, because its changes can contain passwords and are
+ * not stored.
+ */
 export class ApplyService {
   readonly #options: ApplyServiceOptions;
 
