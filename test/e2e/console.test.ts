@@ -155,8 +155,11 @@ describe('the console in a workbench', function () {
       );
       await workbench.screenshot('group-by');
     });
-    await inMenu('None to be chosen', () => entry(/^None$/).click({ timeout: 10_000 }));
-    await waitUntil('the groups to go', async () => !(await tree.labels()).includes('running'), roundMs);
+    await inMenu('None to be chosen', async () => {
+      // The editor ignores a button release just after a menu has opened.
+      await entry(/^None$/).click({ timeout: 10_000, delay: 300 });
+      await waitUntil('the groups to go', async () => !(await tree.labels()).includes('running'), 20_000);
+    });
     await tree.collapse('Guests');
   });
 
