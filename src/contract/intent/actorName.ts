@@ -1,4 +1,4 @@
-/** The nearest name that the schema of actors takes, for one that an operating system gave. */
+/** Converts an operating system user name to the closest valid actor name. */
 export function toActor(name: string): string {
   const plain = name
     .normalize('NFKD')

@@ -3,36 +3,36 @@ import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts
 import { noParams, noQuery, route } from '../routes.ts';
 import { outcomeSchema } from './outcome.ts';
 
-/** How an action ended. `open`: announced and never completed, as after a crash; whether it happened is not known. */
+/** Results of an audited action. `open`: started but never completed, as after a crash, so its effect is unknown. */
 export const auditResults = ['succeeded', 'failed', 'blocked', 'skipped', 'outcome_unknown', 'open'] as const;
 export const auditResultSchema = openEnum(auditResults);
 
-/** One action: its announcement together with its completion. */
+/** One audit log entry, which combines the start record and the completion record of an action. */
 export const auditEntrySchema = z.object({
-  /** Number of the announcement's row in the chain; grows with time. */
+  /** Sequence number of the start record in the hash chain. */
   seq: z.number(),
   entry_id: z.string(),
   /** Seconds since the epoch, here and below. */
   at: lenientNumber,
   actor: lenientText,
   key_id: lenientText,
-  /** What was done, such as `key_create` or `intent_update_qemu`. */
+  /** Action name, such as `key_create` or `intent_update_qemu`. */
   action: lenientText,
-  /** What it was done to, such as `vm:prod/105`. */
+  /** Target of the action, such as `vm:prod/105`. */
   target: lenientText,
   cluster: lenientText,
   result: auditResultSchema,
   message: lenientText,
-  /** Particulars without secrets. */
+  /** Details, with secrets removed. */
   details: z.unknown().default(null),
-  /** What was learned by the end, without secrets; `null` while open. */
+  /** Details recorded at completion, with secrets removed; `null` while open. */
   outcome: z.unknown().default(null),
   completed_at: lenientNumber,
   hash: lenientText,
 });
 export type AuditEntry = z.infer<typeof auditEntrySchema>;
 
-/** What the `outcome` of an entry tells of a change of Proxmox: what is true of the guest, and the task that did it. */
+/** The `outcome` field of an entry for a Proxmox change: the verified outcome and the task that made the change. */
 export const auditedChangeSchema = z
   .object({ outcome: outcomeSchema, upid: lenientText })
   .catch({ outcome: null, upid: null });
@@ -63,26 +63,26 @@ export const auditListSchema = z.object({
 });
 
 export const auditVerificationSchema = z.object({
-  /** Missing reads as no. */
+  /** Defaults to false. */
   intact: z.boolean().catch(false).default(false),
-  /** Rows that were checked. */
+  /** Number of rows checked. */
   rows: lenientNumber,
-  /** First row that does not fit; `null` when all do. */
+  /** First row that fails verification; `null` when the chain is intact. */
   broken_at: lenientNumber,
   message: lenientText,
-  /** Last row and its hash: kept elsewhere, they show later whether the end was cut off. */
+  /** Last row and its hash. Store them elsewhere to detect later truncation of the log. */
   head_seq: lenientNumber,
   head_hash: lenientText,
 });
 export type AuditVerification = z.infer<typeof auditVerificationSchema>;
 
-/** Routes of the audit journal; reading needs `view`. */
+/** Routes of the audit log. Reading requires `view`. */
 export const auditRoutes = {
   audit: route({
     method: 'GET',
     path: '/audit',
     keyless: false,
-    summary: 'Who did what, newest first',
+    summary: 'Lists audit log entries, newest first',
     params: noParams,
     query: auditQuerySchema,
     reply: auditListSchema,
@@ -91,7 +91,7 @@ export const auditRoutes = {
     method: 'GET',
     path: '/audit/verify',
     keyless: false,
-    summary: 'Whether the chain of the journal is whole',
+    summary: 'Verifies the hash chain of the audit log',
     params: noParams,
     query: noQuery,
     reply: auditVerificationSchema,
@@ -100,7 +100,7 @@ export const auditRoutes = {
     method: 'GET',
     path: '/audit/export',
     keyless: false,
-    summary: 'The journal as a file, oldest first: rows of the chain as JSON or CSV',
+    summary: 'Exports the audit log as JSON or CSV, oldest first',
     params: noParams,
     query: z.strictObject({ ...auditFilter, format: z.enum(['json', 'csv']) }),
     mediaTypes: ['application/json', 'text/csv'],

@@ -2,10 +2,13 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { plainLine } from '../plainLine.ts';
 import { guestKindSchema, vmidSchema } from './guestPayload.ts';
+import { intentValidationMessages } from './intentValidationMessages.ts';
 import { outcomeSchema } from './outcome.ts';
 import { clusterChoice, haConsequenceSchema } from './plan.ts';
 
-/** What a request asks for. `rollback`: the guest goes back to a snapshot, and what was written since is lost. */
+/** Schemas of approval requests, which are deletions and rollbacks that need a second person. */
+
+/** Actions that need approval. `rollback` restores a snapshot and discards everything written since. */
 export const requestActions = ['destroy', 'rollback'] as const;
 export type RequestAction = (typeof requestActions)[number];
 
@@ -20,13 +23,16 @@ export const deletionStates = [
 export const deletionStateSchema = openEnum(deletionStates);
 export type DeletionState = z.infer<typeof deletionStateSchema>;
 
-/** The guest as it was when somebody asked; `config` without secrets. */
+/** The state of the guest at the time of the request. Secrets are removed from `config`. */
 export const guestSnapshotSchema = z.object({
   vmid: z.number(),
   kind: openEnum(['qemu', 'lxc']),
   node: lenientText,
   name: lenientText,
-  /** Tells this guest from another that took its VMID: SMBIOS or VM generation id, first MAC addresses, creation time. */
+  /**
+   * Distinguishes the guest from a later one with the same VMID: SMBIOS or VM generation ID, first MAC addresses,
+   * creation time.
+   */
   identity: lenientText,
   status: lenientText,
   config: z.record(z.string(), z.string()).catch({}).default({}),
@@ -36,7 +42,7 @@ export const guestSnapshotSchema = z.object({
 });
 export type GuestSnapshot = z.infer<typeof guestSnapshotSchema>;
 
-/** Whether this key may do a thing now, and if not, why: the text beside the disabled button. */
+/** Whether the calling key may perform an action now. If not, `message` is shown beside the disabled button. */
 export const allowanceSchema = z
   .object({ allowed: z.boolean().catch(false), code: lenientText, message: lenientText })
   .catch({ allowed: false, code: null, message: null });
@@ -45,27 +51,30 @@ export type Allowance = z.infer<typeof allowanceSchema>;
 export const deletionHistorySchema = z.object({
   at: lenientNumber,
   actor: lenientText,
-  /** Additive: who made the key of `actor`, and could have acted with it; `null` when that is nobody with a key. */
+  /**
+   * Additive: the actor who created the key of `actor` and could have used it; `null` when it was not created with
+   * another key.
+   */
   key_made_by: lenientText,
   from_state: deletionStateSchema.nullable().catch('unknown').default(null),
   to_state: deletionStateSchema,
   note: lenientText,
 });
 
-/** The snapshot that a rollback goes back to. */
+/** The snapshot that a rollback restores. */
 export const requestTargetSchema = z.object({
   name: z.string(),
   /** When it was taken, seconds since the epoch. */
   taken_at: lenientNumber,
   description: lenientText,
-  /** Whether the guest's memory was kept, so that it goes on running from there. */
+  /** Whether the snapshot includes RAM, so that the guest is running after the rollback. */
   with_memory: lenientFlag,
 });
 export type RequestTarget = z.infer<typeof requestTargetSchema>;
 
 export const deletionRequestSchema = z.object({
   id: z.number(),
-  /** Additive: what is asked for; servers that do not report it know deletions only. */
+  /** Additive: the requested action. Aggregators that omit it support only deletions. */
   action: openEnum(requestActions).default('destroy'),
   /** Additive: the snapshot of a rollback. */
   snapshot: requestTargetSchema.nullable().catch(null).default(null),
@@ -79,26 +88,29 @@ export const deletionRequestSchema = z.object({
   /** Seconds since the epoch, here and below. */
   created_at: lenientNumber,
   updated_at: lenientNumber,
-  /** When it is rejected by itself unless it is decided, or executed once approved; `null` after that. */
+  /**
+   * When the request is rejected automatically unless it has been decided or, if approved, executed; `null` after
+   * that.
+   */
   expires_at: lenientNumber,
   requested_by: lenientText,
   reason: lenientText,
   authorizer: lenientText,
   approved_at: lenientNumber,
-  /** `TTL` when nobody decided in time. */
+  /** `TTL` when the request expired. */
   reject_reason: lenientText,
   executed_by: lenientText,
   executed_at: lenientNumber,
   run_uuid: lenientText,
   executor_run_uuid: lenientText,
   upid: lenientText,
-  /** Why it failed, or what held up an order of one that is approved. */
+  /** Why the request failed, or what blocked the last attempt to execute an approved request. */
   error: lenientText,
-  /** Additive: what is true of the guest now. */
+  /** Additive: the verified outcome. */
   outcome: outcomeSchema,
-  /** Additive: what a good end leaves to look at. */
+  /** Additive: a problem that needs attention although the request succeeded. */
   warning: lenientText,
-  /** Whether the guest carries the tag `proxbox-pending-deletion`; `null` when that could not be known. */
+  /** Whether the guest has the tag `proxbox-pending-deletion`; `null` when unknown. */
   tagged: z.boolean().nullable().catch(null).default(null),
   metadata_snapshot: guestSnapshotSchema.nullable().catch(null).default(null),
   history: lenientRows(deletionHistorySchema),
@@ -116,14 +128,14 @@ export const deletionRequestListSchema = z.object({
 });
 
 export const deletionListQuerySchema = z.strictObject({
-  /** Comma list of states. */
+  /** Comma-separated list of states. */
   state: z
     .string()
     .max(255)
     .transform((text) => text.split(',').map((word) => word.trim()))
     .pipe(z.array(z.enum(deletionStates)))
     .optional(),
-  /** Additive: deletions alone unless said otherwise, which is what older clients know. */
+  /** Additive. Defaults to deletions only, because older clients do not know rollbacks. */
   action: z.enum([...requestActions, 'any']).optional(),
   cluster: z.string().max(63).optional(),
   vmid: z.coerce.number().int().optional(),
@@ -134,14 +146,14 @@ export const deletionListQuerySchema = z.strictObject({
 const snapshotName = z
   .string()
   .max(40)
-  .regex(/^[A-Za-z][A-Za-z0-9_-]+$/, 'not a name of a snapshot');
+  .regex(intentValidationMessages.invalidSnapshotName(), 'not a name of a snapshot');
 
-/** `POST /intent/deletion-requests`: ask for a deletion outside of a run, or for a rollback. */
+/** Body of `POST /intent/deletion-requests`, which requests a rollback, or a deletion outside a run. */
 export const deletionCreateSchema = z
   .strictObject({
     /** Additive. Default: `destroy`. */
     action: z.enum(requestActions).optional(),
-    /** Additive: the snapshot to go back to; for `rollback` alone. */
+    /** Additive: the snapshot to restore; only for `rollback`. */
     snapshot: snapshotName.optional(),
     ...clusterChoice,
     vmid: vmidSchema,
@@ -151,14 +163,14 @@ export const deletionCreateSchema = z
   })
   .refine(({ action, snapshot }) => (action === 'rollback') === (snapshot !== undefined), {
     path: ['snapshot'],
-    error: 'a rollback names its snapshot, and a deletion has none',
+    error: intentValidationMessages.snapshotOnlyForRollback(),
   });
 
 export type DeletionWish = z.input<typeof deletionCreateSchema>;
 
-/** Approve and execute repeat what is to go; a difference is a 409. */
+/** Body of approve and execute. It repeats the target of the request, and a mismatch returns 409. */
 export const deletionTargetSchema = z.strictObject({
-  /** Additive, and needed for anything but a deletion. */
+  /** Additive; required for any action other than a deletion. */
   action: z.enum(requestActions).optional(),
   snapshot: snapshotName.optional(),
   vmid: z.number().int(),
@@ -171,7 +183,7 @@ export const deletionRejectSchema = z.strictObject({
   reason: z.string().trim().min(3).max(255).pipe(plainLine),
 });
 
-/** Something that Proxmox removes or changes with it. */
+/** A side effect: something that Proxmox removes or changes along with the guest. */
 export const takenAlongSchema = z.object({
   subject: openEnum(['replication', 'backup_job', 'data', 'state', 'setting']),
   id: lenientText,
@@ -179,34 +191,37 @@ export const takenAlongSchema = z.object({
 });
 export type TakenAlong = z.infer<typeof takenAlongSchema>;
 
-/** `none_visible`: every storage was read, and none shows a backup to this server's token. */
+/** The latest backup of a guest. `none_visible`: all storages were read, and the aggregator's token sees no backup. */
 export const backupFindingSchema = z.object({
   state: openEnum(['found', 'none_visible']),
-  /** Of the newest one, seconds since the epoch. */
+  /** Time of the latest backup, in seconds since the epoch. */
   at: lenientNumber,
   storage: lenientText,
 });
 export type BackupFinding = z.infer<typeof backupFindingSchema>;
 
-/** The guest of a request as it is now beside how it was. */
+/** Compares the current state of a guest with its state at the time of the request. */
 export const deletionComparisonSchema = z.object({
-  /** `gone`: no such guest any more; `replaced`: another guest has its VMID; `unknown`: the cluster did not report. */
+  /**
+   * `gone`: the guest no longer exists; `replaced`: another guest has its VMID; `unknown`: the cluster did not
+   * respond.
+   */
   live: openEnum(['same', 'changed', 'replaced', 'gone']),
   message: lenientText,
   changes: lenientRows(z.object({ key: z.string(), when_asked: lenientText, now: lenientText })),
-  /** Additive: whether a change makes it a request for something else, so that approving is refused. */
+  /** Additive: whether the guest changed so much that the request can no longer be approved. */
   material: z.boolean().nullable().catch(null).default(null),
   status: lenientText,
   node: lenientText,
   ha: lenientRows(haConsequenceSchema),
-  /** Additive: what goes with the guest beside HA; `null` when it could not be read. */
+  /** Additive: side effects other than those on HA; `null` when they could not be read. */
   along: lenientRows(takenAlongSchema).nullable().catch(null).default(null),
   /** Additive. */
   last_backup: backupFindingSchema.nullable().catch(null).default(null),
 });
 export type DeletionComparison = z.infer<typeof deletionComparisonSchema>;
 
-/** Reply of execute: the job that was started; its end is seen in the request. */
+/** Reply of execute: the job that was started. Its result appears in the request. */
 export const deletionExecutionSchema = z.object({
   upid: lenientText,
   run_uuid: z.string(),

@@ -2,19 +2,22 @@ import * as z from 'zod';
 import { plainLine } from '../plainLine.ts';
 import { parseWithinLimits } from '../sizeLimits.ts';
 import { type GuestKind, type GuestPayload, guestPayloadSchema } from './guestPayload.ts';
+import { intentValidationMessages } from './intentValidationMessages.ts';
+
+/** The schema of a requested guest change (a diff), and its validation. */
 
 export const intentOps = ['create', 'update', 'delete'] as const;
 export type IntentOp = (typeof intentOps)[number];
 
-/** `firewall` is part of the published contract; it is read so that it can be refused by name. */
+/** `firewall` is part of the published contract. It is parsed only so that it can be rejected with a specific error. */
 const wireKind = z.enum(['qemu', 'lxc', 'virtualmachine', 'firewall']);
 
 const vmidOrNull = z.number().int().nullable().optional();
 const textOrNull = z.string().max(255).nullable().optional();
 
 /**
- * One wanted change. `payload` is what the apply route takes; the `proxmox_…` fields are the plan route's published
- * short form. Unknown fields are refused with their path (stricter than the original, which keeps them unread).
+ * One requested change. The apply route takes `payload`; the `proxmox_…` fields are the plan route's published short
+ * form. Unknown fields are rejected with their path, whereas proxbox-api ignores them.
  */
 export const intentDiffSchema = z.strictObject({
   op: z.enum(intentOps),
@@ -26,28 +29,28 @@ export const intentDiffSchema = z.strictObject({
   proxmox_iso: textOrNull,
   proxmox_template_vmid: vmidOrNull,
   desired_vmid: vmidOrNull,
-  /** Why a guest is to go; the second person reads it. */
+  /** Reason for a deletion, shown to the approver. */
   reason: z.string().trim().max(255).pipe(plainLine).optional(),
-  /** Checked against {@link guestPayloadSchema} per diff, so that one bad payload blocks one diff. */
+  /** Validated against {@link guestPayloadSchema} per diff, so that an invalid payload blocks only its own diff. */
   payload: z.record(z.string(), z.unknown()).optional(),
 });
 export type IntentDiff = z.infer<typeof intentDiffSchema>;
 
-/** At most this many changes in one request. */
+/** Maximum number of changes in one request. */
 export const maxDiffs = 1_000;
 
-/** A change that could be read: kind and target are settled. */
+/** A valid change, with its guest kind and target resolved. */
 export interface ReadDiff {
   readonly index: number;
   readonly op: IntentOp;
   readonly kind: GuestKind;
   readonly netboxId: number | null;
   readonly reason: string | null;
-  /** `node` is empty for a guest that exists and whose node was not given, until the cluster reports it. */
+  /** `node` is empty when it was omitted for an existing guest, until it is looked up in the cluster. */
   readonly payload: GuestPayload & { readonly node: string };
 }
 
-/** A change that could not be read, with what is wrong and where. */
+/** An invalid change, with the problem and its location. */
 export interface UnreadableDiff {
   readonly index: number;
   readonly op: IntentOp;
@@ -62,7 +65,7 @@ export interface UnreadableDiff {
   };
 }
 
-/** Settles kind, target and payload of one wire diff. */
+/** Validates one diff from a request and resolves its guest kind, target and payload. */
 export function readDiff(diff: IntentDiff, index: number): ReadDiff | UnreadableDiff {
   const head = { index, op: diff.op, netboxId: diff.netbox_id ?? null };
   const short = shortForm(diff);
@@ -77,7 +80,7 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
       name,
       problem: {
         code: 'firewall_not_offered',
-        message: 'Firewall changes are not offered by this server. Make them in Proxmox.',
+        message: intentValidationMessages.firewallUnsupported(),
         path: 'kind',
       },
     };
@@ -94,10 +97,7 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
       name,
       problem: {
         code: 'payload_invalid',
-        message: faultText(
-          'differs from what the change says outside of its payload',
-          `payload.${contradicted}`,
-        ),
+        message: faultText(intentValidationMessages.conflictingField(), `payload.${contradicted}`),
         path: `payload.${contradicted}`,
       },
     };
@@ -112,7 +112,7 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
         name,
         problem: {
           code: 'payload_invalid',
-          message: faultText('a new guest needs a node', 'payload.node'),
+          message: faultText(intentValidationMessages.nodeRequired(), 'payload.node'),
           path: 'payload.node',
         },
       };
@@ -131,7 +131,9 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
     problem: {
       code: 'payload_invalid',
       message: faultText(
-        issue?.code === 'unrecognized_keys' ? 'unknown field' : (issue?.message ?? 'does not fit'),
+        issue?.code === 'unrecognized_keys'
+          ? intentValidationMessages.unknownField()
+          : (issue?.message ?? intentValidationMessages.invalidValue()),
         path,
       ),
       path,
@@ -139,24 +141,24 @@ export function readDiff(diff: IntentDiff, index: number): ReadDiff | Unreadable
   };
 }
 
-/** What is wrong with the form that was meant, where a field has several. */
+/** For a union, returns the issue of the alternative whose type matches the input. */
 function meantIssue(issue: z.core.$ZodIssue | undefined): z.core.$ZodIssue | undefined {
   if (issue?.code !== 'invalid_union') return issue;
   const inner = issue.errors.flat().find(({ code }) => code !== 'invalid_type');
   return inner === undefined ? issue : { ...inner, path: [...issue.path, ...inner.path] };
 }
 
-/** The place stands last: `cloud_init.password: …` would be taken for a password wherever secrets are removed. */
+/** The path comes last, because secret redaction would treat `cloud_init.password: …` as a password. */
 function faultText(fault: string, path: string): string {
-  return `${fault} (${path})`;
+  return intentValidationMessages.problemAtPath({ problem: fault, path });
 }
 
-/** The published plugin sends `null` for every field that nobody filled in. */
+/** Drops `null` values, which the NetBox plugin sends for every empty field. */
 function withoutNulls(payload: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(payload).filter(([, value]) => value !== null));
 }
 
-/** The payload that the plan route's short fields stand for. */
+/** Converts the plan route's short fields to a payload. */
 function shortForm(diff: IntentDiff): Record<string, unknown> {
   const entries: [string, unknown][] = [
     ['vmid', diff.desired_vmid],

@@ -1,44 +1,45 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routes.ts';
+import { intentValidationMessages } from './intentValidationMessages.ts';
 import { actorSchema, permissionListSchema, permissionSchema } from './permissions.ts';
 
-/** `GET /me`: who the key of the request is, and what this server lets it do. */
+/** Reply of `GET /me`: the identity of the calling key and what it may do. */
 export const meSchema = z.object({
   actor: lenientText,
   key_id: lenientText,
   label: lenientText,
-  /** Permissions this version does not know are left out: they give nothing it could offer. */
+  /** Permissions that this version does not know are dropped, because it has no features that use them. */
   permissions: lenientRows(permissionSchema),
-  /** Whether this server can change anything at all: it has a store. Missing reads as no. */
+  /** Whether the aggregator has a store, which all changes require. Defaults to false. */
   intent_available: z.boolean().catch(false).default(false),
-  /** Whether the server itself keeps requester and authorizer apart. Missing reads as no. */
+  /** Whether the aggregator enforces that requester and approver differ. Defaults to false. */
   four_eyes: z.boolean().catch(false).default(false),
-  /** Whether the administrator allowed people to approve what they asked for. */
+  /** Whether the administrator allows users to approve their own requests. */
   self_approval_allowed: lenientFlag,
-  /** Additive: what this server does only after a second person agreed; none named means deletions. */
+  /** Additive: the actions that require approval. An empty list means deletions only. */
   guarded_actions: lenientRows(z.string()),
-  /** Additive: whether this server opens consoles of guests and nodes. Missing reads as no. */
+  /** Additive: whether the aggregator offers guest and node consoles. Defaults to false. */
   consoles_available: z.boolean().catch(false).default(false),
-  /** Whether the master switch is on; `null` when not reported. */
+  /** Whether write access is enabled globally; `null` when not reported. */
   writes_enabled: lenientFlag,
-  /** Keys of the clusters that may be written to. */
+  /** Keys of the clusters that have write access enabled. */
   writable_clusters: lenientRows(z.string()),
 });
 export type Me = z.infer<typeof meSchema>;
 
-/** A key as it is listed: never the key itself. Times are seconds since the epoch. */
+/** The metadata of a key, without its secret. Times are seconds since the epoch. */
 export const keyRowSchema = z.object({
   id: z.string(),
   label: lenientText,
   actor: lenientText,
   permissions: lenientRows(permissionSchema),
-  /** Missing reads as no. */
+  /** Defaults to false. */
   is_active: z.boolean().catch(false).default(false),
   created_at: lenientNumber,
   created_by: lenientText,
   rotated_at: lenientNumber,
-  /** Additive: who rotated it last and was shown it then. */
+  /** Additive: the actor who last rotated the key and therefore saw its secret. */
   rotated_by: lenientText,
   last_used_at: lenientNumber,
   expires_at: lenientNumber,
@@ -46,11 +47,11 @@ export const keyRowSchema = z.object({
 });
 export type KeyRow = z.infer<typeof keyRowSchema>;
 
-/** A key that was just made or rotated; the only time the key itself is shown. */
+/** A key that was just created or rotated. This is the only reply that contains its secret. */
 export const newKeyReplySchema = z.object({
   ...keyRowSchema.shape,
   raw_key: z.string(),
-  /** Additive: what is wrong with the key, in a sentence. */
+  /** Additive: a warning about the key. */
   note: lenientText,
 });
 
@@ -61,16 +62,18 @@ export const newKeySchema = z.strictObject({
   expires_in_days: z.number().int().min(1).max(3_650).optional(),
 });
 
-const keyId = z.strictObject({ id: z.string().regex(/^[0-9a-f]{12}$/, 'not an id of a key') });
+const keyId = z.strictObject({
+  id: z.string().regex(/^[0-9a-f]{12}$/, intentValidationMessages.invalidKeyId()),
+});
 
-/** Routes of identity and keys (contract, authentication routes). */
+/** Routes for identity and key management. */
 export const identityRoutes = {
   me: route({
     method: 'GET',
     path: '/me',
     keyless: false,
     permission: null,
-    summary: 'Who the key of this request is, and what it may do here',
+    summary: 'Returns the identity and permissions of the calling key',
     params: noParams,
     query: noQuery,
     reply: meSchema,
@@ -79,7 +82,7 @@ export const identityRoutes = {
     method: 'GET',
     path: '/auth/bootstrap-status',
     keyless: true,
-    summary: 'Whether the first key is still to be made',
+    summary: 'Reports whether the first key still has to be registered',
     params: noParams,
     query: noQuery,
     reply: z.object({ needs_bootstrap: z.boolean(), has_db_keys: z.boolean() }),
@@ -89,17 +92,17 @@ export const identityRoutes = {
     path: '/auth/register-key',
     keyless: true,
     summary:
-      'Stores the very first key; works once, with the secret from the file that the server named at its start. Whoever can send no secret beside the key, as NetBox, registers the secret itself as the key',
+      'Registers the first key. Works once, and requires the bootstrap secret from the file named in the startup log. A client that cannot send a separate secret, such as NetBox, registers the secret itself as its key',
     params: noParams,
     query: noQuery,
     body: z.strictObject({
       api_key: z.string().min(32).max(255),
       label: z.string().max(80).optional(),
       actor: actorSchema.optional(),
-      /** Additive: what the server wrote where only its owner can read. */
+      /** Additive: the secret that the aggregator wrote to a file that only its owner can read. */
       bootstrap_secret: z.string().max(255).optional(),
     }),
-    // Whoever comes without a key gets little of our time.
+    // Small, because the route is unauthenticated.
     maxBodyBytes: 4 * 1024,
     statuses: [201],
     reply: z.object({ detail: z.string() }),
@@ -110,7 +113,7 @@ export const identityRoutes = {
     keyless: false,
     permission: null,
     summary:
-      'Every key that ever was, newest first, for admin; for netbox_plugin the key of the request alone',
+      'Lists all keys, including revoked ones, newest first. With netbox_plugin instead of admin, lists only the calling key',
     params: noParams,
     query: noQuery,
     oneOf: ['admin', 'netbox_plugin'],
@@ -121,7 +124,7 @@ export const identityRoutes = {
     path: '/auth/keys',
     keyless: false,
     permission: 'admin',
-    summary: 'Makes a key, which is shown this once',
+    summary: 'Creates a key and returns its secret once',
     params: noParams,
     query: noQuery,
     body: newKeySchema,
@@ -133,7 +136,7 @@ export const identityRoutes = {
     path: '/auth/keys/{id}/rotate',
     keyless: false,
     permission: 'admin',
-    summary: 'Gives a key a new secret; the old one is void at once',
+    summary: 'Replaces the secret of a key; the old secret stops working immediately',
     params: keyId,
     query: noQuery,
     reply: newKeyReplySchema,
@@ -143,7 +146,7 @@ export const identityRoutes = {
     path: '/auth/keys/{id}',
     keyless: false,
     permission: 'admin',
-    summary: 'Voids a key for good',
+    summary: 'Revokes a key permanently',
     params: keyId,
     query: noQuery,
     statuses: [204],

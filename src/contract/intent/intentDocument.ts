@@ -3,10 +3,10 @@ import { plainLine } from '../plainLine.ts';
 import type { IntentDiff } from './diff.ts';
 import { guestKindSchema, guestPayloadSchema, nodeSchema } from './guestPayload.ts';
 
-/** One guest of a document. */
+/** One guest entry in an intent document. */
 export const documentGuestSchema = z.discriminatedUnion('op', [
   z.strictObject({
-    op: z.literal('create').describe('Make a new guest.'),
+    op: z.literal('create').describe('Create a guest.'),
     kind: guestKindSchema,
     ...guestPayloadSchema.omit({
       memory: true,
@@ -19,10 +19,10 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
       notes_title: true,
       netbox_tags: true,
     }).shape,
-    node: nodeSchema.describe('Node that the guest shall be created on.'),
+    node: nodeSchema.describe('Node to create the guest on.'),
   }),
   z.strictObject({
-    op: z.literal('update').describe('Change a guest. What is left out stays as it is.'),
+    op: z.literal('update').describe('Update a guest. Omitted fields stay unchanged.'),
     kind: guestKindSchema,
     ...guestPayloadSchema.pick({
       vmid: true,
@@ -42,7 +42,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
   z.strictObject({
     op: z
       .literal('delete')
-      .describe('Ask for the deletion of a guest. Nothing is destroyed before a second person agreed.'),
+      .describe('Request the deletion of a guest. Nothing is deleted until a second person approves.'),
     kind: guestKindSchema,
     ...guestPayloadSchema.pick({ vmid: true, node: true }).shape,
     reason: z
@@ -51,23 +51,23 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
       .min(3)
       .max(255)
       .pipe(plainLine)
-      .describe('Why it is to go, in one line; the person who decides reads it.'),
+      .describe('Reason for the deletion, in one line. It is shown to the approver.'),
   }),
 ]);
 export type DocumentGuest = z.infer<typeof documentGuestSchema>;
 
-/** An intent document: `*.proxbox-intent.yaml` or `.json`. Passwords have no place in it. */
+/** An intent document (`*.proxbox-intent.yaml` or `.json`). Passwords are not allowed in it. */
 export const intentDocumentSchema = z.strictObject({
-  version: z.literal(1).describe('Version of this form. Always 1.'),
-  cluster: z.string().min(1).max(63).describe('Key of the cluster that it is for.'),
+  version: z.literal(1).describe('Version of the document format. Always 1.'),
+  cluster: z.string().min(1).max(63).describe('Key of the target cluster.'),
   guests: z
     .array(documentGuestSchema)
     .max(1_000)
-    .describe('Guests to create, change or delete, in this order.'),
+    .describe('Guests to create, update or delete, in this order.'),
 });
 export type IntentDocument = z.infer<typeof intentDocumentSchema>;
 
-/** The changes a document asks for, in its order: diff `i` is guest `i`. */
+/** Converts a document to diffs, one per guest and in the same order. */
 export function diffsOfDocument(document: IntentDocument): IntentDiff[] {
   return document.guests.map(({ op, kind, ...rest }): IntentDiff => {
     const { reason, ...payload } = { reason: undefined, ...rest };

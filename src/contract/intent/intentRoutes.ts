@@ -15,6 +15,8 @@ import { planReplySchema, planRequestSchema } from './plan.ts';
 import { applyQuerySchema, applyRequestSchema, runListSchema, runSchema } from './run.ts';
 import { taskLogSchema, upidSchema } from './taskLog.ts';
 
+/** Route definitions for plans, runs and approval requests. */
+
 const requestId = z.strictObject({ id: z.coerce.number().int().min(1) });
 const runUuid = z.strictObject({ run_uuid: z.string().min(1).max(255) });
 
@@ -23,11 +25,11 @@ const maxDocumentBytes = 4 * 1024 * 1024;
 
 const changePermissions = permissions.filter((one) => one.startsWith('intent_'));
 
-/** Who may pause, resume or cancel a run. */
+/** Permissions for pausing, resuming and canceling a run. */
 const runControl = {
   oneOf: [...changePermissions, 'operate_guests', 'operate_nodes', 'manage_ha', 'admin'],
   permissionRule:
-    'Needs admin, or every permission that the steps of the run need. The actor who started the run needs neither.',
+    'Requires admin, or every permission that the steps of the run require. The actor who started the run needs neither.',
 } as const;
 
 const requestPermissions = [
@@ -39,13 +41,13 @@ const requestPermissions = [
 const requestRule =
   'intent_delete_vm or intent_delete_lxc for a deletion, and intent_update_vm or intent_update_lxc for a rollback';
 
-/** Routes of the intent path: plan, apply, runs and deletion requests. */
+/** Routes for plan, apply, runs and approval requests. */
 export const intentRoutes = {
   plan: route({
     method: 'POST',
     path: '/intent/plan',
     keyless: false,
-    summary: 'What a set of changes would do, probed against the live cluster',
+    summary: 'Previews a set of changes against the live cluster',
     params: noParams,
     query: noQuery,
     body: planRequestSchema,
@@ -56,7 +58,7 @@ export const intentRoutes = {
     method: 'POST',
     path: '/intent/apply',
     keyless: false,
-    summary: 'Applies a set of changes; deletions become requests',
+    summary: 'Applies a set of changes; deletions become approval requests',
     params: noParams,
     query: applyQuerySchema,
     body: applyRequestSchema,
@@ -69,7 +71,7 @@ export const intentRoutes = {
     method: 'GET',
     path: '/intent/runs',
     keyless: false,
-    summary: 'Runs, newest first',
+    summary: 'Lists runs, newest first',
     params: noParams,
     query: z.strictObject({
       cluster: z.string().max(63).optional(),
@@ -82,7 +84,7 @@ export const intentRoutes = {
     method: 'GET',
     path: '/intent/runs/{run_uuid}',
     keyless: false,
-    summary: 'One run with its items',
+    summary: 'Returns a run with its items',
     params: runUuid,
     query: noQuery,
     reply: runSchema,
@@ -91,7 +93,7 @@ export const intentRoutes = {
     method: 'GET',
     path: '/intent/runs/{run_uuid}/events',
     keyless: false,
-    summary: 'Server-sent events of a run; resumed by Last-Event-ID',
+    summary: 'Streams the events of a run as server-sent events; supports Last-Event-ID',
     params: runUuid,
     query: noQuery,
     mediaTypes: ['text/event-stream'],
@@ -112,7 +114,7 @@ export const intentRoutes = {
     method: 'POST',
     path: '/intent/runs/{run_uuid}/pause',
     keyless: false,
-    summary: 'Has a run begin nothing more for now; what is under way comes to its end',
+    summary: 'Pauses a run; steps in progress continue until they finish',
     params: runUuid,
     query: noQuery,
     body: z.strictObject({}).optional(),
@@ -123,7 +125,7 @@ export const intentRoutes = {
     method: 'POST',
     path: '/intent/runs/{run_uuid}/resume',
     keyless: false,
-    summary: 'Has a paused run go on',
+    summary: 'Resumes a paused run',
     params: runUuid,
     query: noQuery,
     body: z.strictObject({}).optional(),
@@ -134,7 +136,7 @@ export const intentRoutes = {
     method: 'GET',
     path: '/intent/deletion-requests',
     keyless: false,
-    summary: 'Deletion requests, newest first',
+    summary: 'Lists approval requests, newest first',
     params: noParams,
     query: deletionListQuerySchema,
     reply: deletionRequestListSchema,
@@ -148,14 +150,14 @@ export const intentRoutes = {
     query: noQuery,
     body: deletionCreateSchema,
     oneOf: requestPermissions,
-    permissionRule: `Needs ${requestRule}.`,
+    permissionRule: `Requires ${requestRule}.`,
     reply: deletionRequestSchema,
   }),
   deletionRequest: route({
     method: 'GET',
     path: '/intent/deletion-requests/{id}',
     keyless: false,
-    summary: 'One deletion request',
+    summary: 'Returns an approval request',
     params: requestId,
     query: noQuery,
     reply: deletionRequestSchema,
@@ -164,7 +166,7 @@ export const intentRoutes = {
     method: 'GET',
     path: '/intent/deletion-requests/{id}/comparison',
     keyless: false,
-    summary: 'The guest as it was when asked for, beside how it is now',
+    summary: 'Compares the current state of the guest with its state at the time of the request',
     params: requestId,
     query: noQuery,
     reply: deletionComparisonSchema,
@@ -173,7 +175,7 @@ export const intentRoutes = {
     method: 'POST',
     path: '/intent/deletion-requests/{id}/approve',
     keyless: false,
-    summary: 'The second person agrees; nothing is destroyed yet',
+    summary: 'Approves a request without executing it',
     params: requestId,
     query: noQuery,
     body: deletionTargetSchema,
@@ -189,7 +191,7 @@ export const intentRoutes = {
     query: noQuery,
     body: deletionRejectSchema,
     oneOf: ['authorize_deletion_request'],
-    permissionRule: 'Needs authorize_deletion_request, unless the requester withdraws their own request.',
+    permissionRule: 'Requires authorize_deletion_request, unless the requester withdraws their own request.',
     reply: deletionRequestSchema,
   }),
   executeDeletion: route({
@@ -201,14 +203,14 @@ export const intentRoutes = {
     query: noQuery,
     body: deletionTargetSchema,
     oneOf: [...requestPermissions, 'authorize_deletion_request'],
-    permissionRule: `Needs authorize_deletion_request, or else ${requestRule}. With netbox_plugin, the id is that of a deletion request in NetBox.`,
+    permissionRule: `Requires authorize_deletion_request, or else ${requestRule}. With netbox_plugin, the ID refers to a deletion request in NetBox.`,
     reply: deletionExecutionSchema,
   }),
   taskLog: route({
     method: 'GET',
     path: '/intent/clusters/{cluster}/tasks/{upid}/log',
     keyless: false,
-    summary: 'What a task of Proxmox wrote, without secrets',
+    summary: 'Returns the log of a Proxmox task, with secrets removed',
     params: z.strictObject({ cluster: z.string().min(1).max(63), upid: upidSchema }),
     query: noQuery,
     reply: taskLogSchema,

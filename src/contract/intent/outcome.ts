@@ -1,9 +1,9 @@
 import { openEnum } from '../lenient.ts';
 
 /**
- * How a change of Proxmox ended, as the guest shows it. `waits_for_restart`: saved, in force after the guest's next start.
- * `refused`: nothing was changed. `partly_done`: the message names what was done and what is left. `unknown`: Proxmox may have
- * done it; the message names where to look.
+ * Outcomes of a change in Proxmox, verified against the guest. `waits_for_restart`: saved, and takes effect at the
+ * guest's next start. `refused`: nothing was changed. `partly_done`: the message lists what was done and what
+ * remains. `unknown`: Proxmox may have made the change; the message says where to check.
  */
 export const outcomes = [
   'done',
@@ -15,5 +15,5 @@ export const outcomes = [
 ] as const;
 export type Outcome = (typeof outcomes)[number];
 
-/** `null` while there is no end, for what changes nothing, and from servers that do not report it. */
+/** `null` while the change is in progress, for steps that change nothing, and from aggregators that do not report it. */
 export const outcomeSchema = openEnum(outcomes).nullable().catch('unknown').default(null);

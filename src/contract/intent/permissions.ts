@@ -1,12 +1,16 @@
 import * as z from 'zod';
+import { intentValidationMessages } from './intentValidationMessages.ts';
 
 /**
- * What a key may do. `admin` manages keys and settings; it does not include the others, but whoever hands out keys can hand
- * one to themselves. A key therefore cannot approve its issuer's requests, and `approvals.strict` closes the remaining ways.
- * `operate_guests` starts, stops and moves guests, `operate_nodes` switches nodes off and on, `manage_ha` says what HA does with
- * guests and whether it acts at all. `open_console` opens consoles of guests and nodes, in which anything can be done that they
- * allow. `authorize_deletion_request` is held apart from `intent_delete_…`. `netbox_plugin` is for the key that NetBox's plugin
- * uses: it registers clusters and starts updates of that NetBox.
+ * Permissions of an API key.
+ * - `admin` manages keys and settings. It does not include the other permissions, but an admin can issue any key to
+ * themselves. A key therefore cannot approve its issuer's requests, and `approvals.strict` closes the remaining
+ * loopholes.
+ * - `operate_guests` starts, stops and migrates guests. `operate_nodes` powers nodes off and on.
+ * - `manage_ha` configures HA resources, and arms or disarms HA.
+ * - `open_console` opens guest and node consoles, with whatever access those provide.
+ * - `authorize_deletion_request` is deliberately separate from `intent_delete_…`.
+ * - `netbox_plugin` is for the NetBox plugin's key, which registers clusters and starts syncs of that NetBox.
  */
 export const permissions = [
   'view',
@@ -28,29 +32,26 @@ export const permissions = [
 export const permissionSchema = z.enum(permissions);
 export type Permission = z.infer<typeof permissionSchema>;
 
-/** What is to be said of a key that was made with these permissions; `null` when it can be used. */
+/** Returns a warning for a key with these permissions, or `null` when the key is usable. */
 export function noteOnPermissions(list: readonly Permission[]): string | null {
-  return list.includes('view')
-    ? null
-    : 'This key lacks the permission view, without which none of the others can be used. Make another with view added.';
+  return list.includes('view') ? null : intentValidationMessages.viewPermissionMissing();
 }
 
 /**
- * Who acts: a name that will stand in the journal. Plain characters alone, because four eyes rest on names, and other
- * alphabets hold letters that look like these and marks that cannot be seen.
+ * The name of an actor, as recorded in the audit log. Only ASCII is allowed, because the two-person rule compares
+ * names, and Unicode has lookalike letters and invisible characters.
  */
 export const actorSchema = z
   .string()
   .trim()
   .min(1)
   .max(80)
-  .regex(
-    /^[A-Za-z0-9]([A-Za-z0-9 ._@+-]*[A-Za-z0-9])?$/,
-    'use letters a to z, digits, blank, dot, dash, underscore, @ and +',
-  );
+  .regex(/^[A-Za-z0-9]([A-Za-z0-9 ._@+-]*[A-Za-z0-9])?$/, intentValidationMessages.invalidActor());
 
-/** Permissions as somebody gives them: at least one, each once. */
+/** A non-empty list of permissions without duplicates. */
 export const permissionListSchema = z
   .array(permissionSchema)
   .min(1)
-  .refine((list) => new Set(list).size === list.length, { error: 'each permission at most once' });
+  .refine((list) => new Set(list).size === list.length, {
+    error: intentValidationMessages.duplicatePermission(),
+  });

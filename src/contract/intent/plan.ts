@@ -2,17 +2,19 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 
-/** Fields that say which cluster is meant: the published number of its endpoint, or its key. */
+/** Request and reply schemas of `POST /intent/plan`. */
+
+/** Fields that select a cluster, by endpoint ID (as in proxbox-api) or by key. */
 export const clusterChoice = {
-  /** Number of any endpoint of the cluster, in the order of the configuration. */
+  /** ID of any endpoint of the cluster. Endpoints are numbered in configuration order. */
   endpoint_id: z.number().int().min(1).optional(),
-  /** Key of the cluster; additive, and clearer. */
+  /** Additive: key of the cluster. */
   cluster: z.string().min(1).max(63).optional(),
 };
 
 /**
- * `POST /intent/plan`. `actor` and `branch_id` are read for the published clients and kept as remarks; who asks is reported by
- * the key alone.
+ * Body of `POST /intent/plan`. `actor` and `branch_id` are accepted for existing clients and are informational. Only
+ * the API key identifies the requester.
  */
 export const planRequestSchema = z.strictObject({
   ...clusterChoice,
@@ -26,21 +28,21 @@ export const verdicts = ['permitted', 'warning', 'blocked'] as const;
 export const verdictSchema = openEnum(verdicts);
 export type Verdict = z.infer<typeof verdictSchema>;
 
-/** One thing a probe found out about a change. */
+/** One result of checking a change against the live cluster. */
 export const planFindingSchema = z.object({
-  /** Stable word, such as `vmid_taken`. */
+  /** Stable code, such as `vmid_taken`. */
   code: z.string(),
   verdict: verdictSchema,
-  /** What is the case and what to do, for an operator to read. */
+  /** Explains the problem and its fix to the operator. */
   message: z.string(),
-  /** Field of the payload that it is about, as `memory_mib` or `disks.0`. */
+  /** The affected payload field, such as `memory_mib` or `disks.0`. */
   field: lenientText,
-  /** Additive: what the field should say. */
+  /** Additive: a suggested value for the field. */
   suggestion: lenientText.optional(),
 });
 export type PlanFinding = z.infer<typeof planFindingSchema>;
 
-/** One key of the guest's configuration before and after. `null`: not there. Secrets are never in it. */
+/** One configuration key before and after the change; `null` means unset. It never contains secrets. */
 export const planChangeSchema = z.object({
   key: z.string(),
   before: lenientText,
@@ -48,9 +50,8 @@ export const planChangeSchema = z.object({
 });
 export type PlanChange = z.infer<typeof planChangeSchema>;
 
-/** What a change does to HA: an entry, rule or group that changes or goes. */
+/** The effect of a change on an HA resource, rule or group. */
 export const haConsequenceSchema = z.object({
-  /** `resource`, `rule` or `group`. */
   subject: openEnum(['resource', 'rule', 'group']),
   id: z.string(),
   effect: openEnum(['removed', 'changed', 'unchanged']),
@@ -59,7 +60,7 @@ export const haConsequenceSchema = z.object({
 export type HaConsequence = z.infer<typeof haConsequenceSchema>;
 
 export const planVerdictSchema = z.object({
-  /** Place of the diff in the request. */
+  /** Index of the diff in the request. */
   index: z.number(),
   netbox_id: lenientNumber,
   op: openEnum(intentOps),
@@ -68,13 +69,13 @@ export const planVerdictSchema = z.object({
   name: lenientText,
   node: lenientText,
   verdict: verdictSchema,
-  /** Code of the finding that decided, or `default_permit`, `no_change`, `delete_routed_to_deletion_request`. */
+  /** Code of the deciding finding, or `default_permit`, `no_change` or `delete_routed_to_deletion_request`. */
   reason: lenientText,
   message: lenientText,
   findings: lenientRows(planFindingSchema),
   changes: lenientRows(planChangeSchema),
   ha: lenientRows(haConsequenceSchema),
-  /** Nothing would be done: live already is what is wanted. */
+  /** Whether the guest already has the desired configuration. */
   no_change: z.boolean().catch(false).default(false),
 });
 export type PlanVerdict = z.infer<typeof planVerdictSchema>;
@@ -84,20 +85,20 @@ export const planBlockerSchema = z.object({ code: z.string(), message: z.string(
 export type PlanBlocker = z.infer<typeof planBlockerSchema>;
 
 export const planReplySchema = z.object({
-  /** No diff is blocked and no blocker stands. Missing reads as no. */
+  /** Whether there are no blocked diffs and no blockers. Defaults to false. */
   permitted: z.boolean().catch(false).default(false),
   verdicts: lenientRows(planVerdictSchema),
   summary: lenientText,
-  /** Names the plan; an apply bound to it is refused once the live state moved. */
+  /** Identifies the plan. An apply that is bound to it is rejected once the live state has changed. */
   plan_hash: lenientText,
   cluster: lenientText,
   /** Seconds since the epoch. */
   created_at: lenientNumber,
   expires_at: lenientNumber,
-  /** Who asked, as reported by the key. */
+  /** The actor of the requesting key. */
   actor: lenientText,
   blockers: lenientRows(planBlockerSchema),
-  /** As the cluster reported at the time; `null`: it did not report. */
+  /** Quorum at the time of planning; `null` when the cluster did not report it. */
   quorum: z.object({ quorate: lenientFlag }).catch({ quorate: null }).default({ quorate: null }),
 });
 export type PlanReply = z.infer<typeof planReplySchema>;

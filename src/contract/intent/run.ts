@@ -5,14 +5,19 @@ import { plainLine } from '../plainLine.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 import { outcomeSchema } from './outcome.ts';
 
-/** `POST /intent/apply`. The cluster comes from the query: `endpoint_id` as published, or `cluster`. */
+/** Schemas of the apply request, of runs, and of their events. */
+
+/** Body of `POST /intent/apply`. The query selects the cluster with `endpoint_id` or `cluster`. */
 export const applyRequestSchema = z.strictObject({
-  /** Chosen by the client; the same again is the same run, never a second one. */
+  /** Idempotency key chosen by the client. Repeating it returns the same run. */
   run_uuid: z.string().min(1).max(255).pipe(plainLine),
   branch_id: z.number().int().nullable().optional(),
   actor: z.string().max(255).nullable().optional(),
   diffs: z.array(intentDiffSchema).max(maxDiffs),
-  /** Bind to this plan: refused with 409 when it expired, was made from other diffs, or the live state moved. */
+  /**
+   * Binds the apply to a plan. Returns 409 if the plan expired, was made from other diffs, or the live state has
+   * changed.
+   */
   plan_hash: z.string().max(128).optional(),
 });
 export type ApplyRequest = z.input<typeof applyRequestSchema>;
@@ -20,13 +25,13 @@ export type ApplyRequest = z.input<typeof applyRequestSchema>;
 export const applyQuerySchema = z.strictObject({
   endpoint_id: z.coerce.number().int().min(1).optional(),
   cluster: z.string().min(1).max(63).optional(),
-  /** `false` answers 202 at once; the run is followed by its events. Default true, as published. */
+  /** `false` returns 202 immediately, and the client follows the run's events. Defaults to true, as in proxbox-api. */
   wait: z.enum(['true', 'false']).optional(),
 });
 
 /**
- * Item states: the published results, `delete-pending-approval` for a filed deletion request, and those on the way.
- * `outcome_unknown`: Proxmox was asked, and whether it did it could not be learned.
+ * Statuses of a run item: proxbox-api's results, the in-progress states, and `delete-pending-approval` for a filed
+ * deletion request. `outcome_unknown`: the request was sent to Proxmox, but its effect could not be determined.
  */
 export const itemStatuses = [
   'queued',
@@ -45,7 +50,7 @@ export type ItemStatus = z.infer<typeof itemStatusSchema>;
 export const runItemSchema = z.object({
   index: z.number(),
   netbox_id: lenientNumber,
-  /** 0 when the diff named none, as published. */
+  /** 0 when the diff has no VMID, as in proxbox-api. */
   vmid: lenientNumber,
   op: openEnum([...intentOps, ...verbNames]),
   kind: openEnum(['qemu', 'lxc']),
@@ -56,11 +61,11 @@ export const runItemSchema = z.object({
   status: itemStatusSchema,
   reason: lenientText,
   message: lenientText,
-  /** Additive: what is true of the guest now. */
+  /** Additive: the verified outcome. */
   outcome: outcomeSchema,
   proxmox_upid: lenientText,
   deletion_request_id: lenientNumber,
-  /** 0…1 while its task reports, else `null`. */
+  /** From 0 to 1 while the task reports progress, otherwise `null`. */
   progress: lenientNumber,
   started_at: lenientNumber,
   ended_at: lenientNumber,
@@ -70,7 +75,7 @@ export type RunItem = z.infer<typeof runItemSchema>;
 export const runStates = ['queued', 'running', 'done'] as const;
 export const overallResults = ['no_op', 'succeeded', 'failed', 'partial'] as const;
 
-/** Guests that were not stopped on a drained node when its run ended; `null` when that is not known. */
+/** Guests that were still active on a drained node when the run ended; `null` when unknown. */
 export const remainingGuestsSchema = z
   .array(z.object({ vmid: z.number(), kind: openEnum(['qemu', 'lxc']), name: lenientText }))
   .nullable()
@@ -81,12 +86,12 @@ export type RemainingGuests = z.infer<typeof remainingGuestsSchema>;
 export const runSchema = z.object({
   run_uuid: z.string(),
   state: openEnum(runStates),
-  /** `null` while it runs. */
+  /** `null` while the run is in progress. */
   overall: openEnum(overallResults).nullable().catch('unknown').default(null),
   cluster: lenientText,
   actor: lenientText,
   plan_hash: lenientText,
-  /** Additive: whether it begins nothing for now. */
+  /** Additive: a paused run starts no further steps. */
   is_paused: z.boolean().catch(false).default(false),
   /** Additive: why the aggregator paused the run; `null` when it is not paused or a user paused it. */
   pause_reason: lenientText.optional(),
@@ -106,9 +111,9 @@ export const runListSchema = z.object({
   next_before: lenientNumber,
 });
 
-/** Data of `plan_summary`: what the run is going to do. */
+/** Data of the `plan_summary` event: the run before it starts. */
 export const planSummaryEventSchema = z.object({ run: runSchema });
-/** Data of `apply_progress`: one item as it is now. */
+/** Data of the `apply_progress` event: the current state of one item. */
 export const applyProgressEventSchema = z.object({ run_uuid: z.string(), item: runItemSchema });
-/** Data of `done`: the whole run; the stream ends after it. */
+/** Data of the `done` event, the last in the stream: the finished run. */
 export const doneEventSchema = z.object({ run: runSchema });

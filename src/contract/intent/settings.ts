@@ -1,29 +1,32 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routes.ts';
+import { intentValidationMessages } from './intentValidationMessages.ts';
 
-/** What must be typed, letter by letter, to switch the write direction on. */
+/** Schemas and routes of the settings that control write access and approvals. */
+
+/** The phrase that the user must type to enable write access. */
 export const writesPhrase = 'allow-edit-and-add-actions';
 
-/** Days an undecided deletion request lives. */
+/** Days until an undecided approval request expires. */
 const ttlDays = z.number().int().min(1).max(365);
 
 export const endpointSettingSchema = z.object({
   /** Key of the cluster. */
   cluster: z.string(),
-  /** Number of the cluster's first endpoint in the configuration; `null` when it is not configured any more. */
+  /** ID of the cluster's first endpoint; `null` when the cluster is no longer configured. */
   endpoint_id: lenientNumber,
-  /** Whether this aggregator may change anything on that cluster. Missing reads as no. */
+  /** Whether the aggregator may change this cluster. Defaults to false. */
   allow_writes: z.boolean().catch(false).default(false),
   updated_at: lenientNumber,
   updated_by: lenientText,
 });
 
-/** Names are those of the published plugin settings. */
+/** The field names match the settings of the NetBox plugin. */
 export const intentSettingsSchema = z.object({
-  /** The master switch. Missing reads as off. */
+  /** Enables write access globally. Defaults to false. */
   netbox_to_proxmox_enabled: z.boolean().catch(false).default(false),
-  /** Whether the one who asks for a deletion may approve it. Missing reads as no. */
+  /** Whether users may approve their own requests. Defaults to false. */
   intent_apply_authorization_self_approve_allowed: z.boolean().catch(false).default(false),
   intent_warn_plaintext_password: z.boolean().catch(true).default(true),
   intent_deletion_request_ttl_days: lenientNumber,
@@ -33,11 +36,11 @@ export const intentSettingsSchema = z.object({
 });
 export type IntentSettings = z.infer<typeof intentSettingsSchema>;
 
-/** `PATCH /intent/settings`: what is left out stays. */
+/** Body of `PATCH /intent/settings`. Omitted settings stay unchanged. */
 export const intentSettingsPatchSchema = z
   .strictObject({
     netbox_to_proxmox_enabled: z.boolean().optional(),
-    /** Goes with `netbox_to_proxmox_enabled: true` and must be {@link writesPhrase}. */
+    /** Required with `netbox_to_proxmox_enabled: true`, and must be {@link writesPhrase}. */
     netbox_to_proxmox_typed_confirmation: z.string().max(255).optional(),
     intent_apply_authorization_self_approve_allowed: z.boolean().optional(),
     intent_warn_plaintext_password: z.boolean().optional(),
@@ -46,22 +49,22 @@ export const intentSettingsPatchSchema = z
       .array(z.strictObject({ cluster: z.string().min(1).max(63), allow_writes: z.boolean() }))
       .max(1_000)
       .refine((list) => new Set(list.map(({ cluster }) => cluster)).size === list.length, {
-        error: 'each cluster at most once',
+        error: intentValidationMessages.duplicateCluster(),
       })
       .optional(),
   })
   .refine((patch) => Object.values(patch).some((value) => value !== undefined), {
-    error: 'name at least one setting',
+    error: intentValidationMessages.noSettings(),
   });
 export type IntentSettingsPatch = z.infer<typeof intentSettingsPatchSchema>;
 
-/** Routes of the settings. */
+/** Routes that read and change the settings. */
 export const settingsRoutes = {
   intentSettings: route({
     method: 'GET',
     path: '/intent/settings',
     keyless: false,
-    summary: 'Whether and where this aggregator may change anything',
+    summary: 'Returns the write access and approval settings',
     params: noParams,
     query: noQuery,
     reply: intentSettingsSchema,
@@ -71,7 +74,7 @@ export const settingsRoutes = {
     path: '/intent/settings',
     keyless: false,
     permission: 'admin',
-    summary: 'Changes settings; switching writes on needs the typed phrase',
+    summary: 'Changes settings; enabling write access requires the confirmation phrase',
     params: noParams,
     query: noQuery,
     body: intentSettingsPatchSchema,

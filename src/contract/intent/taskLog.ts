@@ -1,28 +1,31 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { intentValidationMessages } from './intentValidationMessages.ts';
 
-/** Name of a task in Proxmox: `UPID:node:pid:pstart:starttime:type:id:user:`, numbers in hexadecimal. */
+/** Schemas of Proxmox task IDs and task logs. */
+
+/** A Proxmox task ID: `UPID:node:pid:pstart:starttime:type:id:user:`, with hexadecimal numbers. */
 export const upidSchema = z
   .string()
   .max(255)
   .regex(
     /^UPID:[A-Za-z0-9][A-Za-z0-9.-]{0,62}:[0-9A-Fa-f]{1,9}:[0-9A-Fa-f]{1,9}:[0-9A-Fa-f]{1,9}:[A-Za-z0-9_-]{1,40}:[A-Za-z0-9_.~-]{0,120}:[A-Za-z0-9_.@!+-]{1,130}:$/,
-    'must be the id of a Proxmox task',
+    intentValidationMessages.invalidUpid(),
   );
 
-/** What a task of Proxmox wrote, without secrets. */
+/** The log of a Proxmox task, with secrets removed. */
 export const taskLogSchema = z.object({
   cluster: lenientText,
   upid: lenientText,
-  /** `unknown` when its state could not be read beside its log. */
+  /** `unknown` when the log could be read but the task status could not. */
   state: openEnum(['running', 'stopped']),
-  /** `OK`, `WARNINGS: n` or the error it ended with; `null` while it runs or when not reported. */
+  /** `OK`, `WARNINGS: n` or the error message; `null` while the task runs or when not reported. */
   exit_status: lenientText,
-  /** Seconds since the epoch, by the clock of the server that read it. */
+  /** Seconds since the epoch, by the aggregator's clock. */
   read_at: lenientNumber,
   /** Oldest first. */
   lines: z.array(z.string()).catch([]),
-  /** Which lines are missing because there are more than fit into one reply, or than were read in time. */
+  /** Which part is omitted because the log is too long for one reply or could not be read in time. */
   left_out: openEnum(['none', 'beginning', 'end']),
 });
 export type TaskLog = z.infer<typeof taskLogSchema>;

@@ -1,29 +1,30 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 
-/** What a drain does with one guest that runs on the node. */
+/** One step of a drain plan: the action for one running guest on the node. */
 export const drainStepSchema = z.object({
   vmid: z.number(),
   name: lenientText,
   kind: openEnum(['qemu', 'lxc']),
   /**
-   * `maintenance`: HA moves it itself once the node is in maintenance, and would bring it back before. `undecided`: where it may go
-   * could not be read, so nothing is done to it before a person says what. `migrating`: another migration is already moving it.
+   * `maintenance`: HA will move the guest once the node is in maintenance mode, and would move it back if it were
+   * migrated earlier. `undecided`: its possible targets could not be read, so the user must decide. `migrating`:
+   * another migration is already moving it.
    */
   verb: openEnum(['migrate', 'shutdown', 'maintenance', 'undecided', 'migrating']),
-  /** Node that it is moved to. */
+  /** Target node. */
   target: lenientText,
-  /** Why it is not simply moved, or what could not be checked on its target. */
+  /** Why the guest cannot simply be migrated, or what could not be checked on the target. */
   reason: lenientText,
 });
 export type DrainStep = z.infer<typeof drainStepSchema>;
 
-/** What is to be done so that nothing runs on a node, in this order. */
+/** The ordered steps that leave no running guest on a node. */
 export const drainPlanSchema = z.object({
-  /** Pass as `drain_node` to `POST /operate`. `null` from an aggregator that does not take that field. */
+  /** Pass as `drain_node` to `POST /operate`. `null` from an aggregator that does not support that field. */
   node: lenientText,
   steps: lenientRows(drainStepSchema),
-  /** Guests on the node that are off and stay there. */
+  /** Number of stopped guests, which stay on the node. */
   stopped: lenientNumber,
 });
 export type DrainPlan = z.infer<typeof drainPlanSchema>;

@@ -1,22 +1,28 @@
 import * as z from 'zod';
 import { sidPattern } from '../model/placement.ts';
 import { haComment, nodeName } from './haVerbs.ts';
+import { optionValidationMessages } from './optionValidationMessages.ts';
+
+/** Option schemas of the operations that create, change and delete HA groups and rules. */
 
 const nodes = z
   .array(z.strictObject({ name: nodeName, priority: z.number().int().min(0).max(1_000).optional() }))
   .min(1)
   .max(100)
-  .refine((list) => new Set(list.map(({ name }) => name)).size === list.length, 'names a node twice');
+  .refine(
+    (list) => new Set(list.map(({ name }) => name)).size === list.length,
+    optionValidationMessages.duplicateNode(),
+  );
 
 const resources = z
-  .array(z.string().regex(sidPattern, 'is no HA resource such as vm:101'))
+  .array(z.string().regex(sidPattern, optionValidationMessages.invalidResourceId()))
   .max(1_000)
-  .refine((list) => new Set(list).size === list.length, 'names a resource twice');
+  .refine((list) => new Set(list).size === list.length, optionValidationMessages.duplicateResource());
 
-/** What was looked at when this was decided: nothing is done when somebody has changed the same file since. */
+/** Digest of the configuration that the user saw. The operation is rejected if the file has changed since. */
 const seen = { digest: z.string().max(64).nullable().optional() };
 
-/** A whole group of Proxmox VE 8: what is left out is off or empty. */
+/** A complete HA group (Proxmox VE 8). Omitted fields are disabled or empty. */
 const group = z.strictObject({
   ...seen,
   /** A higher priority is preferred. */
@@ -27,7 +33,7 @@ const group = z.strictObject({
   comment: haComment.optional(),
 });
 
-/** A whole rule of Proxmox VE 9: what is left out is off or empty. */
+/** A complete HA rule (Proxmox VE 9). Omitted fields are disabled or empty. */
 const rule = z.discriminatedUnion('type', [
   z.strictObject({
     ...seen,
@@ -42,9 +48,9 @@ const rule = z.discriminatedUnion('type', [
   z.strictObject({
     ...seen,
     type: z.literal('resource-affinity'),
-    /** Together on one node, or each on another. */
+    /** `positive` keeps the resources on one node; `negative` keeps them on separate nodes. */
     affinity: z.enum(['positive', 'negative']),
-    resources: resources.min(2, 'names two resources at least'),
+    resources: resources.min(2, optionValidationMessages.tooFewResources()),
     disabled: z.boolean().optional(),
     comment: haComment.optional(),
   }),
@@ -52,13 +58,14 @@ const rule = z.discriminatedUnion('type', [
 export type HaGroupOptions = z.output<typeof group>;
 export type HaRuleOptions = z.output<typeof rule>;
 
-/** What can be done to groups and rules; each is named by its step. */
+/** Operations on HA groups. The step's `name` identifies the group. */
 export const haGroupVerbs = {
   create_ha_group: group,
   change_ha_group: group,
   delete_ha_group: z.strictObject(seen),
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 
+/** Operations on HA rules. The step's `name` identifies the rule. */
 export const haRuleVerbs = {
   create_ha_rule: rule,
   change_ha_rule: rule,

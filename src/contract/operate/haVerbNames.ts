@@ -1,6 +1,6 @@
-// Apart from what each verb takes, so that rows can name verbs before the parser of requests is loaded.
+// The names are separate from the option schemas so that tree rows can use them without loading zod.
 
-/** What can be done to a guest through HA. */
+/** Names of the operations on an HA resource. */
 export const haResourceVerbNames = [
   'add_to_ha',
   'remove_from_ha',

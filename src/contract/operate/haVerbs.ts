@@ -3,57 +3,66 @@ import { plainLine } from '../plainLine.ts';
 import { targetNode } from './guest/migrate.ts';
 import type { HaResourceVerb } from './haVerbNames.ts';
 import { textSchema } from './optionsSchema.ts';
+import { optionValidationMessages } from './optionValidationMessages.ts';
+
+/** Option schemas of the operations on HA resources and on the HA stack. */
 
 const nothing = z.strictObject({});
 
 export const nodeName = textSchema(targetNode);
 
-/** What HA can be asked to do with a guest. */
+/** States that can be requested for an HA resource. */
 export const haWishes = ['started', 'stopped', 'disabled', 'ignored'] as const;
 export type HaWish = (typeof haWishes)[number];
 
 export const haComment = z.string().max(500).pipe(plainLine);
 
-/** How often HA tries again; Proxmox's default is 1. */
+/** Maximum number of restart or relocate attempts. Proxmox's default is 1. */
 const attempts = z.number().int().min(0).max(100);
 
-/** Name of a group or rule, as Proxmox allows it. */
+/** A valid name for an HA group or rule. */
 export const haSectionName = z
   .string()
   .max(100)
-  .regex(/^[A-Za-z][A-Za-z0-9_-]+$/, 'begins with a letter and has letters, digits, dash and underscore');
+  .regex(/^[A-Za-z][A-Za-z0-9_-]+$/, optionValidationMessages.invalidSectionName());
 
 const settings = {
   max_restart: attempts.optional(),
   max_relocate: attempts.optional(),
-  /** HA group, which Proxmox VE 8 has; an empty one takes it out of its group. */
+  /** HA group (Proxmox VE 8). An empty string removes the resource from its group. */
   group: z.union([z.literal(''), haSectionName]).optional(),
-  /** Whether it goes back to a better node by itself. Proxmox VE 9; before, its group says so. */
+  /**
+   * Whether the resource automatically returns to a higher-priority node. Before Proxmox VE 9, this is a group
+   * setting.
+   */
   failback: z.boolean().optional(),
   comment: haComment.optional(),
 };
 
-/** What can be done to the HA resource of a guest, each with what it takes besides the guest. */
+/** Operations on the HA resource of a guest, each with its option schema. */
 export const haResourceVerbs = {
-  /** Has HA take care of a guest; without a state it stays as it is. */
+  /** Adds a guest to HA. Without `state`, the guest keeps its current power state. */
   add_to_ha: z.strictObject({ ...settings, state: z.enum(haWishes).optional() }),
-  /** Takes a guest out of HA and of its rules. The guest goes on. */
+  /** Removes a guest from HA and from its rules. The guest keeps running. */
   remove_from_ha: nothing,
   /** Sets the requested state. */
   set_ha_state: z.strictObject({ state: z.enum(haWishes) }),
   change_ha_resource: z
     .strictObject(settings)
-    .refine((options) => Object.keys(options).length > 0, 'name what is to change'),
-  /** Has HA move a guest; a container is stopped and started again. */
+    .refine((options) => Object.keys(options).length > 0, optionValidationMessages.noSettings()),
+  /** Migrates a guest through HA. A container is restarted. */
   migrate_with_ha: z.strictObject({ target: nodeName }),
-  /** Has HA stop a guest, and start it on another node. */
+  /** Stops a guest through HA and starts it on another node. */
   relocate_with_ha: z.strictObject({ target: nodeName }),
 } as const satisfies Readonly<Record<HaResourceVerb, z.ZodType>>;
 
-/** What can be done to HA as a whole. */
+/** Operations on the HA stack as a whole. */
 export const haStackVerbs = {
   arm_ha: nothing,
-  /** Nothing is fenced or recovered then. `freeze`: guests stay as they are; `ignore`: they are started and stopped without HA. */
+  /**
+   * Disables fencing and recovery. `freeze`: guests keep their state; `ignore`: guests can be started and stopped
+   * without HA.
+   */
   disarm_ha: z.strictObject({ mode: z.enum(['freeze', 'ignore']) }),
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 

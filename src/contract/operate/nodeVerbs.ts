@@ -2,12 +2,12 @@ import * as z from 'zod';
 
 const nothing = z.strictObject({});
 
-/** What can be done to a node, each with what it takes besides the node. */
+/** Power operations on a node, each with its option schema. */
 export const nodeVerbs = {
-  /** Shuts its guests down and starts it again. */
+  /** Shuts down the node's guests and reboots the node. */
   reboot_node: nothing,
   shut_down_node: nothing,
-  /** Sends a signal by Wake-on-LAN. */
+  /** Sends a Wake-on-LAN packet. */
   wake_node: nothing,
 } as const satisfies Readonly<Record<string, z.ZodType>>;
 

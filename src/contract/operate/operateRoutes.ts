@@ -8,10 +8,12 @@ import { declarationOf, guestVerbNames } from './guest/guestVerbs.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
 import { verbNames } from './verbs.ts';
 
-/** At most this many steps in one request. */
+/** Route definitions for running and checking operations. */
+
+/** Maximum number of steps in one request. */
 export const maxSteps = 1_000;
 
-/** What verbs on guests take, as the OpenAPI document tells it. */
+/** Describes the options of all guest operations for the OpenAPI document. */
 const taken = guestVerbNames
   .flatMap((verb) =>
     Object.entries(declarationOf(verb).takes).map(
@@ -21,28 +23,28 @@ const taken = guestVerbNames
   )
   .join('\n');
 
-/** One thing that is to be done to a guest, a node or HA. */
+/** One operation on a guest, a node or HA. */
 export const operateStepSchema = z.strictObject({
   verb: z.enum(verbNames),
-  /** Guest that is meant. */
+  /** Target guest. */
   vmid: z.number().int().min(1).max(999_999_999).optional(),
-  /** Node that is meant, for what is done to nodes. */
+  /** Target node of a node operation. */
   node: z.string().min(1).max(63).optional(),
-  /** Name of an HA group or rule. Of a guest, the name that it must have: nothing is done to one with another name by now. */
+  /** Name of an HA group or rule. For a guest, the expected name; the step is rejected if the guest has another name. */
   name: z.string().max(255).nullable().optional(),
-  /** Checked by the verb. */
+  /** Validated against the operation's option schema. */
   options: z.record(z.string(), z.unknown()).optional().describe(taken),
 });
 export type OperateStep = z.input<typeof operateStepSchema>;
 
 export const operateRequestSchema = z.strictObject({
-  /** Chosen by the client; the same again is the same run, never a second one. */
+  /** Idempotency key chosen by the client. Repeating it returns the same run. */
   run_uuid: z.string().min(1).max(255).pipe(plainLine),
   cluster: z.string().min(1).max(63).optional(),
   endpoint_id: z.number().int().min(1).optional(),
-  /** Done in this order. */
+  /** Executed in order. */
   steps: z.array(operateStepSchema).min(1).max(maxSteps),
-  /** How many steps are under way at a time. Default 1. */
+  /** Maximum number of concurrent steps. Defaults to 1. */
   at_once: z.number().int().min(1).max(10).optional(),
   drain_node: z
     .string()
@@ -51,14 +53,14 @@ export const operateRequestSchema = z.strictObject({
     .pipe(plainLine)
     .optional()
     .describe(
-      'Marks the run as a drain of this node: steps on guests that have left it are skipped, and the ended run lists the guests that remain.',
+      'Marks the run as a drain of this node. Steps on guests that have left the node are skipped, and the finished run lists the remaining guests.',
     ),
 });
 
-/** At most this many steps in one check; each takes several calls to Proxmox. */
+/** Maximum number of steps in one check. Each step takes several Proxmox API calls. */
 export const maxCheckedSteps = 20;
 
-/** What the preconditions say about one step. */
+/** The result of checking the preconditions of one step. */
 export const stepCheckSchema = z.object({
   /** `skipped`: there is nothing to do. `refused`: running the step would fail with the same reason. */
   verdict: openEnum(['ready', 'skipped', 'refused']),
@@ -67,13 +69,14 @@ export const stepCheckSchema = z.object({
 });
 export type StepCheck = z.infer<typeof stepCheckSchema>;
 
+/** Routes that run and check operations, list option choices, and plan drains. */
 export const operateRoutes = {
   operate: route({
     method: 'POST',
     path: '/operate',
     keyless: false,
     summary:
-      'Does something to guests: starts, stops, moves them … Answers at once with the run that does it',
+      'Runs operations on guests, nodes or HA, such as start, stop and migrate. Returns the run immediately',
     params: noParams,
     query: noQuery,
     body: operateRequestSchema,
@@ -87,7 +90,7 @@ export const operateRoutes = {
     path: '/operate/check',
     keyless: false,
     summary:
-      'Checks the preconditions of steps against the live cluster; nothing is changed. For a step without `options`, only what does not depend on them is checked',
+      'Checks the preconditions of steps against the live cluster without changing anything. For a step without `options`, checks that depend on options are skipped',
     params: noParams,
     query: noQuery,
     body: z.strictObject({
@@ -102,9 +105,9 @@ export const operateRoutes = {
     method: 'GET',
     path: '/operate/clusters/{cluster}/guests/{vmid}/choices/{verb}/{option}',
     keyless: false,
-    summary: 'What an option of a verb can be for a guest, and what stands against each; nothing is changed',
+    summary: 'Lists the possible values of an operation option for a guest, and what blocks each value',
     params: z.strictObject({ cluster: segment, vmid, verb: z.enum(guestVerbNames), option: segment }),
-    /** Options that were chosen before it. */
+    /** The options chosen so far. */
     query: z.record(z.string(), z.string()),
     reply: optionChoicesSchema,
   }),
@@ -112,7 +115,7 @@ export const operateRoutes = {
     method: 'GET',
     path: '/operate/clusters/{cluster}/nodes/{node}/drain',
     keyless: false,
-    summary: 'Where the guests of a node would go; nothing is changed',
+    summary: 'Plans the drain of a node without changing anything',
     params: z.strictObject({ cluster: segment, node: segment }),
     query: noQuery,
     reply: drainPlanSchema,

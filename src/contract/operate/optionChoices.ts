@@ -1,21 +1,21 @@
 import * as z from 'zod';
 import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
 
-/** One of what an option of a verb can be for a guest. */
+/** One possible value of an operation's option for a guest. */
 export const optionChoiceSchema = z.object({
   value: z.string(),
-  /** What it would mean: "30 GiB of memory free afterwards". */
+  /** The effect of this choice, such as the memory that would remain free. */
   detail: lenientText,
-  /** Whether that speaks against it. */
+  /** Whether `detail` is a warning. */
   is_doubtful: lenientFlag,
-  /** What keeps it from being the one, as a part of a sentence: "is offline"; `null` when nothing does. */
+  /** Why the value cannot be chosen, phrased to follow the value ("is offline"); `null` when it can be. */
   obstacle: lenientText,
 });
 export type OptionChoice = z.infer<typeof optionChoiceSchema>;
 
-/** What an option of a verb can be for a guest, the best first. */
+/** The possible values of an operation's option for a guest, best first. */
 export const optionChoicesSchema = z.object({
-  /** Why there is nothing to choose, as a sentence. */
+  /** Why there are no choices, as a sentence. */
   obstacle: lenientText,
   choices: lenientRows(optionChoiceSchema),
 });

@@ -7,7 +7,9 @@ import {
   type VerbTakes,
 } from './verbOption.ts';
 
-/** Reads a text that a verb takes; what is wrong with it is said as in forms. */
+/** Builds zod schemas from the option declarations of an operation. */
+
+/** Returns the schema of a text option. It reports the same validation messages as the forms. */
 export function textSchema(option: Pick<TextOption | TextsOption, 'fault'>): z.ZodString {
   return z.string().superRefine((text, context) => {
     const message = textFault(option, text);
@@ -28,7 +30,7 @@ function valueSchema(option: VerbOption): z.ZodType {
   }
 }
 
-/** Reads what a verb takes, and nothing else. */
+/** Returns a strict schema for an operation's options. */
 export function optionsSchema(takes: VerbTakes): z.ZodObject {
   return z.strictObject(
     Object.fromEntries(

@@ -1,8 +1,11 @@
 import { plainText } from '../../base/text.ts';
 import { declarationOf, isGuestVerb } from './guest/guestVerbs.ts';
+import { preconditionMessages } from './preconditionMessages.ts';
 import type { VerbName } from './verbs.ts';
 
-/** The state of a guest as far as it can block an operation. `null` means not reported, which never blocks. */
+/** Determines whether the state of a cluster or guest blocks an operation. */
+
+/** The guest state that can block an operation. `null` means not reported, which never blocks. */
 export interface GuestConditions {
   /** The guest's node if that is offline, otherwise `null`. */
   readonly offlineNode: string | null;
@@ -11,7 +14,7 @@ export interface GuestConditions {
   readonly haState: string | null;
 }
 
-/** The state of a cluster, and of the guest if there is one, as far as it can block an operation. */
+/** The cluster state, and the guest state if there is a guest, that can block an operation. */
 export interface OperationConditions {
   readonly isQuorate: boolean | null;
   /** Present while HA is disarming or disarmed. */
@@ -19,7 +22,7 @@ export interface OperationConditions {
   readonly guest?: GuestConditions;
 }
 
-/** Why an operation cannot work now. The code is also the `reason` of a refused step. */
+/** Why an operation cannot work now. The code is also the `reason` of a rejected step. */
 export type OperationBlocker =
   | { readonly code: 'no_quorum' }
   | { readonly code: 'node_offline'; readonly node: string }
@@ -31,10 +34,13 @@ interface Requirements {
   /** `ofHa`: only for an HA guest. */
   readonly quorum: 'always' | 'ofHa' | 'never';
   readonly needsNode?: boolean;
-  /** `always`: HA does the work. `ifManaged`: Proxmox hands it to HA for an HA guest, unless HA is told to ignore its guests. */
+  /**
+   * `always`: HA performs the operation. `ifManaged`: Proxmox forwards it to HA for an HA guest, unless HA is
+   * disarmed in ignore mode.
+   */
   readonly needsHa?: 'always' | 'ifManaged';
   readonly isRefusedInHaError?: boolean;
-  /** Locks that do not block it. */
+  /** Guest locks that the operation ignores. */
   readonly despiteLock: string | undefined;
 }
 
@@ -94,17 +100,20 @@ export function operationBlocker(
 
 /** Explains a blocker and names the next step. */
 export function blockerMessage(blocker: OperationBlocker, vmid: number | null): string {
-  const guest = vmid === null ? 'The guest' : `Guest ${vmid}`;
+  const guest =
+    vmid === null ? preconditionMessages.unidentifiedGuest() : preconditionMessages.guest({ vmid });
   switch (blocker.code) {
     case 'no_quorum':
-      return 'The cluster has no quorum. Bring nodes back first.';
+      return preconditionMessages.noQuorum();
     case 'node_offline':
-      return `${guest} is on ${plainText(blocker.node, 63)}, which is offline. Try again when the node is back or HA has moved the guest.`;
+      return preconditionMessages.nodeOffline({ guest, node: plainText(blocker.node, 63) });
     case 'ha_disarmed':
-      return `HA is ${blocker.state}${blocker.mode === null ? '' : ` (${blocker.mode})`} and would not act. Arm it first.`;
+      return blocker.mode === null
+        ? preconditionMessages.haDisarmed({ state: blocker.state })
+        : preconditionMessages.haDisarmedInMode({ state: blocker.state, mode: blocker.mode });
     case 'ha_error':
-      return `${guest} is in the HA error state. Fix the cause, then run Recover.`;
+      return preconditionMessages.haError({ guest });
     case 'guest_locked':
-      return `${guest} is locked (${plainText(blocker.lock, 40)}). Wait until that has ended, or unlock it in Proxmox.`;
+      return preconditionMessages.guestLocked({ guest, lock: plainText(blocker.lock, 40) });
   }
 }

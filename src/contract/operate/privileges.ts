@@ -10,8 +10,8 @@ export interface RequiredPrivilege {
 const nodeVerbs: ReadonlySet<VerbName> = new Set(['reboot_node', 'shut_down_node', 'wake_node']);
 
 /**
- * Returns the Proxmox privileges that an operation needs. Without a VMID or node, the path is the parent of all guests or nodes.
- * What a clone needs for the disks and bridges of its guest is not included.
+ * Returns the Proxmox privileges that an operation needs. Without a VMID or node, the path is the parent of all
+ * guests or nodes. The privileges that a clone needs for the guest's disks and bridges are not included.
  */
 export function requiredPrivileges(
   verb: VerbName,

@@ -4,9 +4,11 @@ import { noQuery, route, vmid } from '../routes.ts';
 import { guestPermission } from './guest/guestVerb.ts';
 import { guestVerbNames } from './guest/guestVerbs.ts';
 
+/** Route definitions for the proxbox-api-compatible guest operations. */
+
 const permissions = [guestPermission] as const;
 
-/** Answer to a verb as proxbox-api publishes it; `task_upid`, `sse_url` and what follows come with a migration only. */
+/** Reply to an operation in proxbox-api's format. `task_upid`, `sse_url` and `target` are set only for a migration. */
 export const dispatchedVerbSchema = z.object({
   verb: z.string(),
   vmid: z.number(),
@@ -15,7 +17,7 @@ export const dispatchedVerbSchema = z.object({
   /** `ok`, `already_running`, `already_stopped`, `already_on_target_node`. */
   result: z.string(),
   proxmox_task_upid: lenientText,
-  /** Where the run of this verb is read. */
+  /** URL of the run that performs the operation. */
   journal_entry_url: lenientText,
   dispatched_at: z.string(),
   task_upid: lenientText,
@@ -30,13 +32,13 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     path: `/proxmox/${kind}/{vmid}/{verb}`,
     keyless: false,
     summary:
-      'Does something to a guest; answers once Proxmox took it. An Idempotency-Key makes it once in 60 s',
+      'Runs an operation on a guest and returns once Proxmox has accepted it. Requests with the same Idempotency-Key are deduplicated for 60s',
     params: z.strictObject({ vmid, verb: z.enum(guestVerbNames) }),
     query: z.strictObject({
       endpoint_id: z.coerce.number().int().min(1).optional(),
       cluster: z.string().min(1).max(63).optional(),
     }),
-    /** What the verb takes; `online` is accepted and ignored, because the guest tells whether it runs. */
+    /** The operation's options. `online` is accepted but ignored, because it is derived from the guest's state. */
     body: z.record(z.string(), z.unknown()).optional(),
     oneOf: permissions,
     statuses: [200, 202],
@@ -46,7 +48,7 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     method: 'GET',
     path: `/proxmox/${kind}/{vmid}/migrate/{upid}/stream`,
     keyless: false,
-    summary: 'Server-sent events of a migration',
+    summary: 'Streams the progress of a migration as server-sent events',
     params: z.strictObject({ vmid, upid: z.string().min(1).max(255) }),
     query: noQuery,
     mediaTypes: ['text/event-stream'],
@@ -56,15 +58,15 @@ const routesOf = (kind: 'qemu' | 'lxc') => ({
     method: 'DELETE',
     path: `/proxmox/${kind}/{vmid}/migrate/{upid}`,
     keyless: false,
-    summary: 'Tries to end a migration; the guest stays where it was',
+    summary: 'Tries to cancel a migration, leaving the guest on its source node',
     params: z.strictObject({ vmid, upid: z.string().min(1).max(255) }),
     query: noQuery,
     oneOf: ['operate_guests', 'admin'],
     permissionRule:
-      'Needs admin, or every permission that the steps of its run need. The actor who started the run needs neither.',
+      'Requires admin, or every permission that the steps of the run require. The actor who started the run needs neither.',
     reply: z.object({ cancelled: z.boolean() }),
   }),
 });
 
-/** Verbs in the published form, one guest at a time. The console itself uses `POST /operate`. */
+/** proxbox-api's operation routes, for one guest at a time. The extension uses `POST /operate` instead. */
 export const publishedVerbRoutes = { qemu: routesOf('qemu'), lxc: routesOf('lxc') } as const;

@@ -1,26 +1,30 @@
-/** What everything has in common that a verb takes besides what it is done to. */
+import { optionValidationMessages } from './optionValidationMessages.ts';
+
+/** Types for declaring the options of an operation. */
+
+/** Properties common to all options. */
 interface Taken {
-  /** What it is, for whoever fills it in: "Node that it moves to." */
+  /** Description for the user, such as "Target node." */
   readonly means: string;
-  /** Forms do not ask for it. */
+  /** Forms do not prompt for optional options. */
   readonly isOptional?: true;
 }
 
-/** How a text must look. */
+/** The validation of a text option. */
 interface TextForm {
-  /** What is wrong with it, as a sentence that says what is right; `null` when nothing is. Left out: any short line will do. */
+  /** Returns a validation message, or `null` for a valid text. By default, any short line is valid. */
   fault?(text: string): string | null;
 }
 
 export interface TextOption extends Taken, TextForm {
   readonly type: 'text';
-  /** The server tells which there are for a guest. */
+  /** Whether the aggregator lists the possible values for a guest. */
   readonly isListed?: true;
-  /** Where only one is listed, that is the one. */
+  /** Whether a single listed value is selected automatically. */
   readonly isClearAlone?: true;
 }
 
-/** Several of those that the server lists. */
+/** An option that takes several of the values that the aggregator lists. */
 export interface TextsOption extends Taken, TextForm {
   readonly type: 'texts';
 }
@@ -36,7 +40,7 @@ export interface FlagOption extends Taken {
 
 export type VerbOption = TextOption | TextsOption | WordOption | FlagOption;
 
-/** Everything that a verb takes, by name. */
+/** The options of an operation, by name. */
 export type VerbTakes = Readonly<Record<string, VerbOption>>;
 
 type ValueOf<Option> = Option extends { readonly type: 'flag' }
@@ -51,15 +55,15 @@ type OptionalIn<Takes> = {
   [Name in keyof Takes]: Takes[Name] extends { readonly isOptional: true } ? Name : never;
 }[keyof Takes];
 
-/** The values of what a verb takes. */
+/** The values of an operation's options. */
 export type OptionsOf<Takes> = {
   readonly [Name in Exclude<keyof Takes, OptionalIn<Takes>>]: ValueOf<Takes[Name]>;
 } & { readonly [Name in OptionalIn<Takes>]?: ValueOf<Takes[Name]> | undefined };
 
 const shortLine = /^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]{1,100}$/u;
 
-/** What is wrong with a text that a verb takes; `null` when nothing is. */
+/** Returns a validation message for a text option, or `null` when the text is valid. */
 export function textFault({ fault }: TextForm, text: string): string | null {
   if (fault !== undefined) return fault(text);
-  return shortLine.test(text) ? null : 'Enter one line of 1 to 100 visible characters.';
+  return shortLine.test(text) ? null : optionValidationMessages.notShortLine();
 }

@@ -5,7 +5,9 @@ import { haResourceVerbs, haStackVerbs } from './haVerbs.ts';
 import { nodeVerbs } from './nodeVerbs.ts';
 import { optionsSchema } from './optionsSchema.ts';
 
-/** What is done to anything but guests, each with what it takes besides. */
+/** The names and option schemas of all operations. */
+
+/** Operations on nodes and HA, each with its option schema. */
 const otherVerbs = {
   ...nodeVerbs,
   ...haResourceVerbs,
@@ -14,12 +16,12 @@ const otherVerbs = {
   ...haRuleVerbs,
 } as const;
 
-/** Made once: a run may have a thousand steps. */
+/** Built once, because a run can have a thousand steps. */
 const guestOptions: ReadonlyMap<string, z.ZodType> = new Map(
   guestVerbNames.map((verb) => [verb, optionsSchema(guestVerbs[verb].takes)]),
 );
 
-/** Everything that can be done by one step of a run. */
+/** The name of any operation that a step can perform. */
 export type VerbName = GuestVerb | keyof typeof otherVerbs;
 
 export const verbNames: readonly VerbName[] = [
@@ -29,12 +31,12 @@ export const verbNames: readonly VerbName[] = [
 
 const known: ReadonlySet<string> = new Set(verbNames);
 
-/** Whether the operation of an item is a verb, and no change of a document. */
+/** Returns whether a run item is an operation rather than a change from an intent document. */
 export function isVerb(op: string): op is VerbName {
   return known.has(op);
 }
 
-/** Reads what a verb takes besides what it is done to. */
+/** Returns the schema of an operation's options. */
 export function verbOptionsSchema(verb: VerbName): z.ZodType {
   return isGuestVerb(verb) ? (guestOptions.get(verb) ?? optionsSchema({})) : otherVerbs[verb];
 }

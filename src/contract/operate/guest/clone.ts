@@ -1,8 +1,10 @@
+import { guestOperationMessages } from './guestOperationMessages.ts';
 import { guestVerb } from './guestVerb.ts';
 
+/** Clones a guest or template to the next free VMID. */
 export const clone = guestVerb({
   title: 'Clone',
-  doing: 'Cloning',
+  doing: guestOperationMessages.cloneProgress(),
   icon: 'copy',
   command: 'proxbox.guest.clone',
   privileges: ['VM.Clone'],
@@ -11,24 +13,23 @@ export const clone = guestVerb({
   takes: {
     name: {
       type: 'text',
-      means:
-        'Name of the new guest. It gets the next free number, a copy of the disks, and the same settings, including static addresses and start at boot.',
+      means: guestOperationMessages.cloneNameOption(),
       fault: (name) =>
         /^(?=.{1,253}$)[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?$/.test(name)
           ? null
-          : 'Use letters, digits, dot and dash, as in a DNS name.',
+          : guestOperationMessages.invalidCloneName(),
     },
     linked: {
       type: 'flag',
-      means: 'Shares the disks of a template instead of copying them.',
+      means: guestOperationMessages.cloneLinkedOption(),
       isOptional: true,
     },
   },
   suggested: ({ name }) => ({ name: `${name ?? 'guest'}-copy` }),
-  oneAtATime: 'each needs a name of its own.',
+  oneAtATime: guestOperationMessages.cloneOneAtATime(),
   isForTemplates: true,
   stops: null,
-  done: ({ name }) => `Cloned as ${name}.`,
+  done: ({ name }) => guestOperationMessages.cloned({ name }),
   call: {
     path: '{guest}/clone',
     parameters: ['newid', 'name', 'hostname', 'full'],
@@ -39,6 +40,6 @@ export const clone = guestVerb({
     tasks: ['qmclone', 'vzclone'],
   },
   isCancellable: true,
-  // Of a container, while it is copied.
+  // Only containers are locked during the copy.
   lock: 'disk',
 });

@@ -1,6 +1,8 @@
 import type { OptionsOf, VerbTakes } from '../verbOption.ts';
 
-/** Guest as far as a call to Proxmox depends on it. */
+/** Types for declaring an operation on a guest. */
+
+/** The guest properties that a Proxmox API call depends on. */
 export interface CalledGuest {
   readonly node: string;
   readonly kind: 'qemu' | 'lxc';
@@ -9,86 +11,96 @@ export interface CalledGuest {
   readonly status: string | null;
 }
 
-/** Path of a call: `{guest}` and `{node}` stand for those of the guest and its node, other words for options. */
+/** Path template of a call. `{guest}` and `{node}` are the guest's and node's paths; other placeholders are options. */
 export type GuestCallPath = `{${'guest' | 'node'}}/${string}`;
 
-/** The call to Proxmox that does it. */
+/** The Proxmox API call that performs an operation. */
 export interface GuestCall<Takes, Parameter extends string> {
-  /** Left out: POST. */
+  /** Defaults to POST. */
   readonly method?: 'PUT';
-  /** Takes away what the path names. */
+  /** Whether the call is a DELETE request. */
   readonly isRemoval?: true;
-  /** Containers may have another one than virtual machines. */
+  /** The path may differ between VMs and containers. */
   readonly path: GuestCallPath | Readonly<Record<CalledGuest['kind'], GuestCallPath>>;
-  /** All that it may ever carry; anything else is refused before Proxmox gets it. */
+  /** Allowed parameters. A call with any other parameter is rejected before it is sent. */
   readonly parameters?: readonly Parameter[];
-  /** What it carries, as far as that follows from the options and the guest. */
+  /** Returns the parameters that can be derived from the options and the guest. */
   with?(options: OptionsOf<Takes>, guest: CalledGuest): Readonly<Partial<Record<Parameter, string | number>>>;
-  /** Types of the tasks that it starts; none for what Proxmox does at once. HA passes on orders in a task of its own. */
+  /**
+   * Types of the tasks that the call starts; empty for synchronous calls. A request forwarded to HA has its own task
+   * type.
+   */
   readonly tasks: readonly string[];
 }
 
 /**
- * A verb on a guest: its names, what it takes, when it makes sense, what it means, and the call to Proxmox. Requests, forms, menus,
- * buttons and the gate to Proxmox follow from it. What has to look at the cluster first stands in the aggregator's `operate/verbs`.
+ * Declares an operation on a guest: its labels, options, preconditions and Proxmox API call. Request schemas, forms,
+ * menus, buttons and the allowlist of Proxmox calls are derived from it. Checks that need the live cluster are in
+ * `aggregator/changes/operations`.
  */
 export interface GuestVerbDeclaration<
   Takes extends VerbTakes = VerbTakes,
   Parameter extends string = string,
 > {
-  /** Command and button: "Shut Down". */
+  /** Title of the command and button, such as "Shut Down". */
   readonly title: string;
-  /** Title of the notice while it goes on: "Shutting down vm 105". */
+  /** Start of the progress notification, which is followed by the guest, such as "Shutting down". */
   readonly doing: string;
   readonly icon: string;
   readonly command: `proxbox.guest.${string}`;
-  /** Its place in the menus of rows and pages; `null` for what is offered beside what it is about. */
+  /** Position in the row and page menus; `null` for an operation that is offered only in a specific context. */
   readonly menu: `${'2_operate' | '3_snapshots' | '3_upkeep'}@${number}` | null;
-  /** Whether the page of a guest has a button for it. */
+  /** Whether the guest page has a button for the operation. */
   readonly hasButton?: true;
 
   readonly takes: Takes;
-  /** What forms begin with. */
+  /** Returns the initial values of the form. */
   suggested?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Takes>>;
-  /** Why it cannot be done to several at once: one of those selected is chosen then. */
+  /** Why the operation cannot apply to several guests. If set, the user picks one guest from the selection. */
   readonly oneAtATime?: string;
 
-  /** Run states in which it makes sense. Left out: any. */
+  /** Run states in which the operation is allowed. Defaults to all. */
   readonly from?: readonly string[];
-  /** The only run states in which it makes none, for what helps in every other, known to us or not. */
+  /**
+   * Run states in which the operation is not allowed. Use this to allow it in all other states, including unknown
+   * ones.
+   */
   readonly notFrom?: readonly string[];
   readonly isForTemplates?: true;
-  /** Why containers do not have it. */
+  /** Why containers do not support the operation. */
   readonly notForContainers?: string;
-  /** Locks that do not keep it from a guest. */
+  /** Guest locks that the operation ignores. */
   readonly despiteLock?: 'any' | 'suspended';
-  /** `never`: its node does it alone; `ofHa`: only where HA has a say in it. Left out: always. */
+  /** `never`: works without quorum. `ofHa`: needs quorum only for a guest that HA controls. Defaults to always. */
   readonly needsQuorum?: 'never' | 'ofHa';
-  /** Proxmox hands it to HA for an HA guest, so it cannot work while HA is frozen or has the guest in the error state. */
+  /**
+   * Proxmox forwards the operation to HA for an HA guest, so it fails while HA is frozen or the guest is in the error
+   * state.
+   */
   readonly isHandedToHa?: true;
   /** The token needs one of these Proxmox privileges on the guest. */
   readonly privileges: readonly string[];
-  /** Several are done from the highest number down, because what others need is mostly made first. */
+  /** Whether several guests are processed in descending VMID order, because dependencies usually have lower VMIDs. */
   readonly isLastFirst?: true;
 
-  /** What it does to whoever uses the guest; `null` when nothing stops, and then nobody is asked. */
+  /** Warning about the impact on the guest's users; `null` when there is none, in which case no confirmation is shown. */
   readonly stops: string | null;
-  /** What was done: "Started." */
+  /** Returns the success message, such as "Started." */
   done(options: OptionsOf<Takes>): string;
-  /** What is said of a guest that is as wanted already. Left out: its state. */
+  /** Returns the message for a guest that is already in the desired state. Defaults to naming that state. */
   already?(options: OptionsOf<Takes>): string;
 
   readonly call: GuestCall<Takes, Parameter>;
-  /** Whether its task can be ended in the middle without harm. */
+  /** Whether the task can safely be canceled. */
   readonly isCancellable?: true;
-  /** Lock that a guest bears meanwhile, and keeps when that breaks off. */
+  /** The lock that Proxmox sets during the operation and leaves behind if it is interrupted. */
   readonly lock?: string;
 }
 
-/** What a key must permit for any verb on a guest. */
+/** The key permission that every guest operation requires. */
 export const guestPermission = 'operate_guests';
 
-/** Declares a verb: the types of its options follow from what it takes. */
+/** Declares a guest operation and infers the types of its options. */
 export function guestVerb<const Takes extends VerbTakes, const Parameter extends string = never>(
   declaration: GuestVerbDeclaration<Takes, Parameter>,
 ): GuestVerbDeclaration<Takes, Parameter> {

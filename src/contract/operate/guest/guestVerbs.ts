@@ -8,7 +8,7 @@ import { reboot, reset, resume, shutdown, start, stop, suspend } from './power.t
 import { revert } from './revert.ts';
 import { deleteSnapshot, snapshot } from './snapshots.ts';
 
-/** Everything that can be done to a guest, by the names that requests use, in the order of buttons. */
+/** All guest operations, keyed by their name in requests, in button order. */
 export const guestVerbs = {
   start,
   resume,
@@ -36,7 +36,7 @@ export function isGuestVerb(verb: string): verb is GuestVerb {
   return Object.hasOwn(guestVerbs, verb);
 }
 
-/** What is known of a verb whose name is known only when it is done. */
+/** Returns the declaration of an operation whose name is known only at run time. */
 export function declarationOf(verb: GuestVerb): GuestVerbDeclaration {
   return guestVerbs[verb];
 }

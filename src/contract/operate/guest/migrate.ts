@@ -1,18 +1,22 @@
 import type { TextOption } from '../verbOption.ts';
+import { guestOperationMessages } from './guestOperationMessages.ts';
 import { guestVerb } from './guestVerb.ts';
 
+/** The option that names the target node of a migration. */
 export const targetNode = {
   type: 'text',
-  means: 'Node that it moves to.',
+  means: guestOperationMessages.targetNodeOption(),
   isListed: true,
   fault: (name) =>
-    /^(?=.{1,63}$)[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?$/.test(name) ? null : 'Enter the name of a node.',
+    /^(?=.{1,63}$)[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?$/.test(name)
+      ? null
+      : guestOperationMessages.invalidNodeName(),
 } as const satisfies TextOption;
 
-/** Virtual machines keep running; containers are stopped and started again. */
+/** Migrates a guest to another node. VMs keep running; containers are restarted. */
 export const migrate = guestVerb({
   title: 'Migrate',
-  doing: 'Migrating',
+  doing: guestOperationMessages.migrateProgress(),
   icon: 'arrow-swap',
   command: 'proxbox.guest.migrate',
   privileges: ['VM.Migrate'],
@@ -22,8 +26,8 @@ export const migrate = guestVerb({
   from: ['running', 'stopped', 'paused'],
   isHandedToHa: true,
   stops: null,
-  done: ({ target }) => `Moved to ${target}.`,
-  already: ({ target }) => `Already on ${target}.`,
+  done: ({ target }) => guestOperationMessages.migrated({ target }),
+  already: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
   call: {
     path: '{guest}/migrate',
     parameters: ['target', 'online', 'restart', 'with-local-disks'],

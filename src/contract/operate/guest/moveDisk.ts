@@ -1,9 +1,10 @@
+import { guestOperationMessages } from './guestOperationMessages.ts';
 import { guestVerb } from './guestVerb.ts';
 
-/** A disk goes to another storage of the same node. Virtual machines keep running meanwhile. */
+/** Moves a disk to another storage on the same node. VMs keep running during the move. */
 export const moveDisk = guestVerb({
   title: 'Move Disk',
-  doing: 'Moving a disk of',
+  doing: guestOperationMessages.moveDiskProgress(),
   icon: 'move',
   command: 'proxbox.guest.moveDisk',
   privileges: ['VM.Config.Disk'],
@@ -11,23 +12,22 @@ export const moveDisk = guestVerb({
   takes: {
     disk: {
       type: 'text',
-      means: 'Disk that moves.',
+      means: guestOperationMessages.diskOption(),
       isListed: true,
       isClearAlone: true,
-      fault: (key) => (/^[a-z]{2,10}\d{0,3}$/.test(key) ? null : 'Name a disk of the guest, such as scsi0.'),
+      fault: (key) => (/^[a-z]{2,10}\d{0,3}$/.test(key) ? null : guestOperationMessages.invalidDiskName()),
     },
-    storage: { type: 'text', means: 'Storage that it moves to.', isListed: true },
+    storage: { type: 'text', means: guestOperationMessages.diskStorageOption(), isListed: true },
     keep_original: {
       type: 'flag',
-      means:
-        'Leaves the original to the guest as an unused disk. Without it the original is deleted once the copy is complete.',
+      means: guestOperationMessages.keepOriginalOption(),
       isOptional: true,
     },
   },
-  oneAtATime: 'each has its own disks.',
+  oneAtATime: guestOperationMessages.moveDiskOneAtATime(),
   stops: null,
-  done: ({ disk, storage }) => `Disk ${disk} moved to ${storage}.`,
-  already: ({ disk, storage }) => `Disk ${disk} is on ${storage} already.`,
+  done: ({ disk, storage }) => guestOperationMessages.diskMoved({ disk, storage }),
+  already: ({ disk, storage }) => guestOperationMessages.diskAlreadyOnStorage({ disk, storage }),
   call: {
     path: { qemu: '{guest}/move_disk', lxc: '{guest}/move_volume' },
     parameters: ['disk', 'volume', 'storage', 'delete'],
@@ -39,6 +39,6 @@ export const moveDisk = guestVerb({
     tasks: ['qmmove', 'move_volume'],
   },
   isCancellable: true,
-  // Of a container, while it is copied.
+  // Only containers are locked during the copy.
   lock: 'disk',
 });

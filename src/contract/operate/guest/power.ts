@@ -1,8 +1,11 @@
+import { guestOperationMessages } from './guestOperationMessages.ts';
 import { guestVerb } from './guestVerb.ts';
+
+/** Declarations of the operations that change the power state of a guest. */
 
 export const start = guestVerb({
   title: 'Start',
-  doing: 'Starting',
+  doing: guestOperationMessages.startProgress(),
   icon: 'play',
   command: 'proxbox.guest.start',
   privileges: ['VM.PowerMgmt'],
@@ -10,17 +13,17 @@ export const start = guestVerb({
   hasButton: true,
   takes: {},
   from: ['stopped'],
-  // What was suspended to disk is locked, and goes on where it was.
+  // A hibernated guest has this lock, and starting it resumes it.
   despiteLock: 'suspended',
   isHandedToHa: true,
   stops: null,
-  done: () => 'Started.',
+  done: () => guestOperationMessages.started(),
   call: { path: '{guest}/status/start', tasks: ['qmstart', 'vzstart', 'hastart'] },
 });
 
 export const resume = guestVerb({
   title: 'Resume',
-  doing: 'Resuming',
+  doing: guestOperationMessages.resumeProgress(),
   icon: 'debug-continue',
   command: 'proxbox.guest.resume',
   privileges: ['VM.PowerMgmt'],
@@ -31,14 +34,14 @@ export const resume = guestVerb({
   despiteLock: 'any',
   needsQuorum: 'never',
   stops: null,
-  done: () => 'Resumed.',
+  done: () => guestOperationMessages.resumed(),
   call: { path: '{guest}/status/resume', tasks: ['qmresume', 'vzresume'] },
 });
 
-/** Asks the system inside to switch off. */
+/** Asks the guest OS to shut down. */
 export const shutdown = guestVerb({
   title: 'Shut Down',
-  doing: 'Shutting down',
+  doing: guestOperationMessages.shutdownProgress(),
   icon: 'debug-stop',
   command: 'proxbox.guest.shutdown',
   privileges: ['VM.PowerMgmt'],
@@ -49,8 +52,8 @@ export const shutdown = guestVerb({
   needsQuorum: 'ofHa',
   isHandedToHa: true,
   isLastFirst: true,
-  stops: 'Its services are down until somebody starts it again.',
-  done: () => 'Shut down.',
+  stops: guestOperationMessages.shutdownWarning(),
+  done: () => guestOperationMessages.shutDown(),
   call: {
     path: '{guest}/status/shutdown',
     parameters: ['timeout'],
@@ -60,7 +63,7 @@ export const shutdown = guestVerb({
 
 export const reboot = guestVerb({
   title: 'Reboot',
-  doing: 'Rebooting',
+  doing: guestOperationMessages.rebootProgress(),
   icon: 'debug-restart',
   command: 'proxbox.guest.reboot',
   privileges: ['VM.PowerMgmt'],
@@ -68,16 +71,16 @@ export const reboot = guestVerb({
   hasButton: true,
   takes: {},
   from: ['running'],
-  // It needs quorum: without it, Proxmox shuts the guest down and then refuses to start it.
-  stops: 'Its services are down until it is back.',
-  done: () => 'Restarted.',
+  // A reboot needs quorum. Without it, Proxmox shuts the guest down and then refuses to start it.
+  stops: guestOperationMessages.rebootWarning(),
+  done: () => guestOperationMessages.rebooted(),
   call: { path: '{guest}/status/reboot', tasks: ['qmreboot', 'vzreboot'] },
 });
 
-/** Switches it off without asking. */
+/** Powers the guest off without a shutdown. */
 export const stop = guestVerb({
   title: 'Stop',
-  doing: 'Stopping',
+  doing: guestOperationMessages.stopProgress(),
   icon: 'circle-slash',
   command: 'proxbox.guest.stop',
   privileges: ['VM.PowerMgmt'],
@@ -88,8 +91,8 @@ export const stop = guestVerb({
   needsQuorum: 'ofHa',
   isHandedToHa: true,
   isLastFirst: true,
-  stops: 'Switched off at once, like pulling the plug: what was not written to disk is lost.',
-  done: () => 'Stopped.',
+  stops: guestOperationMessages.stopWarning(),
+  done: () => guestOperationMessages.stopped(),
   call: {
     path: '{guest}/status/stop',
     parameters: ['overrule-shutdown'],
@@ -97,10 +100,10 @@ export const stop = guestVerb({
   },
 });
 
-/** Stands still; its memory stays where it is. */
+/** Pauses a VM and keeps its state in RAM. */
 export const suspend = guestVerb({
   title: 'Pause',
-  doing: 'Pausing',
+  doing: guestOperationMessages.pauseProgress(),
   icon: 'debug-pause',
   command: 'proxbox.guest.suspend',
   privileges: ['VM.PowerMgmt'],
@@ -108,18 +111,18 @@ export const suspend = guestVerb({
   hasButton: true,
   takes: {},
   from: ['running'],
-  notForContainers: 'Proxmox cannot pause containers reliably.',
+  notForContainers: guestOperationMessages.pauseNotForContainers(),
   needsQuorum: 'never',
   isLastFirst: true,
-  stops: 'It stands still with its memory kept until somebody resumes it.',
-  done: () => 'Paused.',
+  stops: guestOperationMessages.pauseWarning(),
+  done: () => guestOperationMessages.paused(),
   call: { path: '{guest}/status/suspend', tasks: ['qmpause', 'vzsuspend'] },
 });
 
-/** Presses the reset button of a virtual machine. */
+/** Performs a hard reset of a VM. */
 export const reset = guestVerb({
   title: 'Reset',
-  doing: 'Resetting',
+  doing: guestOperationMessages.resetProgress(),
   icon: 'refresh',
   command: 'proxbox.guest.reset',
   privileges: ['VM.PowerMgmt'],
@@ -127,9 +130,9 @@ export const reset = guestVerb({
   hasButton: true,
   takes: {},
   from: ['running'],
-  notForContainers: 'Containers have no reset. Stop and start it instead.',
+  notForContainers: guestOperationMessages.resetNotForContainers(),
   needsQuorum: 'never',
-  stops: 'Restarted at once, without a shutdown: what was not written to disk is lost.',
-  done: () => 'Reset.',
+  stops: guestOperationMessages.resetWarning(),
+  done: () => guestOperationMessages.reset(),
   call: { path: '{guest}/status/reset', tasks: ['qmreset'] },
 });

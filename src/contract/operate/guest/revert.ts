@@ -1,9 +1,10 @@
+import { guestOperationMessages } from './guestOperationMessages.ts';
 import { guestVerb } from './guestVerb.ts';
 
-/** Proxmox saves a change that a running guest cannot take, and applies it at the next start. This takes it back. */
+/** Discards pending changes, which Proxmox could not apply to a running guest and would apply at its next start. */
 export const revert = guestVerb({
   title: 'Revert Pending Changes',
-  doing: 'Reverting pending changes of',
+  doing: guestOperationMessages.revertProgress(),
   icon: 'discard',
   command: 'proxbox.guest.revert',
   privileges: ['Options', 'CPU', 'Memory', 'Disk', 'CDROM', 'Network', 'HWType', 'Cloudinit'].map(
@@ -13,21 +14,20 @@ export const revert = guestVerb({
   takes: {
     settings: {
       type: 'texts',
-      means:
-        'Changes that are not to be made at the next start. A running guest stays as it is. For a stopped VM, Proxmox applies its other pending changes at once.',
+      means: guestOperationMessages.revertSettingsOption(),
       fault: (key) =>
-        /^[a-z][a-z0-9_-]{1,39}$/.test(key) ? null : 'Name settings of the guest, such as memory.',
+        /^[a-z][a-z0-9_-]{1,39}$/.test(key) ? null : guestOperationMessages.invalidSettingName(),
     },
   },
-  oneAtATime: 'each has its own.',
-  // The choice of settings says what becomes of each.
+  oneAtATime: guestOperationMessages.revertOneAtATime(),
+  // No confirmation is needed, because the list of settings shows the effect of reverting each one.
   stops: null,
-  done: ({ settings }) => `Reverted ${settings.join(', ')}: the next start changes nothing about it.`,
-  already: ({ settings }) => `${settings.join(', ')}: nothing waits for the next start.`,
+  done: ({ settings }) => guestOperationMessages.reverted({ settings: settings.join(', ') }),
+  already: ({ settings }) => guestOperationMessages.nothingPending({ settings: settings.join(', ') }),
   call: {
     method: 'PUT',
     path: '{guest}/config',
-    // Other settings are changed by plans alone.
+    // Only plans may change other settings.
     parameters: ['revert'],
     with: ({ settings }) => ({ revert: settings.join(',') }),
     tasks: [],

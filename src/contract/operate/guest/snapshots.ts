@@ -1,21 +1,22 @@
 import type { TextOption } from '../verbOption.ts';
+import { guestOperationMessages } from './guestOperationMessages.ts';
 import { guestVerb } from './guestVerb.ts';
+
+/** Declarations of the operations that create and delete snapshots. */
 
 const snapshotName = {
   type: 'text',
-  means: 'Name of the snapshot.',
+  means: guestOperationMessages.snapshotNameOption(),
   fault(name) {
-    if (name.length < 2 || name.length > 40) return 'Enter 2 to 40 characters.';
-    if (name === 'current') return 'Proxmox keeps this name for the guest as it is now.';
-    return /^[A-Za-z][A-Za-z0-9_-]+$/.test(name)
-      ? null
-      : 'Begin with a letter and use letters, digits, dash and underscore.';
+    if (name.length < 2 || name.length > 40) return guestOperationMessages.snapshotNameLength();
+    if (name === 'current') return guestOperationMessages.snapshotNameReserved();
+    return /^[A-Za-z][A-Za-z0-9_-]+$/.test(name) ? null : guestOperationMessages.snapshotNameCharacters();
   },
 } as const satisfies TextOption;
 
 export const snapshot = guestVerb({
   title: 'Take Snapshot',
-  doing: 'Taking a snapshot of',
+  doing: guestOperationMessages.snapshotProgress(),
   icon: 'device-camera',
   command: 'proxbox.guest.snapshot',
   privileges: ['VM.Snapshot'],
@@ -24,23 +25,23 @@ export const snapshot = guestVerb({
   takes: {
     name: {
       ...snapshotName,
-      means: 'Name of the snapshot. Disks and configuration are kept, not the memory.',
+      means: guestOperationMessages.newSnapshotNameOption(),
     },
     description: {
       type: 'text',
-      means: 'What it is for.',
+      means: guestOperationMessages.snapshotDescriptionOption(),
       isOptional: true,
-      fault: (text) => (text.length > 1_000 ? 'Enter at most 1,000 characters.' : null),
+      fault: (text) => (text.length > 1_000 ? guestOperationMessages.snapshotDescriptionLength() : null),
     },
     with_memory: {
       type: 'flag',
-      means: 'Keeps the memory of a running virtual machine as well.',
+      means: guestOperationMessages.snapshotMemoryOption(),
       isOptional: true,
     },
   },
   suggested: (_guest, now) => ({ name: `before-${minuteOf(now)}` }),
   stops: null,
-  done: ({ name }) => `Snapshot ${name} taken.`,
+  done: ({ name }) => guestOperationMessages.snapshotTaken({ name }),
   call: {
     path: '{guest}/snapshot',
     parameters: ['snapname', 'description', 'vmstate'],
@@ -56,20 +57,20 @@ export const snapshot = guestVerb({
 
 export const deleteSnapshot = guestVerb({
   title: 'Delete Snapshot',
-  doing: 'Deleting a snapshot of',
+  doing: guestOperationMessages.deleteSnapshotProgress(),
   icon: 'trash',
   command: 'proxbox.guest.deleteSnapshot',
   privileges: ['VM.Snapshot'],
   menu: '3_snapshots@4',
   takes: { name: { ...snapshotName, isListed: true } },
-  stops: 'Nobody can go back to it any more. The guest itself stays as it is.',
-  done: ({ name }) => `Snapshot ${name} deleted.`,
-  already: ({ name }) => `There is no snapshot ${name}.`,
+  stops: guestOperationMessages.deleteSnapshotWarning(),
+  done: ({ name }) => guestOperationMessages.snapshotDeleted({ name }),
+  already: ({ name }) => guestOperationMessages.snapshotAbsent({ name }),
   call: { isRemoval: true, path: '{guest}/snapshot/{name}', tasks: ['qmdelsnapshot', 'vzdelsnapshot'] },
   lock: 'snapshot-delete',
 });
 
-/** "2026-12-23-1642": by its local time, because that is how people look for it. */
+/** Formats a time as "2026-12-23-1642". It uses local time, which is what users search for. */
 function minuteOf(now: Date): string {
   const two = (value: number): string => String(value).padStart(2, '0');
   const date = [now.getFullYear(), two(now.getMonth() + 1), two(now.getDate())].join('-');

@@ -1,0 +1,28 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Validation errors for intent documents, approval requests, keys and settings. */
+export const intentValidationMessages = defineMessages('intentValidation', {
+  problemAtPath: '{problem} ({path})',
+  firewallUnsupported: 'The aggregator does not support firewall changes. Make them in Proxmox.',
+  conflictingField: 'conflicts with the value given outside the payload',
+  nodeRequired: 'a node is required for a new guest',
+  unknownField: 'unknown field',
+  invalidValue: 'invalid value',
+  invalidName: 'must contain only letters, digits, dots, hyphens and underscores',
+  invalidGuestName: 'must be a DNS name with only letters, digits, hyphens and dots, such as db-2',
+  notOneLine: 'must be a single line without control characters',
+  invalidVolumeId: 'expected a volume ID in the form storage:path',
+  invalidDeviceKey: 'expected a device such as scsi0',
+  invalidPublicKey: 'expected a public key such as "ssh-ed25519 AAAA… name"',
+  invalidTag: 'must contain only letters, digits and the characters _ + . -',
+  invalidSnapshotName: 'must be a valid snapshot name',
+  snapshotOnlyForRollback: 'is required for a rollback and not allowed for a deletion',
+  invalidUpid: 'must be a Proxmox task ID (UPID)',
+  invalidKeyId: 'must be a valid key ID',
+  invalidActor: 'must contain only ASCII letters, digits, spaces and the characters . - _ @ +',
+  duplicatePermission: 'must not list a permission twice',
+  viewPermissionMissing:
+    'This key lacks the `view` permission, which all other permissions require. Create a new key that includes `view`.',
+  duplicateCluster: 'must not list a cluster twice',
+  noSettings: 'must include at least one setting',
+});

@@ -1,0 +1,83 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Progress titles, option descriptions, warnings and results of the operations on a guest. */
+export const guestOperationMessages = defineMessages('guestOperation', {
+  startProgress: 'Starting',
+  started: 'Started.',
+  resumeProgress: 'Resuming',
+  resumed: 'Resumed.',
+  shutdownProgress: 'Shutting down',
+  shutdownWarning: 'Its services will be unavailable until it is started again.',
+  shutDown: 'Shut down.',
+  rebootProgress: 'Rebooting',
+  rebootWarning: 'Its services will be unavailable during the reboot.',
+  rebooted: 'Rebooted.',
+  stopProgress: 'Stopping',
+  stopWarning: 'The guest will be powered off immediately. Data not yet written to disk will be lost.',
+  stopped: 'Stopped.',
+  pauseProgress: 'Pausing',
+  pauseWarning: 'The guest will be unresponsive until it is resumed. Its memory is preserved.',
+  pauseNotForContainers: 'Proxmox cannot pause containers reliably.',
+  paused: 'Paused.',
+  resetProgress: 'Resetting',
+  resetWarning:
+    'The VM will restart immediately, without a shutdown. Data not yet written to disk will be lost.',
+  resetNotForContainers: 'Containers cannot be reset. Stop and start the container instead.',
+  reset: 'Reset.',
+
+  migrateProgress: 'Migrating',
+  targetNodeOption: 'Target node.',
+  invalidNodeName: 'Enter a valid node name.',
+  migrated: 'Migrated to {target}.',
+  alreadyOnNode: 'Already on {target}.',
+
+  snapshotProgress: 'Taking a snapshot of',
+  snapshotNameOption: 'Name of the snapshot.',
+  newSnapshotNameOption: 'Name of the snapshot. It includes the disks and configuration, but not the RAM.',
+  snapshotDescriptionOption: 'Description of the snapshot.',
+  snapshotMemoryOption: 'Also saves the RAM of a running VM.',
+  snapshotNameLength: 'Enter 2 to 40 characters.',
+  snapshotNameReserved: 'Proxmox reserves this name for the current state of the guest.',
+  snapshotNameCharacters: 'Start with a letter, and use only letters, digits, hyphens and underscores.',
+  snapshotDescriptionLength: 'Enter at most 1,000 characters.',
+  snapshotTaken: 'Snapshot {name} created.',
+  deleteSnapshotProgress: 'Deleting a snapshot of',
+  deleteSnapshotWarning:
+    'You will no longer be able to roll back to this snapshot. The guest is not affected.',
+  snapshotDeleted: 'Snapshot {name} deleted.',
+  snapshotAbsent: 'Snapshot {name} does not exist.',
+
+  revertProgress: 'Reverting pending changes of',
+  revertSettingsOption:
+    'Pending changes to discard. A running guest is not affected. For a stopped VM, Proxmox applies the other pending changes immediately.',
+  invalidSettingName: 'Enter a guest setting, such as memory.',
+  revertOneAtATime: 'Pending changes can be reverted for only one guest at a time.',
+  reverted: 'Reverted the pending changes to {settings}.',
+  nothingPending: 'There are no pending changes to {settings}.',
+
+  backupProgress: 'Backing up',
+  backupStorageOption: 'Target storage for the backup.',
+  backupModeOption:
+    'Backup mode for a running guest. With the default, `snapshot`, the guest keeps running, but a container on a storage without snapshot support is suspended briefly.',
+  backupProtectedOption:
+    'Protects the backup from pruning. It does not count toward the backup limit of the storage.',
+  backedUp: 'Backed up to {storage}.',
+
+  cloneProgress: 'Cloning',
+  cloneNameOption:
+    'Name of the new guest. It gets the next free VMID, a copy of the disks, and the same settings, including static IP addresses and start at boot.',
+  cloneLinkedOption: 'Shares the disks of a template instead of copying them.',
+  invalidCloneName: 'Enter a valid DNS name with only letters, digits, dots and hyphens.',
+  cloneOneAtATime: 'Only one guest can be cloned at a time, because each clone needs its own name.',
+  cloned: 'Cloned as {name}.',
+
+  moveDiskProgress: 'Moving a disk of',
+  diskOption: 'Disk to move.',
+  diskStorageOption: 'Target storage.',
+  keepOriginalOption:
+    'Keeps the source as an unused disk of the guest. By default, the source is deleted once the copy is complete.',
+  invalidDiskName: 'Enter a disk of the guest, such as scsi0.',
+  moveDiskOneAtATime: 'Disks can be moved for only one guest at a time.',
+  diskMoved: 'Disk {disk} moved to {storage}.',
+  diskAlreadyOnStorage: 'Disk {disk} is already on {storage}.',
+});
