@@ -1,39 +1,39 @@
-/** An age in the console's short form: "3 s", "2 min", "2 h", "6 d". Negative ages (clock drift) read as "0 s". */
+/** Formats an age in its largest unit: "3s", "2m", "2h", "6d". A negative age (clock drift) becomes "0s". */
 export function formatAge(ageMs: number): string {
   const seconds = Math.max(0, Math.floor(ageMs / 1000));
-  if (seconds < 60) return `${seconds} s`;
+  if (seconds < 60) return `${seconds}s`;
   const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return `${minutes} min`;
+  if (minutes < 60) return `${minutes}m`;
   const hours = Math.floor(minutes / 60);
-  return hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} d`;
+  return hours < 48 ? `${hours}h` : `${Math.floor(hours / 24)}d`;
 }
 
 /**
- * How long something lasts, in its two largest units: "42 s", "1 min 42 s", "1 h 2 min", "3 d". With units, because "0:42" beside
- * a time of day reads as one.
+ * Formats a duration in its two largest units: "42s", "1m 42s", "1h 2m", "3d". The units are always shown, because "0:42" could
+ * be mistaken for a time of day.
  */
 export function formatDuration(durationMs: number): string {
   const seconds = Math.max(0, Math.floor(durationMs / 1000));
   const units = [
     [Math.floor(seconds / 86_400), 'd'],
     [Math.floor(seconds / 3_600) % 24, 'h'],
-    [Math.floor(seconds / 60) % 60, 'min'],
+    [Math.floor(seconds / 60) % 60, 'm'],
     [seconds % 60, 's'],
   ] as const;
   const largest = units.findIndex(([count]) => count > 0);
   const shown = largest === -1 ? units.slice(-1) : units.slice(largest, largest + 2);
   return shown
     .filter(([count], at) => at === 0 || count > 0)
-    .map(([count, unit]) => `${count} ${unit}`)
+    .map(([count, unit]) => `${count}${unit}`)
     .join(' ');
 }
 
-/** A duration in its largest unit, for what must not change every second: "<1 min", "3 min", "2 h". */
+/** Formats a duration for a label that must not change every second: "<1m", "3m", "2h". */
 export function roughDuration(durationMs: number): string {
-  return durationMs < 60_000 ? '<1 min' : formatAge(durationMs);
+  return durationMs < 60_000 ? '<1m' : formatAge(durationMs);
 }
 
-/** A memory or disk size in binary units: "16 GiB", "1.5 TiB", "512 MiB". */
+/** Formats a memory or disk size in binary units: "16 GiB", "1.5 TiB", "512 MiB". */
 export function formatBytes(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
   let value = bytes;
@@ -46,9 +46,9 @@ export function formatBytes(bytes: number): string {
   return `${value.toFixed(digits)} ${units[unit]}`;
 }
 
-/** A ratio (0…1) as a whole percentage: "34 %". */
+/** Formats a ratio (0…1) as a whole percentage: "34%". */
 export function formatPercent(ratio: number): string {
-  return `${Math.round(ratio * 100)} %`;
+  return `${Math.round(ratio * 100)}%`;
 }
 
 /** Picks the singular or plural form: `plural(2, 'node')` is "2 nodes". */
@@ -56,7 +56,7 @@ export function plural(count: number, singular: string, pluralForm = `${singular
   return `${count} ${count === 1 ? singular : pluralForm}`;
 }
 
-/** Names as far as there is room, and how many others there are: "pve1, pve2 and 3 more". */
+/** Lists the first names and counts the rest: "pve1, pve2 and 3 more". */
 export function firstNames(names: readonly string[], most: number): string {
   const more = names.length - most;
   return `${names.slice(0, most).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;

@@ -1,6 +1,6 @@
 /**
- * Makes text from outside safe to show on one line: control and format characters (some of which make one name read as
- * another) become U+FFFD, and the text is cut at `maxLength` characters with an ellipsis.
+ * Makes untrusted text safe to show on one line. Control and format characters, which can disguise one name as
+ * another, become U+FFFD. The text is truncated to `maxLength` characters with an ellipsis.
  */
 export function plainText(text: string, maxLength = 300): string {
   const visible = text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\ufffd');
@@ -14,10 +14,15 @@ export function compareNatural(a: string, b: string): number {
   return naturalCollator.compare(a, b);
 }
 
-/** Made when it is first needed, because that loads the rules of the language, which start-up need not wait for. */
+/** Created on first use, because loading the collation rules would slow down startup. */
 let naturalCollator: Intl.Collator | undefined;
 
-/** The text with a capital first letter. */
+/** Returns the text with its first letter in uppercase. */
 export function capitalized(text: string): string {
   return `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
+}
+
+/** Joins whole sentences with a space, skipping missing and empty ones. */
+export function joinSentences(...sentences: readonly (string | null | undefined)[]): string {
+  return sentences.filter((sentence) => sentence != null && sentence !== '').join(' ');
 }

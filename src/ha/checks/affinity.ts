@@ -1,12 +1,16 @@
+import { joinSentences } from '../../base/text.ts';
 import { nodeChoice } from '../placement.ts';
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import type { RestingPicture } from './atRest.ts';
-import { about, type Finding } from './finding.ts';
+import { checkMessages } from './checkMessages.ts';
+import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
 import { inTheWay, placesOf, usableNodes } from './inTheWay.ts';
 import { type RuleBook, ruleCalled } from './ruleBook.ts';
 
-/** Resources that are together although a rule keeps them apart, or apart although one keeps them together. */
+const maxListedNodes = 4;
+
+/** Finds resources that violate a resource affinity rule: together when they must be apart, or the reverse. */
 export function brokenAffinity(
   picture: ClusterPicture,
   book: RuleBook,
@@ -14,7 +18,7 @@ export function brokenAffinity(
 ): Finding[] {
   const places = placesOf(resting);
   return book.inForce.flatMap((rule): Finding[] => {
-    // While one of them is on its way the others wait for it.
+    // While one of the resources is moving, the others wait for it.
     if (rule.kind !== 'resource' || [...rule.resources].some((sid) => moving.has(sid))) return [];
     const byNode = new Map<string, string[]>();
     for (const sid of rule.resources) {
@@ -34,28 +38,33 @@ export function brokenAffinity(
             id: `apart-together/${rule.id}/${node}`,
             code: 'apart-together',
             severity: 'warning',
-            title: `${saidAll(sids)} run together on ${said(node)}`,
-            explanation: `${called} keeps them apart: when ${said(node)} fails, they fail together.${why === null ? '' : ` ${why}`}`,
+            ...titled(checkMessages.apartTogetherTitle.message({ sids: saidAll(sids), node: said(node) })),
+            explanation: joinSentences(checkMessages.apartTogether({ rule: called, node: said(node) }), why),
             nextStep:
-              why === null
-                ? 'Migrate one of them to another node, or see why no other node may take it.'
-                : loosen,
+              why === null ? checkMessages.apartTogetherStep() : checkMessages.relaxConflictingRulesStep(),
             subjects: about({ sids, nodes: [node], rules: [rule.id] }),
           };
         });
     if (byNode.size < 2) return [];
     const sids = [...byNode.values()].flat();
     const why = whyLeftSo(sids, picture, book, places);
-    const where = [...byNode].map(([node, sids]) => `${saidAll(sids)} on ${said(node)}`);
+    const where = [...byNode].map(([node, sids]) =>
+      checkMessages.resourcesOnNode({ sids: saidAll(sids), node: said(node) }),
+    );
+    const placements = where.slice(0, maxListedNodes).join(', ');
+    const summary =
+      where.length > maxListedNodes
+        ? checkMessages.togetherSplitTruncated({ placements, count: where.length - maxListedNodes })
+        : checkMessages.togetherSplit({ placements });
     return [
       {
         id: `together-split/${rule.id}`,
         code: 'together-split',
         severity: 'warning',
-        title: `${called} keeps together what runs on ${byNode.size} nodes`,
-        explanation: `${where.slice(0, 4).join(', ')}${where.length > 4 ? `, and on ${where.length - 4} more nodes` : ''}.${why === null ? '' : ` ${why}`}`,
+        ...titled(checkMessages.togetherSplitTitle.message({ rule: called, count: byNode.size })),
+        explanation: joinSentences(summary, why),
         nextStep:
-          why === null ? 'Migrate one of them to the node of the others; HA moves those with it.' : loosen,
+          why === null ? checkMessages.togetherSplitStep() : checkMessages.relaxConflictingRulesStep(),
         subjects: about({ sids, nodes: [...byNode.keys()], rules: [rule.id] }),
       },
     ];
@@ -63,8 +72,8 @@ export function brokenAffinity(
 }
 
 /**
- * Why HA leaves resources where they break a rule, as a sentence: every node that they prefer has what they are kept apart
- * from. `null`: nothing is in the way, so HA moves them by itself.
+ * Explains why HA does not fix a violation: every preferred node runs a resource that these must be kept apart from.
+ * Returns `null` if nothing blocks the move, in which case HA will move them.
  */
 function whyLeftSo(
   sids: readonly string[],
@@ -78,9 +87,11 @@ function whyLeftSo(
     const blocking = inTheWay(sid, preferred, book, places);
     return blocking === null
       ? null
-      : `HA leaves them so: ${said(sid)} belongs on ${saidAll(preferred, 'or')}, where ${saidAll([...new Set(blocking)])} must not be with it.`;
+      : checkMessages.affinityBlocked({
+          sid: said(sid),
+          nodes: saidAll(preferred, 'or'),
+          blockers: saidAll([...new Set(blocking)]),
+        });
   });
   return reasons.includes(null) ? null : (reasons[0] ?? null);
 }
-
-const loosen = 'Loosen one of the rules that contradict each other here.';

@@ -2,6 +2,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import { narrow } from '../prediction/judgedNodes.ts';
 import { isPlacementUnread } from '../prediction/missingInputs.ts';
+import { predictionMessages } from '../prediction/predictionMessages.ts';
 import { loadDoubts } from '../prediction/reportedLoad.ts';
 import { settle } from '../prediction/settle.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
@@ -9,28 +10,28 @@ import { restNeededMs } from './bestNode.ts';
 import { findFindings } from './findFindings.ts';
 import type { Finding, FindingsInput } from './finding.ts';
 
-/** A resource that HA takes elsewhere because of a change. */
+/** A resource that HA will move because of a configuration change. */
 export interface ForeseenMove {
   readonly resource: HaResource;
   readonly to: string;
-  /** Whether load decides between several nodes in a way that is not reported in full. */
+  /** Whether the target depends on load data that is not fully reported. */
   readonly isOneOfSeveral: boolean;
-  /** Why its node will not manage to move it, as a clause; `null` when it can, or when that is not known. */
+  /** Why the migration will fail, as a sentence. `null` if it will succeed or the outcome is unknown. */
   readonly obstacle: string | null;
 }
 
-/** What a change of groups, rules or resources leads to once HA has followed it. */
+/** The predicted effect of a change to HA groups, rules or resources. */
 export interface ChangeOutlook {
   readonly moves: readonly ForeseenMove[];
-  /** Why it cannot be foreseen where everything comes to rest, as a sentence; `null` when it can. */
+  /** Why the final placement cannot be predicted, as a sentence. `null` if it can. */
   readonly doubt: string | null;
-  /** What is to find fault with only after it. */
+  /** Findings that the change introduces. */
   readonly added: readonly Finding[];
-  /** What is to find fault with now, and not after it. */
+  /** Findings that the change resolves. */
   readonly mended: readonly Finding[];
 }
 
-/** Plays HA's rounds with what is to be configured, and looks for faults in what comes of it. */
+/** Simulates HA with the changed configuration and compares the findings before and after. */
 export function afterChange(
   input: Omit<FindingsInput, 'atRestSinceMs'>,
   changed: ClusterPicture,
@@ -41,7 +42,7 @@ export function afterChange(
   if (notCurrent !== null || isPlacementUnread(changed))
     return {
       moves: [],
-      doubt: 'What HA would move is not known: not everything was read.',
+      doubt: predictionMessages.changeEffectUnknown(),
       added: findFindings({ ...rested, picture: changed }).filter(isNewTo(before)),
       mended: [],
     };
@@ -60,7 +61,7 @@ export function afterChange(
   const after = findFindings({ ...rested, picture: movedTo(changed, moves) });
   return {
     moves,
-    doubt: isAtRest ? null : 'Rules would make guests move without end.',
+    doubt: isAtRest ? null : predictionMessages.changeCausesEndlessMoves(),
     added: after.filter(isNewTo(before)),
     mended: before.filter(isNewTo(after)),
   };
@@ -71,7 +72,7 @@ function isNewTo(others: readonly Finding[]): (finding: Finding) => boolean {
   return ({ id }) => !known.has(id);
 }
 
-/** The picture once everything has arrived. */
+/** Returns the snapshot after all moves have completed. */
 function movedTo(picture: ClusterPicture, moves: readonly ForeseenMove[]): ClusterPicture {
   const nodeOf = new Map(moves.map(({ resource, to }) => [resource.sid, to]));
   const numbers = new Map(moves.map(({ resource, to }) => [resource.vmid, to]));

@@ -1,23 +1,23 @@
-import { plural } from '../../base/format.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import { strayResources } from '../prediction/strayResources.ts';
 import type { FamilyFindings } from './finding.ts';
+import { missingDataMessages } from './missingDataMessages.ts';
 
-/** A running resource whose place HA answers for. */
+/** A running HA resource that is not being moved. */
 export interface Resting {
   readonly resource: HaResource;
   readonly node: string;
 }
 
-/** Resources that run and stay where they are, and those that are just being worked on. */
+/** HA resources, split into those that are running in place and those that HA is working on. */
 export interface RestingPicture {
   readonly resting: readonly Resting[];
   readonly moving: ReadonlySet<string>;
   readonly unknowns: FamilyFindings['unknowns'];
 }
 
-/** Verbose states in which the manager has nothing in hand (HA states). */
+/** Resource states in which the HA manager has no pending action. */
 const settledStates = new Set([
   'started',
   'stopped',
@@ -29,20 +29,23 @@ const settledStates = new Set([
   'not found',
 ]);
 
-/** Whether the manager has something in hand with a resource, as far as its row says. */
+/** Returns whether the resource's state shows a pending HA action. */
 export function isInMotion({ state, configured }: HaResource): boolean {
   return configured !== false && state !== null && !settledStates.has(state);
 }
 
-/** What must stay the same for a cluster to be at rest: its online nodes, and that nothing moves; `null` if something does. */
+/**
+ * Returns a key that stays the same while the cluster is stable (same node states), or `null` while a resource is
+ * moving.
+ */
 export function restSignature({ nodes, resources }: ClusterPicture): string | null {
   if (resources.some(isInMotion)) return null;
   return JSON.stringify(nodes.map(({ name, online, haState }) => [name, online, haState]).sort());
 }
 
 /**
- * Sorts resources by whether their place can be judged. Stopped ones break no rule, ignored ones are nobody's, and of one
- * on a node that does not answer, or between two nodes, the place is not known.
+ * Selects the resources whose placement can be checked. Stopped and ignored resources violate no rule. The location
+ * of a resource on an offline node or in migration is unknown.
  */
 export function restingPicture(picture: ClusterPicture): RestingPicture {
   const { nodes, resources, guests } = picture;
@@ -72,16 +75,10 @@ export function restingPicture(picture: ClusterPicture): RestingPicture {
     resting,
     moving,
     unknowns: [
-      ...(unreported === 0
-        ? []
-        : [`State or node of ${plural(unreported, 'HA resource')} was not reported.`]),
-      ...(unwatched === 0
-        ? []
-        : ['HA is disarmed and ignores its resources, so where they should run is not compared.']),
+      ...(unreported === 0 ? [] : [missingDataMessages.resourceStateOrNodeMissing({ count: unreported })]),
+      ...(unwatched === 0 ? [] : [missingDataMessages.resourcesIgnoredWhileDisarmed()]),
       ...strayResources(picture),
-      ...(nodes.some((node) => node.online === null)
-        ? ['Not every node reported whether it is online.']
-        : []),
+      ...(nodes.some((node) => node.online === null) ? [missingDataMessages.onlineStateMissing()] : []),
     ],
   };
 }

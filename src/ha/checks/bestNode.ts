@@ -1,21 +1,22 @@
-import { plural } from '../../base/format.ts';
 import { nodeChoice } from '../placement.ts';
 import { reportedFailback } from '../prediction/reportedFailback.ts';
 import type { RestingPicture } from './atRest.ts';
-import { about, type FamilyFindings, type Finding, type FindingsInput } from './finding.ts';
+import { checkMessages } from './checkMessages.ts';
+import { about, type FamilyFindings, type Finding, type FindingsInput, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
 import { inTheWay, placesOf } from './inTheWay.ts';
+import { missingDataMessages } from './missingDataMessages.ts';
 import { type RuleBook, ruleCalled, ruleSubject } from './ruleBook.ts';
 
 /**
- * How long nothing may have moved, with the same nodes online, before a better node counts: the manager moves resources in
- * rounds of ten seconds, several moves one after the other. Milliseconds.
+ * How long the cluster must be stable before a resource on a less preferred node is reported, in milliseconds. The HA
+ * manager works in ten-second rounds and may make several moves in sequence.
  */
 export const restNeededMs = 60_000;
 
 /**
- * Resources that are not on the best node of their rule or group although failback is on. Asked only while nothing moves
- * and the better node is there for long enough, because until then HA is about to do it.
+ * Finds resources that are not on their preferred node although failback is enabled. Runs only once the cluster has
+ * been stable for a while, because HA may still be about to move them.
  */
 export function notOnBestNode(
   { picture, nowMs, atRestSinceMs }: FindingsInput,
@@ -34,9 +35,7 @@ export function notOnBestNode(
   if (nodes.some(({ online, haState }) => online === true && haState === null))
     return {
       findings: [],
-      unknowns: [
-        'How the HA manager sees the nodes was not reported, so whether a better node may be used is not.',
-      ],
+      unknowns: [missingDataMessages.bestNodeNotChecked()],
     };
 
   const usable = nodes
@@ -57,19 +56,24 @@ export function notOnBestNode(
     if (failback !== true) return [];
     const isBlocked = inTheWay(sid, preferred, book, places) !== null;
     const id = ruleOf.get(sid);
-    const rule = id === undefined ? 'A rule of a resource kept with it' : ruleCalled(id, picture);
+    const rule = id === undefined ? checkMessages.inheritedRuleLabel() : ruleCalled(id, picture);
+    const preferredNames = saidAll(preferred, 'or');
     return [
       {
         id: `not-on-best-node/${sid}`,
         code: 'not-on-best-node',
         severity: isBlocked ? 'information' : 'warning',
-        title: `${said(sid)} is on ${said(node)}, not on ${saidAll(preferred, 'or')}`,
+        ...titled(
+          checkMessages.notOnBestNodeTitle.message({
+            sid: said(sid),
+            node: said(node),
+            preferred: preferredNames,
+          }),
+        ),
         explanation: isBlocked
-          ? `${rule} prefers ${saidAll(preferred, 'or')}, where resources are that it is kept apart from.`
-          : `${rule} prefers ${saidAll(preferred, 'or')}, failback is on and nothing moves, so HA should have moved it.`,
-        nextStep: isBlocked
-          ? 'Nothing, unless one of the two rules is not meant so.'
-          : 'Look at the last migration task of the guest: moving it may fail.',
+          ? checkMessages.bestNodeBlocked({ rule, preferred: preferredNames })
+          : checkMessages.bestNodeNotReached({ rule, preferred: preferredNames }),
+        nextStep: isBlocked ? checkMessages.bestNodeBlockedStep() : checkMessages.checkMigrationStep(),
         subjects: about({
           sids: [sid],
           nodes: [node, ...preferred],
@@ -78,11 +82,6 @@ export function notOnBestNode(
       },
     ];
   });
-  const unknowns =
-    unreported === 0
-      ? []
-      : [
-          `Whether ${plural(unreported, 'HA resource')} may go back to a better node by itself was not reported.`,
-        ];
+  const unknowns = unreported === 0 ? [] : [missingDataMessages.failbackMissing({ count: unreported })];
   return { findings, unknowns };
 }

@@ -13,10 +13,10 @@ import { disarmedLong, twoVotes } from './stack.ts';
 import { outsideStrictNodes, singleNodeStrict } from './strictNodes.ts';
 import { unmanagedGuests } from './unmanaged.ts';
 
-/** What a family reads; without all of it the family is not asked. */
+/** A group of checks and the data it needs. The group is skipped if any of that data is missing. */
 interface Family {
   readonly needs: readonly SectionName[];
-  /** Parts of which it has to see everything, or it would miss or invent something. */
+  /** Data that must be fully visible to the API token, or the checks would report wrong results. */
   readonly sees?: readonly HiddenPart[];
   readonly find: () => FamilyFindings;
 }
@@ -29,12 +29,12 @@ const severityOrder: Readonly<Record<FindingSeverity, number>> = {
 };
 
 /**
- * Everything to find fault with in a cluster's HA at rest, worst first. What could not be checked is one finding of its
- * own with the reasons; an empty list means that everything was read and nothing found.
+ * Runs all HA configuration checks and returns the findings, most severe first. Checks that could not run are
+ * combined into one finding, so an empty list means that everything was checked.
  */
 export function findFindings(input: FindingsInput): readonly Finding[] {
   const { picture, notCurrent } = input;
-  if (notCurrent !== null) return [notChecked('none', [whyNotCurrent[notCurrent]])];
+  if (notCurrent !== null) return [notChecked('none', [whyNotCurrent[notCurrent]()])];
   const { sections } = picture.cluster;
   const reasons = new Set<string>();
   const findings: Finding[] = [];

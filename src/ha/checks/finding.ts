@@ -1,6 +1,7 @@
+import type { Message, MessageParams } from '../../base/messageCatalog.ts';
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 
-/** What can be wrong with a cluster's HA at rest. */
+/** The kinds of problem that the HA configuration checks report. */
 export const findingCodes = [
   'outside-strict-nodes',
   'apart-together',
@@ -21,12 +22,12 @@ export const findingCodes = [
 export type FindingCode = (typeof findingCodes)[number];
 
 /**
- * `error`: nothing protects the guests now. `warning`: reality or configuration is not as asked. `information`: a risk
- * somebody may have accepted. `unknown`: it could not be checked, which is never the same as nothing found.
+ * `error`: guests are currently unprotected. `warning`: the placement or configuration is not as intended.
+ * `information`: a risk that may be acceptable. `unknown`: the check could not run, which is different from passing.
  */
 export type FindingSeverity = 'error' | 'unknown' | 'warning' | 'information';
 
-/** What a finding is about, by the names that Proxmox uses, as reported (not fit for showing as they are). */
+/** The objects that a finding concerns. The names come from Proxmox unchanged and must be sanitized for display. */
 export interface FindingSubjects {
   /** Guests and HA resources, `vm:101`. */
   readonly sids: readonly string[];
@@ -35,11 +36,13 @@ export interface FindingSubjects {
   readonly groups: readonly string[];
 }
 
-/** Something to find fault with. Texts are single lines in which names from outside were made harmless. */
+/** A problem found by an HA check. The texts are single lines with sanitized names. */
 export interface Finding {
-  /** The same for the same fault as long as it lasts. */
+  /** Stable for as long as the problem lasts. */
   readonly id: string;
   readonly code: FindingCode;
+  /** The values in the title. */
+  readonly params: MessageParams;
   readonly severity: FindingSeverity;
   readonly title: string;
   readonly explanation: string;
@@ -47,29 +50,34 @@ export interface Finding {
   readonly subjects: FindingSubjects;
 }
 
-/** Why nothing reported of a cluster can be taken as present. */
+/** Why a cluster's data cannot be treated as current. */
 export type NotCurrent = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverRead';
 
-/** What the findings are made from. */
+/** The input of the HA checks. */
 export interface FindingsInput {
   readonly picture: ClusterPicture;
-  /** Why the picture is a memory; `null` while it can be judged. */
+  /** Why the snapshot is not current, or `null` if it can be checked. */
   readonly notCurrent: NotCurrent | null;
-  /** Now, on the clock of the server that reported the picture; epoch milliseconds. */
+  /** The current time on the server that sent the snapshot, in epoch milliseconds. */
   readonly nowMs: number;
-  /** Since when no resource moves and the same nodes are online, on the same clock; `null` when not known. */
+  /** When the last resource move or node state change happened, on the same clock. `null` if unknown. */
   readonly atRestSinceMs: number | null;
-  /** How long HA may be disarmed before that is a finding. */
+  /** How long HA may be disarmed before that is reported. */
   readonly disarmedLimitMs: number;
 }
 
-/** Findings of one family, and why some of it could not be checked (sentences). */
+/** The findings of one group of checks, and the reasons (as sentences) why some could not run. */
 export interface FamilyFindings {
   readonly findings: readonly Finding[];
   readonly unknowns: readonly string[];
 }
 
-/** Subjects of which only some kinds are given. */
+/** Returns subjects in which the omitted kinds are empty. */
 export function about(subjects: Partial<FindingSubjects>): FindingSubjects {
   return { sids: [], nodes: [], rules: [], groups: [], ...subjects };
+}
+
+/** Returns a finding's title together with its parameters. */
+export function titled({ text, params }: Message): Pick<Finding, 'title' | 'params'> {
+  return { title: text, params };
 }

@@ -1,14 +1,14 @@
 import { plainText } from '../../base/text.ts';
 
-/** Names that are said one by one; more are counted. */
+/** Longer lists are truncated with a count. */
 const namesSaid = 4;
 
-/** A name from outside, harmless and short. */
+/** Sanitizes and truncates a name that came from Proxmox. */
 export function said(name: string): string {
   return plainText(name, 60);
 }
 
-/** "vm:101", "vm:101 and vm:102", "a, b, c and 3 more". */
+/** Formats a list of names: "vm:101", "vm:101 and vm:102", "a, b, c and 3 more". */
 export function saidAll(names: readonly string[], joint: 'and' | 'or' = 'and'): string {
   const shown = names.slice(0, names.length > namesSaid ? namesSaid - 1 : namesSaid).map(said);
   const more = names.length - shown.length;

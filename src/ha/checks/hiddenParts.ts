@@ -1,31 +1,36 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { HiddenPart, MissingRight } from '../../contract/model/missingRight.ts';
+import { missingDataMessages } from './missingDataMessages.ts';
 
-const partWords: Readonly<Record<MissingRight['part'], string>> = {
-  guests: 'guests',
-  load: 'load of nodes and their tasks',
-  storages: 'storages',
-  pools: 'pools',
-  ha: 'quorum and HA',
-  tasks: 'tasks of others',
-  unknown: 'a part that this version cannot name',
+const partLabels: Readonly<Record<MissingRight['part'], () => string>> = {
+  guests: missingDataMessages.guestsPart,
+  load: missingDataMessages.loadPart,
+  storages: missingDataMessages.storagesPart,
+  pools: missingDataMessages.poolsPart,
+  ha: missingDataMessages.haPart,
+  tasks: missingDataMessages.tasksPart,
+  unknown: missingDataMessages.unknownPart,
 };
 
-/** Whether it is missing for a single object, such as `/vms/105`: a role there replaces the one from above. */
+/**
+ * Returns whether the privilege is missing on a single object, such as `/vms/105`, where a role overrides the
+ * inherited one.
+ */
 export function isOnObject({ path }: MissingRight): boolean {
   return /^\/[^/]+\/./.test(path);
 }
 
-/** "the token may not see guests (VM.Audit on /vms)". */
+/** Returns a sentence that names a missing privilege and the data that it hides. */
 export function missingRightWords(right: MissingRight): string {
   const { part, extent, privilege, path } = right;
-  if (isOnObject(right)) return `the token may see only some ${partWords[part]} (no ${privilege} on ${path})`;
+  const params = { part: partLabels[part](), privilege, path };
+  if (isOnObject(right)) return missingDataMessages.objectHidden(params);
   return extent === 'all'
-    ? `the token may not see ${partWords[part]} (${privilege} on ${path})`
-    : `the token may see only some ${partWords[part]} (${privilege} on ${path} shows all)`;
+    ? missingDataMessages.partHidden(params)
+    : missingDataMessages.partPartlyHidden(params);
 }
 
-/** The privilege that a part of a cluster lacks to be reported whole; `null` when none is, and where nobody knows. */
+/** Returns the missing privilege that hides a part of the cluster, or `null` if none is known to be missing. */
 export function missingRightFor(
   { missingRights }: Pick<Cluster, 'missingRights'>,
   part: HiddenPart,
@@ -33,8 +38,11 @@ export function missingRightFor(
   return missingRights?.find((right) => right.part === part) ?? null;
 }
 
-/** Why a part of a cluster may be incomplete although it was read, a sentence; `null` when nothing is known to be hidden. */
+/**
+ * Returns a sentence that explains why a part of the cluster may be incomplete, or `null` if nothing is known to be
+ * hidden.
+ */
 export function whyHidden(cluster: Pick<Cluster, 'missingRights'>, part: HiddenPart): string | null {
   const right = missingRightFor(cluster, part);
-  return right === null ? null : `${missingRightWords(right).replace(/^t/, 'T')}.`;
+  return right === null ? null : missingRightWords(right);
 }

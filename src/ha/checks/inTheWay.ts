@@ -2,7 +2,10 @@ import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import type { Resting } from './atRest.ts';
 import type { RuleBook } from './ruleBook.ts';
 
-/** Resources that keep another one from some nodes because a rule keeps them apart; `null` when one of the nodes is free. */
+/**
+ * Returns the resources that block all of `nodes` for `sid` through negative affinity, or `null` if one of the nodes
+ * is free.
+ */
 export function inTheWay(
   sid: string,
   nodes: readonly string[],
@@ -14,12 +17,12 @@ export function inTheWay(
   return nodes.length > 0 && blocking.every((found) => found.length > 0) ? blocking.flat() : null;
 }
 
-/** Nodes of running resources by id. */
+/** Maps each running resource's ID to its node. */
 export function placesOf(resting: readonly Resting[]): Map<string, string> {
   return new Map(resting.map(({ resource, node }) => [resource.sid, node]));
 }
 
-/** Nodes that may take a resource now, as far as reported: online and not in maintenance. */
+/** Returns the nodes that can accept a resource: online and not in maintenance. */
 export function usableNodes({ nodes }: ClusterPicture): string[] {
   return nodes
     .filter(({ online, haState }) => online === true && haState !== 'maintenance')

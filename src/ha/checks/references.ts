@@ -1,10 +1,11 @@
 import type { HaRule } from '../../contract/model/placement.ts';
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import { listOf } from '../rules/sections.ts';
-import { about, type Finding } from './finding.ts';
+import { checkMessages } from './checkMessages.ts';
+import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
 
-/** Rules and groups that name nodes the cluster does not have. */
+/** Finds rules and groups that list nodes that are not in the cluster. */
 export function unknownNodes({ rules, groups, nodes }: ClusterPicture): Finding[] {
   const members = new Set(nodes.map(({ name }) => name));
   const missing = (named: HaRule['nodes']): string[] => [
@@ -18,9 +19,17 @@ export function unknownNodes({ rules, groups, nodes }: ClusterPicture): Finding[
             id: `unknown-node/${kind}/${name}`,
             code: 'unknown-node',
             severity: 'warning',
-            title: `${kind === 'rules' ? 'Rule' : 'Group'} ${said(name)} names ${saidAll(absent)}, not a node of this cluster`,
-            explanation: 'HA can never use it, so fewer nodes are left than the list suggests.',
-            nextStep: 'Correct the name, or take the node out of the list.',
+            ...titled(
+              checkMessages.unknownNodeTitle.message({
+                rule: (kind === 'rules' ? checkMessages.ruleLabel : checkMessages.groupLabel)({
+                  name: said(name),
+                }),
+                nodes: saidAll(absent),
+                count: absent.length,
+              }),
+            ),
+            explanation: checkMessages.unknownNode(),
+            nextStep: checkMessages.unknownNodeStep(),
             subjects: about({ nodes: absent, [kind]: [name] }),
           },
         ];
@@ -33,7 +42,7 @@ export function unknownNodes({ rules, groups, nodes }: ClusterPicture): Finding[
   ];
 }
 
-/** Rules that name guests which do not exist or which HA does not manage, and resources without their guest. */
+/** Finds HA resources without a guest, and rules that list guests that do not exist or are not managed by HA. */
 export function unknownGuests({ rules, resources, guests }: ClusterPicture): Finding[] {
   const existing = new Set(
     guests.flatMap(({ kind, vmid }) => [
@@ -49,9 +58,9 @@ export function unknownGuests({ rules, resources, guests }: ClusterPicture): Fin
         id: `unknown-guest/${sid}`,
         code: 'unknown-guest',
         severity: 'warning',
-        title: `HA resource ${said(sid)} has no guest`,
-        explanation: 'HA is set to manage a guest that does not exist.',
-        nextStep: 'Remove the HA entry, or restore the guest.',
+        ...titled(checkMessages.resourceWithoutGuestTitle.message({ sid: said(sid) })),
+        explanation: checkMessages.resourceWithoutGuest(),
+        nextStep: checkMessages.resourceWithoutGuestStep(),
         subjects: about({ sids: [sid] }),
       }),
     ),
@@ -69,9 +78,15 @@ export function unknownGuests({ rules, resources, guests }: ClusterPicture): Fin
                   id: `unknown-guest/rules/${rule.name}`,
                   code: 'unknown-guest',
                   severity: 'warning',
-                  title: `Rule ${said(rule.name)} names ${saidAll(absent)}, which does not exist`,
-                  explanation: 'The rule was made for a guest that is gone, or its name is wrong.',
-                  nextStep: 'Correct the name, or take it out of the rule.',
+                  ...titled(
+                    checkMessages.unknownGuestTitle.message({
+                      rule: said(rule.name),
+                      sids: saidAll(absent),
+                      count: absent.length,
+                    }),
+                  ),
+                  explanation: checkMessages.unknownGuest(),
+                  nextStep: checkMessages.unknownGuestStep(),
                   subjects: about({ sids: absent, rules: [rule.name] }),
                 } as const,
               ]),
@@ -82,9 +97,15 @@ export function unknownGuests({ rules, resources, guests }: ClusterPicture): Fin
                   id: `not-an-ha-resource/${rule.name}`,
                   code: 'not-an-ha-resource',
                   severity: 'information',
-                  title: `Rule ${said(rule.name)} names ${saidAll(outside)}, not HA-managed`,
-                  explanation: 'HA places only its own resources, so the rule does nothing for it.',
-                  nextStep: 'Add the guest to HA, or take it out of the rule.',
+                  ...titled(
+                    checkMessages.notHaResourceTitle.message({
+                      rule: said(rule.name),
+                      sids: saidAll(outside),
+                      count: outside.length,
+                    }),
+                  ),
+                  explanation: checkMessages.notHaResource(),
+                  nextStep: checkMessages.notHaResourceStep(),
                   subjects: about({ sids: outside, rules: [rule.name] }),
                 } as const,
               ]),
@@ -93,7 +114,7 @@ export function unknownGuests({ rules, resources, guests }: ClusterPicture): Fin
   ];
 }
 
-/** Resources whose group does not exist. */
+/** Finds resources whose group does not exist. */
 export function unknownGroups({ resources, groups, cluster }: ClusterPicture): Finding[] {
   if (cluster.sections.haGroups.state !== 'read') return [];
   const known = new Set(groups.map(({ name }) => name));
@@ -105,9 +126,9 @@ export function unknownGroups({ resources, groups, cluster }: ClusterPicture): F
             id: `unknown-group/${sid}`,
             code: 'unknown-group',
             severity: 'warning',
-            title: `${said(sid)} is in group ${said(group)}, which does not exist`,
-            explanation: 'No group limits it, so HA may place it on any node.',
-            nextStep: 'Create the group, or give the resource another one.',
+            ...titled(checkMessages.unknownGroupTitle.message({ sid: said(sid), group: said(group) })),
+            explanation: checkMessages.unknownGroup(),
+            nextStep: checkMessages.unknownGroupStep(),
             subjects: about({ sids: [sid], groups: [group] }),
           },
         ],

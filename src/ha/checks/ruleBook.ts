@@ -4,23 +4,24 @@ import { tiedTo, type UnclearRule, unclearRules } from '../prediction/unclearRul
 import { type AffinityRule, readRules, ruleIdOfGroup, rulesOfGroups } from '../rules/affinityRules.ts';
 import { findConflicts, type RuleConflict } from '../rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../rules/compileRules.ts';
+import { checkMessages } from './checkMessages.ts';
 import { said } from './findingText.ts';
 
-/** Rules and groups of a cluster as HA takes them, and what cannot be known of them. */
+/** A cluster's HA rules and groups, classified as active, conflicting or not understood. */
 export interface RuleBook {
-  /** Rules and groups that HA applies for certain. */
+  /** Rules and groups that HA is known to apply. */
   readonly inForce: readonly AffinityRule[];
-  /** Rules that contradict each other for certain. */
+  /** Rules that are known to conflict. */
   readonly conflicts: readonly RuleConflict[];
-  /** Rules in force as a placement asks them. */
+  /** The active rules, compiled for placement. */
   readonly compiled: CompiledRules;
-  /** Resources whose placement cannot be judged because a rule that bears on them is not understood. */
+  /** Resources whose placement cannot be checked, because a rule that affects them is not understood. */
   readonly unclear: ReadonlySet<string>;
-  /** What is not understood, in sentences. */
+  /** Sentences that describe the rules that are not understood. */
   readonly unknowns: readonly string[];
 }
 
-/** Reads rules and groups; what is not understood is left out together with everything that depends on it. */
+/** Analyzes rules and groups. A rule that is not understood is excluded, along with every rule that depends on it. */
 export function readRuleBook(picture: ClusterPicture): RuleBook {
   const puzzles = [...unclearRules(picture), ...avoidingRules(picture)];
   const misread = new Set(puzzles.map(({ id }) => id));
@@ -42,7 +43,7 @@ export function readRuleBook(picture: ClusterPicture): RuleBook {
   );
   return {
     inForce,
-    // One more rule could only bring nodes to this check; it cannot undo what the other checks found.
+    // An additional rule could add nodes and so pass this check. It cannot resolve the other conflicts.
     conflicts: conflicts.filter(
       ({ check, resources }) => check !== 'apartOnTooFewNodes' || !resources.some((sid) => unclear.has(sid)),
     ),
@@ -61,14 +62,16 @@ function avoidingRules({ rules }: ClusterPicture): UnclearRule[] {
     .map((rule) => ({ id: rule.name, sids: rule.resources, why: [weighingUnknown(rule)] }));
 }
 
-/** What a rule is called by people: the group itself where a rule stands for one. */
+/** Returns the rule with this ID as a finding subject, or the group if the rule represents one. */
 export function ruleSubject(id: string, { groups }: ClusterPicture): { rules: string[]; groups: string[] } {
   const group = groups.find(({ name }) => ruleIdOfGroup(name) === id)?.name;
   return group === undefined ? { rules: [id], groups: [] } : { rules: [], groups: [group] };
 }
 
-/** "Rule gpu" or "Group db". */
+/** Returns a label such as "Rule gpu" or "Group db". */
 export function ruleCalled(id: string, picture: ClusterPicture): string {
   const [group] = ruleSubject(id, picture).groups;
-  return group === undefined ? `Rule ${said(id)}` : `Group ${said(group)}`;
+  return group === undefined
+    ? checkMessages.ruleLabel({ name: said(id) })
+    : checkMessages.groupLabel({ name: said(group) });
 }

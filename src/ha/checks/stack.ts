@@ -1,17 +1,17 @@
-import { plural } from '../../base/format.ts';
 import { isMomentKnown } from '../../contract/model/seenMoment.ts';
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
-import { about, type FamilyFindings, type FindingsInput } from './finding.ts';
+import { checkMessages } from './checkMessages.ts';
+import { about, type FamilyFindings, type FindingsInput, titled } from './finding.ts';
+import { missingDataMessages } from './missingDataMessages.ts';
 
 const none: FamilyFindings = { findings: [], unknowns: [] };
 
-/** A cluster of two votes: losing either of them loses quorum. */
+/** Reports a cluster with only two votes, which loses quorum if either node fails. */
 export function twoVotes({ cluster: { mode, quorum } }: ClusterPicture): FamilyFindings {
   if (mode !== 'cluster') return none;
   const { expectedVotes, device } = quorum;
-  if (device.state === 'unknown')
-    return { ...none, unknowns: ['Whether there is a quorum device was not reported.'] };
-  if (expectedVotes === null) return { ...none, unknowns: ['How many votes there are was not reported.'] };
+  if (device.state === 'unknown') return { ...none, unknowns: [missingDataMessages.quorumDeviceMissing()] };
+  if (expectedVotes === null) return { ...none, unknowns: [missingDataMessages.expectedVotesMissing()] };
   if (device.state !== 'none' || expectedVotes !== 2) return none;
   return {
     findings: [
@@ -19,10 +19,9 @@ export function twoVotes({ cluster: { mode, quorum } }: ClusterPicture): FamilyF
         id: 'two-votes',
         code: 'two-votes',
         severity: 'information',
-        title: 'Two votes and no quorum device',
-        explanation:
-          'When either node fails, quorum is lost: the other one resets itself if it runs HA resources, and nothing is started again.',
-        nextStep: 'Set up a quorum device on a third machine.',
+        ...titled(checkMessages.twoVotesTitle.message()),
+        explanation: checkMessages.twoVotes(),
+        nextStep: checkMessages.twoVotesStep(),
         subjects: about({}),
       },
     ],
@@ -30,26 +29,26 @@ export function twoVotes({ cluster: { mode, quorum } }: ClusterPicture): FamilyF
   };
 }
 
-/** HA that was disarmed for some work and forgotten. */
+/** Reports HA that has been disarmed for longer than the limit. */
 export function disarmedLong({ picture, nowMs, disarmedLimitMs }: FindingsInput): FamilyFindings {
   const { state, sinceMs, lastArmedMs } = picture.cluster.fencing;
-  if (state === 'unknown') return { ...none, unknowns: ['Whether HA is armed was not reported.'] };
+  if (state === 'unknown') return { ...none, unknowns: [missingDataMessages.armStateMissing()] };
   if (state !== 'disarmed' && state !== 'disarming') return none;
-  if (sinceMs === null) return { ...none, unknowns: ['HA is disarmed, but since when was not reported.'] };
+  if (sinceMs === null) return { ...none, unknowns: [missingDataMessages.disarmTimeMissing()] };
   if (nowMs - sinceMs < disarmedLimitMs)
     return isMomentKnown(sinceMs, lastArmedMs)
       ? none
-      : { ...none, unknowns: ['HA was disarmed before anybody looked, so for how long is not known.'] };
-  const limit = plural(Math.round(disarmedLimitMs / 60_000), 'minute');
+      : { ...none, unknowns: [missingDataMessages.disarmedBeforeMonitoring()] };
+  const minutes = Math.round(disarmedLimitMs / 60_000);
   return {
     findings: [
       {
         id: 'disarmed-long',
         code: 'disarmed-long',
         severity: 'error',
-        title: `HA is disarmed for longer than ${limit}`,
-        explanation: 'Nothing is fenced or recovered: when a node dies, its guests stay down.',
-        nextStep: 'Arm HA when the work is done.',
+        ...titled(checkMessages.disarmedLongTitle.message({ minutes })),
+        explanation: checkMessages.disarmedLong(),
+        nextStep: checkMessages.disarmedLongStep(),
         subjects: about({}),
       },
     ],
@@ -57,7 +56,10 @@ export function disarmedLong({ picture, nowMs, disarmedLimitMs }: FindingsInput)
   };
 }
 
-/** When HA will have been disarmed for too long, on the server's clock; `null` when that is not coming or has come. */
+/**
+ * Returns when the disarm limit will be reached, on the server's clock. Returns `null` if HA is armed or the limit
+ * has passed.
+ */
 export function disarmedDueMs({ picture, nowMs, disarmedLimitMs }: FindingsInput): number | null {
   const { state, sinceMs } = picture.cluster.fencing;
   if ((state !== 'disarmed' && state !== 'disarming') || sinceMs === null) return null;

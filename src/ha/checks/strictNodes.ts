@@ -1,12 +1,13 @@
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import type { NodeAffinityRule } from '../rules/affinityRules.ts';
 import type { RestingPicture } from './atRest.ts';
-import { about, type Finding } from './finding.ts';
+import { checkMessages } from './checkMessages.ts';
+import { about, type Finding, titled } from './finding.ts';
 import { said, saidAll } from './findingText.ts';
 import { inTheWay, placesOf, usableNodes } from './inTheWay.ts';
 import { type RuleBook, ruleCalled, ruleSubject } from './ruleBook.ts';
 
-/** Running resources outside of the only nodes that a strict rule or restricted group allows. */
+/** Finds running resources on nodes that their strict rule or restricted group does not allow. */
 export function outsideStrictNodes(
   picture: ClusterPicture,
   book: RuleBook,
@@ -19,15 +20,14 @@ export function outsideStrictNodes(
       const node = places.get(sid);
       if (node === undefined || rule.nodes.has(node)) return [];
       const allowed = [...rule.nodes.keys()];
-      const { why, nextStep } = whyStillOutside(sid, allowed, usable, book, places);
+      const advice = whyStillOutside(sid, ruleCalled(rule.id, picture), allowed, usable, book, places);
       return [
         {
           id: `outside-strict-nodes/${rule.id}/${sid}`,
           code: 'outside-strict-nodes',
           severity: 'warning',
-          title: `${said(sid)} runs on ${said(node)}, which is not allowed`,
-          explanation: `${ruleCalled(rule.id, picture)} allows only ${saidAll(allowed)}${why}.`,
-          nextStep,
+          ...titled(checkMessages.outsideStrictNodesTitle.message({ sid: said(sid), node: said(node) })),
+          ...advice,
           subjects: about({ sids: [sid], nodes: [node], ...ruleSubject(rule.id, picture) }),
         },
       ];
@@ -37,27 +37,29 @@ export function outsideStrictNodes(
 
 function whyStillOutside(
   sid: string,
+  rule: string,
   allowed: readonly string[],
   usable: readonly string[],
   book: RuleBook,
   places: ReadonlyMap<string, string>,
-): { readonly why: string; readonly nextStep: string } {
+): Pick<Finding, 'explanation' | 'nextStep'> {
+  const nodes = saidAll(allowed);
   const open = allowed.filter((name) => usable.includes(name));
   if (open.length === 0)
     return {
-      why: ', and none of them can be used now',
-      nextStep: 'Bring an allowed node back or loosen the limit; HA then moves it by itself.',
+      explanation: checkMessages.allowedNodesUnavailable({ rule, nodes }),
+      nextStep: checkMessages.allowedNodesUnavailableStep(),
     };
   const blocking = inTheWay(sid, open, book, places);
   return blocking === null
-    ? { why: '', nextStep: 'Look at the last migration task of the guest: moving it may fail.' }
+    ? { explanation: checkMessages.allowsOnly({ rule, nodes }), nextStep: checkMessages.checkMigrationStep() }
     : {
-        why: `, where ${saidAll(blocking)} must not be with it`,
-        nextStep: 'Loosen one of the two rules, or move away what it is kept apart from.',
+        explanation: checkMessages.allowedNodesBlocked({ rule, nodes, blockers: saidAll(blocking) }),
+        nextStep: checkMessages.allowedNodesBlockedStep(),
       };
 }
 
-/** Strict rules and restricted groups that leave their resources a single node. */
+/** Finds strict rules and restricted groups that allow only one node. */
 export function singleNodeStrict(picture: ClusterPicture, { inForce }: RuleBook): Finding[] {
   const members = new Set(picture.nodes.map(({ name }) => name));
   return inForce.filter(isStrict).flatMap((rule): Finding[] => {
@@ -69,9 +71,11 @@ export function singleNodeStrict(picture: ClusterPicture, { inForce }: RuleBook)
         id: `single-node-strict/${rule.id}`,
         code: 'single-node-strict',
         severity: 'information',
-        title: `${ruleCalled(rule.id, picture)} leaves no node but ${said(node)}`,
-        explanation: `When ${said(node)} fails, ${saidAll(sids)} cannot be started anywhere else.`,
-        nextStep: 'Allow a second node, or accept that these guests stay down with their node.',
+        ...titled(
+          checkMessages.singleNodeTitle.message({ rule: ruleCalled(rule.id, picture), node: said(node) }),
+        ),
+        explanation: checkMessages.singleNode({ node: said(node), sids: saidAll(sids) }),
+        nextStep: checkMessages.singleNodeStep(),
         subjects: about({ sids, nodes: [node], ...ruleSubject(rule.id, picture) }),
       },
     ];

@@ -1,10 +1,11 @@
-import { plural } from '../../base/format.ts';
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import { sidOf } from '../prediction/guestIds.ts';
-import { about, type FamilyFindings } from './finding.ts';
+import { checkMessages } from './checkMessages.ts';
+import { about, type FamilyFindings, titled } from './finding.ts';
 import { saidAll } from './findingText.ts';
+import { missingDataMessages } from './missingDataMessages.ts';
 
-/** Running guests that nobody restarts when their node dies, on clusters that use HA for others. */
+/** Finds running guests that are not managed by HA, on clusters that use HA for other guests. */
 export function unmanagedGuests(picture: ClusterPicture): FamilyFindings {
   const none: FamilyFindings = { findings: [], unknowns: [] };
   const usesHa = picture.resources.some(
@@ -14,24 +15,26 @@ export function unmanagedGuests(picture: ClusterPicture): FamilyFindings {
   const running = picture.guests.filter(({ status, template }) => status === 'running' && !template);
   const unreported = running.filter(({ haManaged }) => haManaged === 'unknown').length;
   const unknowns =
-    unreported === 0 ? [] : [`Whether HA manages ${plural(unreported, 'running guest')} is not known.`];
+    unreported === 0 ? [] : [missingDataMessages.runningHaMembershipMissing({ count: unreported })];
   const guests = running
     .filter(({ haManaged }) => haManaged === 'notManaged')
     .sort((a, b) => a.vmid - b.vmid);
   if (guests.length === 0) return { ...none, unknowns };
   const sids = guests.map(sidOf);
-  const isOne = guests.length === 1;
+  const count = guests.length;
   return {
     findings: [
       {
         id: 'unmanaged-guests',
         code: 'unmanaged-guests',
         severity: 'information',
-        title: isOne
-          ? `${saidAll(sids)} runs and is not HA-managed`
-          : `${guests.length} running guests are not HA-managed`,
-        explanation: `${isOne ? 'It stays' : `${saidAll(sids)} stay`} down when ${isOne ? 'its' : 'their'} node dies, until somebody starts ${isOne ? 'it' : 'them'}.`,
-        nextStep: 'Add to HA what has to come back by itself.',
+        ...titled(
+          count === 1
+            ? checkMessages.unmanagedGuestTitle.message({ sid: saidAll(sids) })
+            : checkMessages.unmanagedGuestsTitle.message({ count }),
+        ),
+        explanation: checkMessages.unmanagedGuests({ sids: saidAll(sids), count }),
+        nextStep: checkMessages.unmanagedGuestsStep(),
         subjects: about({
           sids,
           nodes: [...new Set(guests.flatMap(({ node }) => (node === null ? [] : [node])))].sort(),

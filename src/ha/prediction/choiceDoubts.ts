@@ -1,12 +1,13 @@
 import type { HaRule } from '../../contract/model/placement.ts';
 import { said } from '../checks/findingText.ts';
+import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 import { failbackDoubts } from './reportedFailback.ts';
 import { loadDoubts } from './reportedLoad.ts';
 
 /**
- * Why HA may choose another node than foresight does among those that would do, a sentence each. Whether there is a node at
- * all does not hang on these.
+ * Returns the reasons why HA may choose a different eligible node than the predicted one. They do not affect whether
+ * an eligible node exists.
  */
 export function choiceDoubts(picture: ClusterPicture): string[] {
   return [
@@ -16,11 +17,15 @@ export function choiceDoubts(picture: ClusterPicture): string[] {
   ];
 }
 
-/** Node rules that name nodes to avoid (Proxmox VE 9.2): their form is known, but not everything that HA makes of it. */
+/**
+ * Returns whether this is a negative node affinity rule (Proxmox VE 9.2). Its format is known, but not all of its
+ * effects.
+ */
 export function avoidsNodes({ disabled, kind, affinity }: HaRule): boolean {
   return disabled !== true && kind === 'nodeAffinity' && affinity === 'negative';
 }
 
+/** Returns the caveat for a negative node affinity rule. */
 export function weighingUnknown({ name }: HaRule): string {
-  return `How HA weighs rule ${said(name)}, which avoids nodes, is not known to this console.`;
+  return missingDataMessages.avoidanceUnsupported({ rule: said(name) });
 }

@@ -5,7 +5,7 @@ import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement
 import { type ServiceConfig, type ServiceRecord, type ServiceState, serviceStates } from '../haRecords.ts';
 import type { Section } from '../rules/sections.ts';
 
-/** Everything reported about one cluster, the input of every foresight. */
+/** All reported data about one cluster. It is the input of every prediction. */
 export interface ClusterPicture {
   readonly cluster: Cluster;
   readonly nodes: readonly ClusterNode[];
@@ -15,7 +15,7 @@ export interface ClusterPicture {
   readonly guests: readonly Guest[];
 }
 
-/** Rules and groups as the configuration files would have them; rules of a kind that is not known here are left out. */
+/** Converts rules and groups to configuration file sections. Rules of an unknown type are omitted. */
 export function sectionsOf({ rules, groups, nodes }: ClusterPicture): {
   readonly rules: Section[];
   readonly groups: Section[];
@@ -23,7 +23,7 @@ export function sectionsOf({ rules, groups, nodes }: ClusterPicture): {
   const known = new Set(groups.map(({ name }) => name));
   return {
     rules: rules
-      // A rule that stands for a group is made from the group.
+      // A rule that represents a group is built from the group instead.
       .filter(({ fromGroup }) => fromGroup === null || !known.has(fromGroup))
       .filter(({ kind, affinity }) => kind !== 'unknown' && affinity !== 'unknown')
       .map(
@@ -32,7 +32,7 @@ export function sectionsOf({ rules, groups, nodes }: ClusterPicture): {
           id: rule.name,
           properties: {
             resources: rule.resources.join(','),
-            // One that may be off is left out, and what it names counts as unclear.
+            // A rule that may be disabled is skipped, and its resources are treated as unpredictable.
             ...(rule.disabled === false ? {} : { disable: '1' }),
             ...(rule.kind === 'nodeAffinity'
               ? { nodes: nodesText(wantedNodes(rule, nodes)), strict: rule.strict === true ? '1' : '0' }
@@ -54,12 +54,12 @@ export function sectionsOf({ rules, groups, nodes }: ClusterPicture): {
   };
 }
 
-/** Whether Proxmox itself says that HA leaves a rule out. */
+/** Returns whether Proxmox reports that HA ignores a rule. */
 export function isRefused({ disabled, errors }: Pick<HaRule, 'disabled' | 'errors'>): boolean {
   return disabled !== true && Object.keys(errors).length > 0;
 }
 
-/** Nodes that a rule wants its resources on: those it names, or all others for one that names nodes to avoid. */
+/** Returns the nodes that a rule prefers: the listed ones, or all others for a negative rule. */
 export function wantedNodes(
   rule: Pick<HaRule, 'affinity' | 'nodes'>,
   nodes: readonly Pick<ClusterNode, 'name'>[],
@@ -73,7 +73,7 @@ function nodesText(nodes: HaGroup['nodes']): string {
   return nodes.map(({ name, priority }) => (priority === null ? name : `${name}:${priority}`)).join(',');
 }
 
-/** Configuration of a resource as far as the API reports it. */
+/** Returns a resource's configuration, with Proxmox's defaults for values that were not reported. */
 export function configOf(resource: HaResource): ServiceConfig {
   return {
     type: resource.kind === 'unknown' ? '' : resource.kind,
@@ -87,12 +87,15 @@ export function configOf(resource: HaResource): ServiceConfig {
   };
 }
 
-/** Whether HA is told to leave a resource alone: the manager keeps no record of it, which is not a gap. */
+/**
+ * Returns whether HA is configured to ignore a resource. The manager has no record of such a resource, which is
+ * normal.
+ */
 export function isIgnored({ requestState, state }: Pick<HaResource, 'requestState' | 'state'>): boolean {
   return requestState === 'ignored' || (requestState === null && state === 'ignored');
 }
 
-/** The manager's record of a resource; `null` when its state or node was not reported. */
+/** Returns the manager's record of a resource, or `null` if its state or node was not reported. */
 export function recordOf({ crmState, node, sid, target, maintenanceNode }: HaResource): ServiceRecord | null {
   const state = serviceStates.find((known): known is ServiceState => known === crmState);
   if (state === undefined || node === null) return null;

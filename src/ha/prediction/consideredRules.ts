@@ -1,19 +1,23 @@
+import { joinSentences } from '../../base/text.ts';
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import type { ConsideredRule } from '../../contract/model/placementExplanation.ts';
+import { checkMessages } from '../checks/checkMessages.ts';
+import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
 import { type ClusterPicture, isRefused } from './clusterPicture.ts';
+import { explanationMessages } from './explanationMessages.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
 
-/** A rule or group that has a say about a resource, with what it is in the picture. */
+/** A rule or group that affects a resource, with its entry in the explanation. */
 export interface ConsideredSource {
   readonly shown: ConsideredRule;
   readonly rule: HaRule | null;
   readonly group: HaGroup | null;
-  /** Members it names that belong to the resource: itself, or one that it is kept together with. */
+  /** The listed resources through which it applies: the resource itself, or one that is kept together with it. */
   readonly via: readonly string[];
 }
 
-/** Rules and groups that name a resource or one that it is kept together with, as HA weighs them. */
+/** Returns the rules and groups that list a resource or one that is kept together with it, and the effect of each. */
 export function consideredRules(
   picture: ClusterPicture,
   round: ForeseenRound,
@@ -26,7 +30,7 @@ export function consideredRules(
     [...family].filter((member) => round.configs[member]?.group === group);
   return [
     ...picture.rules
-      // A rule that stands for a group is reported as the group.
+      // A rule that represents a group is reported as the group.
       .filter(({ fromGroup }) => fromGroup === null || !known.has(fromGroup))
       .flatMap((rule): ConsideredSource[] => {
         const via = rule.resources.filter((member) => family.has(member));
@@ -45,6 +49,7 @@ export function consideredRules(
       if (via.length === 0) return [];
       const isBad = leftOut.has(ruleIdOfGroup(group.name));
       const { restricted } = group;
+      const params = { rule: checkMessages.groupLabel({ name: group.name }), nodes: nodesText(group.nodes) };
       return [
         {
           rule: null,
@@ -54,12 +59,17 @@ export function consideredRules(
             name: group.name,
             kind: 'group',
             ...(isBad
-              ? { effect: 'ignored', text: contradiction }
+              ? { effect: 'ignored', text: explanationMessages.ruleInfeasible() }
               : restricted === null
-                ? { effect: 'unknown', text: limitUnreported(group.nodes) }
+                ? { effect: 'unknown', text: explanationMessages.ruleStrictnessMissing(params) }
                 : {
                     effect: narrows(group.nodes, restricted, round) ? 'decides' : 'holds',
-                    text: `It ${restricted ? 'allows only' : 'prefers'} ${nodesText(group.nodes)}${forWhom(sid, via)}.`,
+                    text: joinSentences(
+                      (restricted ? explanationMessages.ruleAllowsOnly : explanationMessages.rulePrefers)(
+                        params,
+                      ),
+                      inheritanceNote(sid, via),
+                    ),
                   }),
           },
         },
@@ -81,23 +91,23 @@ function sayOf(
   return { effect: decides(rule, round) ? 'decides' : 'holds', text: ruleText(rule, sid, via) };
 }
 
-const contradiction = 'It contradicts another rule or cannot hold here, so HA leaves it out.';
-
 function whyIgnored(rule: HaRule, isBad: boolean): string | null {
-  if (rule.disabled) return 'It is switched off.';
+  if (rule.disabled) return explanationMessages.ruleDisabled();
   const reported = isRefused(rule) ? Object.values(rule.errors).flat() : [];
-  if (reported.length > 0) return `HA leaves it out: ${reported.join(' ')}`;
-  return isBad ? contradiction : null;
+  if (reported.length > 0) return explanationMessages.ruleRejected({ errors: reported.join(' ') });
+  return isBad ? explanationMessages.ruleInfeasible() : null;
 }
 
-function whyUnclear({ kind, affinity, disabled, strict, nodes }: HaRule): string | null {
-  if (kind === 'unknown' || affinity === 'unknown') return 'It is of a kind that is not known here.';
-  if (disabled === null) return 'Whether it is switched off was not reported.';
-  return kind === 'nodeAffinity' && strict === null ? limitUnreported(nodes) : null;
-}
-
-function limitUnreported(nodes: readonly PrioritizedNode[]): string {
-  return `It names ${nodesText(nodes)}; whether as a wish or as a limit was not reported.`;
+function whyUnclear({ name, kind, affinity, disabled, strict, nodes }: HaRule): string | null {
+  if (kind === 'unknown' || affinity === 'unknown')
+    return missingDataMessages.ruleTypeUnsupported({ rule: name });
+  if (disabled === null) return missingDataMessages.ruleDisabledMissing({ rule: name });
+  return kind === 'nodeAffinity' && strict === null
+    ? explanationMessages.ruleStrictnessMissing({
+        rule: checkMessages.ruleLabel({ name }),
+        nodes: nodesText(nodes),
+      })
+    : null;
 }
 
 function decides(rule: HaRule, round: ForeseenRound): boolean {
@@ -108,7 +118,7 @@ function decides(rule: HaRule, round: ForeseenRound): boolean {
     : narrows(rule.nodes, rule.strict === true, round);
 }
 
-/** Whether these nodes make a difference among the usable ones. */
+/** Returns whether this node list excludes or ranks any of the available nodes. */
 function narrows(nodes: readonly PrioritizedNode[], isStrict: boolean, { usable }: ForeseenRound): boolean {
   const named = nodes.filter(({ name }) => usable.includes(name));
   if (named.length < usable.length) return isStrict || named.length > 0;
@@ -117,33 +127,37 @@ function narrows(nodes: readonly PrioritizedNode[], isStrict: boolean, { usable 
 
 function ruleText(rule: HaRule, sid: string, via: readonly string[]): string {
   const { kind, affinity, strict, nodes, resources } = rule;
+  const label = checkMessages.ruleLabel({ name: rule.name });
   if (kind === 'nodeAffinity') {
-    const verb =
-      affinity === 'negative'
-        ? strict === true
-          ? 'forbids'
-          : 'avoids'
-        : strict === true
-          ? 'allows only'
-          : 'prefers';
-    return `It ${verb} ${nodesText(nodes)}${forWhom(sid, via)}.`;
+    const { ruleForbids, ruleAvoids, ruleAllowsOnly, rulePrefers } = explanationMessages;
+    const [ifStrict, otherwise] =
+      affinity === 'negative' ? [ruleForbids, ruleAvoids] : [ruleAllowsOnly, rulePrefers];
+    const format = strict === true ? ifStrict : otherwise;
+    return joinSentences(format({ rule: label, nodes: nodesText(nodes) }), inheritanceNote(sid, via));
   }
   const subject = via.includes(sid) ? sid : (via[0] ?? sid);
   const others = resources.filter((other) => other !== subject).join(', ');
-  return `It keeps ${subject} ${affinity === 'negative' ? 'apart from' : 'together with'} ${others}.`;
+  const format =
+    affinity === 'negative' ? explanationMessages.ruleKeepsApart : explanationMessages.ruleKeepsTogether;
+  return format({ rule: label, sid: subject, others });
 }
 
-/** Whose rule it is when it names not the resource but one that it is kept together with. */
-function forWhom(sid: string, via: readonly string[]): string {
-  return via.includes(sid) ? '' : ` for ${via.join(', ')}, which ${sid} is kept together with`;
+/** Explains why a rule applies to a resource that it does not list. Returns `null` if it does list the resource. */
+function inheritanceNote(sid: string, via: readonly string[]): string | null {
+  return via.includes(sid) ? null : explanationMessages.ruleInherited({ sid, others: via.join(', ') });
 }
 
-/** "pve1, pve2 (priority 2), pve3 (priority 1)"; priorities only where they differ. */
+/** Lists nodes by descending priority. Priorities are shown only if they differ. */
 function nodesText(nodes: readonly PrioritizedNode[]): string {
-  if (nodes.length === 0) return 'no node';
+  if (nodes.length === 0) return explanationMessages.noNodes();
   const differ = new Set(nodes.map(({ priority }) => priority)).size > 1;
   return [...nodes]
     .sort((a, b) => (b.priority ?? 0) - (a.priority ?? 0))
-    .map(({ name, priority }) => (differ ? `${name} (priority ${priority ?? 'not readable'})` : name))
+    .map(({ name: node, priority }) => {
+      if (!differ) return node;
+      return priority === null
+        ? explanationMessages.nodeWithInvalidPriority({ node })
+        : explanationMessages.nodeWithPriority({ node, priority });
+    })
     .join(', ');
 }

@@ -6,7 +6,10 @@ import type { ClusterPicture } from './clusterPicture.ts';
 import { isInMaintenance, isUnderway, keepsBusy } from './maintenanceState.ts';
 import { drain } from './settle.ts';
 
-/** Only the manager's own record tells where a resource came from; it is asked for while a node is in maintenance. */
+/**
+ * Returns whether the HA manager status is current. It is the only source of a resource's original node, and is
+ * polled while a node is in maintenance.
+ */
 export function isManagerRead({ sections }: Pick<Cluster, 'sections'>): boolean {
   const { managerStatus, haStatus } = sections;
   return (
@@ -16,7 +19,7 @@ export function isManagerRead({ sections }: Pick<Cluster, 'sections'>): boolean 
   );
 }
 
-/** How far a node in maintenance has got. Numbers that were not reported are `null`. */
+/** Returns the drain progress of a node in maintenance. Counts that were not reported are `null`. */
 export function drainProgress(picture: ClusterPicture, name: string): DrainProgress {
   const nothing = { left: null, underway: null, stuck: null, moved: null };
   const node = picture.nodes.find((candidate) => candidate.name === name);
@@ -44,7 +47,7 @@ export function drainProgress(picture: ClusterPicture, name: string): DrainProgr
   return { state: left.length > 0 ? 'draining' : isReported ? 'drained' : 'unknown', ...counts };
 }
 
-/** Resources without any other node that may take them, and those whose disks or devices keep them. */
+/** Counts the resources that have no other eligible node or are held by local disks or devices. */
 function stuckOn(picture: ClusterPicture, name: string, left: readonly HaResource[]): number {
   const { round } = drain(picture, name);
   const ties = new TiedGuests(picture);

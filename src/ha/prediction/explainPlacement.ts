@@ -5,19 +5,22 @@ import { TiedGuests } from '../ties/tiedGuests.ts';
 import { choiceDoubts } from './choiceDoubts.ts';
 import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
 import { type ConsideredSource, consideredRules } from './consideredRules.ts';
+import { explanationMessages } from './explanationMessages.ts';
 import { ForeseenRound, usableNodes } from './foreseenRound.ts';
 import { judgeNodes, type Narrowed, narrow, nodeSource, titleOf } from './judgedNodes.ts';
 import { isInMaintenance, isUnderway } from './maintenanceState.ts';
 import { isPlacementUnread, unreadInputs } from './missingInputs.ts';
-import { failbackUnreported, reportedFailback } from './reportedFailback.ts';
+import { predictionMessages } from './predictionMessages.ts';
+import { readinessMessages } from './readinessMessages.ts';
+import { reportedFailback } from './reportedFailback.ts';
 import { loadDoubts } from './reportedLoad.ts';
 import { reportedServices } from './reportedServices.ts';
 import { whyStuck } from './ruleWords.ts';
 import { settle } from './settle.ts';
 
 /**
- * Why an HA resource is where it is: rules and groups with their priorities, what is left of every node, what the manager
- * would do in its next round, and what would make the resource move. What was not reported is named and never guessed.
+ * Explains why an HA resource is on its node: the rules and groups that apply, the eligibility of each node, the HA
+ * manager's next action, and the events that would move the resource. Missing data is reported, never guessed.
  */
 export function explainPlacement(reported: ClusterPicture, sid: string): PlacementExplanation {
   const picture = {
@@ -44,7 +47,7 @@ export function explainPlacement(reported: ClusterPicture, sid: string): Placeme
   if (resource !== undefined && isIgnored(resource))
     return {
       ...head,
-      answer: `${sid} is where somebody put it: HA is set to ignore it.`,
+      answer: explanationMessages.ignored({ sid }),
       movement: 'stays',
       outlook: [],
       best: null,
@@ -56,12 +59,12 @@ export function explainPlacement(reported: ClusterPicture, sid: string): Placeme
   if (resource === undefined || narrowed === null || isUnclear || isUnread) {
     const why =
       resource === undefined
-        ? `HA does not manage ${sid}, as far as reported.`
+        ? explanationMessages.notManaged({ sid })
         : isUnread
-          ? `Why ${sid} is there is not known: rules or groups were never read.`
+          ? explanationMessages.rulesNotLoaded({ sid })
           : isUnclear
-            ? `Why ${sid} is there is not known: what a rule or group asks for was not understood.`
-            : `Why ${sid} is there is not known: its state or node was not reported.`;
+            ? explanationMessages.ruleNotUnderstood({ sid })
+            : explanationMessages.stateMissing({ sid });
     return {
       ...head,
       answer: why,
@@ -77,13 +80,17 @@ export function explainPlacement(reported: ClusterPicture, sid: string): Placeme
   const facts: Facts = { picture, round, resource, narrowed, sources };
   const best = bestNode(facts);
   if (best.isUnknown)
-    unknowns.push(`Which of ${narrowed.candidates.join(', ')} is the best now is not known.`);
+    unknowns.push(explanationMessages.bestNodeUnknown({ nodes: narrowed.candidates.join(', ') }));
   const { answer, movement, outlook } = movementOf(facts);
   return {
     ...head,
-    // What was not read may forbid or demand a move, so nobody can promise one or rule it out.
+    // Missing data could prevent or require a move, so the movement is unknown.
     ...(gaps.length > 0
-      ? { answer: `As far as known: ${answer}`, movement: 'unknown', outlook: [] }
+      ? {
+          answer: explanationMessages.basedOnPartialData({ explanation: answer }),
+          movement: 'unknown',
+          outlook: [],
+        }
       : { answer, movement, outlook }),
     best: best.node,
     rules: sources.map(({ shown }) => shown),
@@ -101,7 +108,10 @@ interface Facts {
   readonly sources: readonly ConsideredSource[];
 }
 
-/** Where it would go if it ran nowhere yet. Where load is not reported in full, several candidates leave it open. */
+/**
+ * Returns the node that HA would choose for a fresh start. It is unknown if there are several candidates and load
+ * data is incomplete.
+ */
 function bestNode({ picture, round, resource: { sid }, narrowed }: Facts): {
   readonly node: string | null;
   readonly isUnknown: boolean;
@@ -110,7 +120,7 @@ function bestNode({ picture, round, resource: { sid }, narrowed }: Facts): {
   if (candidates.length > 1 && loadDoubts(picture).length > 0) return { node: null, isUnknown: true };
   const record = round.records[sid];
   if (record === undefined) return { node: null, isUnknown: true };
-  // It must not count for the node it is on.
+  // The resource must not count toward the load of its current node.
   round.set(sid, { ...record, state: 'request_start' });
   const node = round.select(sid, 'best-score');
   round.set(sid, record);
@@ -122,31 +132,28 @@ type Movement = Pick<PlacementExplanation, 'answer' | 'movement' | 'outlook'>;
 function movementOf(facts: Facts): Movement {
   const { picture, resource } = facts;
   const { sid, node, crmState } = resource;
-  const here = node ?? 'its node';
+  const at = { sid, node: node ?? '' };
   const rests = (answer: string, ...outlook: string[]): Movement => ({ answer, movement: 'stays', outlook });
   if (isUnderway(resource))
     return {
-      answer: `${sid} is moving from ${here} to ${resource.target ?? 'another node'} now.`,
+      answer:
+        resource.target === null
+          ? explanationMessages.migratingToUnknownNode(at)
+          : explanationMessages.migrating({ ...at, target: resource.target }),
       movement: 'moves',
       outlook: [],
     };
   switch (crmState) {
     case 'error':
-      return rests(
-        `${sid} is on ${here} because HA gave up on it there.`,
-        'HA leaves it alone until somebody disables it and starts it again.',
-      );
+      return rests(explanationMessages.inError(at), explanationMessages.inErrorOutlook());
     case 'freeze':
-      return rests(
-        `${sid} is frozen on ${here}, so HA leaves it there.`,
-        'HA takes it up again when the node is back or HA is armed.',
-      );
+      return rests(explanationMessages.frozen(at), explanationMessages.frozenOutlook());
     case 'stopped':
     case 'request_stop':
-      return rests(`${sid} is on ${here} because it was there when it was stopped.`, whileStopped(resource));
+      return rests(explanationMessages.stopped(at), whileStopped(resource));
     case 'fence':
       return {
-        answer: `${here} is lost, so ${sid} waits until that node is certainly off.`,
+        answer: explanationMessages.awaitingFence(at),
         movement: 'later',
         outlook: [],
       };
@@ -156,8 +163,8 @@ function movementOf(facts: Facts): Movement {
   }
   if (resource.requestState !== 'started' && resource.requestState !== 'enabled')
     return resource.requestState === null
-      ? { answer: `The request state of ${sid} was not reported.`, movement: 'unknown', outlook: [] }
-      : rests(`The request state of ${sid} is ${resource.requestState}, so HA does not move it.`);
+      ? { answer: explanationMessages.requestStateMissing({ sid }), movement: 'unknown', outlook: [] }
+      : rests(explanationMessages.notRequestedToRun({ sid, state: resource.requestState }));
   const reason = whyHere(facts);
   const standstill = whyNothingMoves(picture);
   if (standstill !== null)
@@ -166,36 +173,39 @@ function movementOf(facts: Facts): Movement {
   const target = settled.records[sid]?.node ?? null;
   const outlook = target === node ? whatWouldMoveIt(facts) : [];
   if ((target !== node || outlook.length > 0) && hangsOnFailback(facts))
-    return { answer: reason, movement: 'unknown', outlook: [failbackUnreported] };
+    return { answer: reason, movement: 'unknown', outlook: [predictionMessages.failbackMissing()] };
   if (target !== null && target !== node) {
     const { can, why } = new TiedGuests(picture).move(sid, target);
-    if (can === false) return rests(reason, `HA wants it on ${target}, but it cannot move there: ${why}.`);
+    if (can === false) return rests(reason, predictionMessages.moveBlocked({ node: target, reason: why }));
+    const nodes = byLoad(facts, settled);
     return {
       answer: reason,
       movement: 'moves',
       outlook: [
-        `HA moves it to ${byLoad(facts, settled) ?? target} in its next round, in about 10 s.`,
-        ...(can === null ? [`Whether it can move there is not known: ${why}.`] : []),
+        nodes === null
+          ? explanationMessages.movesSoon({ node: target })
+          : explanationMessages.movesSoonToOneOf({ nodes }),
+        ...(can === null ? [explanationMessages.moveMayFail({ reason: why })] : []),
       ],
     };
   }
   return { answer: reason, movement: outlook.length > 0 ? 'later' : 'stays', outlook };
 }
 
-/** What becomes of the place of a stopped resource: one that is disabled is not even recovered (HA manager, `state`). */
+/** Describes how HA treats a stopped resource. A disabled one is not even recovered (ha-manager, option `state`). */
 function whileStopped({ requestState }: HaResource): string {
   switch (requestState) {
     case 'disabled':
-      return 'HA does not place what is disabled, not even if its node dies.';
+      return explanationMessages.disabledOutlook();
     case 'started':
     case 'enabled':
-      return 'HA is about to start it, and its rules decide then whether it stays there.';
+      return explanationMessages.startingOutlook();
     default:
-      return 'HA does not place what is stopped; it is placed anew only if its node dies.';
+      return explanationMessages.stoppedOutlook();
   }
 }
 
-/** Whether only failback decides if it leaves the node it is on, and nobody reported whether that is on. */
+/** Returns whether a move depends only on a failback setting that was not reported. */
 function hangsOnFailback({ picture, round, resource, narrowed }: Facts): boolean {
   const here = resource.node ?? '';
   return (
@@ -205,22 +215,22 @@ function hangsOnFailback({ picture, round, resource, narrowed }: Facts): boolean
   );
 }
 
-/** Where load is not reported in full, nobody outside can tell which of several nodes HA takes; `null` where it is known. */
+/** Lists the candidate nodes if incomplete load data makes HA's choice unpredictable. Returns `null` otherwise. */
 function byLoad({ picture, resource }: Facts, round: ForeseenRound): string | null {
   if (loadDoubts(picture).length === 0) return null;
   const candidates = narrow(round, resource.sid)?.candidates ?? [];
-  return candidates.length > 1 ? `one of ${candidates.join(', ')}` : null;
+  return candidates.length > 1 ? candidates.join(', ') : null;
 }
 
 function recovering({ picture, round, resource: { sid, node }, narrowed }: Facts): Movement {
   return narrowed.candidates.length === 0
     ? {
-        answer: `${sid} finds no node. ${whyStuck(picture, sid, round)}`,
+        answer: explanationMessages.noEligibleNode({ sid, reason: whyStuck(picture, sid, round) }),
         movement: 'later',
-        outlook: ['HA tries again in every round, about every 10 s.'],
+        outlook: [explanationMessages.retryOutlook()],
       }
     : {
-        answer: `${node ?? 'Its node'} failed, and HA places ${sid} anew now.`,
+        answer: explanationMessages.recovering({ sid, node: node ?? '' }),
         movement: 'moves',
         outlook: [],
       };
@@ -231,58 +241,56 @@ function whyNothingMoves({ cluster }: ClusterPicture): {
   readonly text: string;
 } | null {
   const { quorum, fencing } = cluster;
-  if (quorum.state === 'notQuorate') return { movement: 'stays', text: 'Without quorum HA moves nothing.' };
+  if (quorum.state === 'notQuorate') return { movement: 'stays', text: readinessMessages.noQuorumToMove() };
   if (quorum.state !== 'quorate')
     return {
       movement: 'unknown',
-      text: 'Whether the cluster is quorate is not known, so nobody can say what HA does.',
+      text: explanationMessages.quorumUnknownOutlook(),
     };
   if (fencing.state === 'disarmed' || fencing.state === 'disarming')
-    return { movement: 'stays', text: 'HA is disarmed and moves nothing before it is armed again.' };
+    return { movement: 'stays', text: explanationMessages.disarmedOutlook() };
   return null;
 }
 
-/** The sentence that answers: what of the rules, or what else, keeps it on its node. */
+/** Returns the main explanation: the rule or circumstance that keeps the resource on its node. */
 function whyHere({ picture, round, resource, narrowed, sources }: Facts): string {
   const { sid } = resource;
   const here = resource.node ?? '';
   const { choice, affinity, candidates } = narrowed;
   const node = picture.nodes.find(({ name }) => name === here);
   const source = nodeSource(sources);
-  const named =
-    source === undefined ? 'its rule' : titleOf(source).replace(/^./, (first) => first.toLowerCase());
+  const rule = source === undefined ? explanationMessages.unnamedRule() : titleOf(source);
+  const at = { sid, node: here };
   if (node === undefined || !round.usable.includes(here)) {
     if (node !== undefined && isInMaintenance(node) === true && node.online === true)
       return candidates.length === 0
-        ? `${sid} is still on ${here}, which is in maintenance, because it finds no other node. ${whyStuck(picture, sid, round)}`
-        : `${sid} is still on ${here}, which is in maintenance.`;
-    return `${sid} was on ${here} when that node was last usable.`;
+        ? explanationMessages.inMaintenanceStuck({ ...at, reason: whyStuck(picture, sid, round) })
+        : explanationMessages.inMaintenance(at);
+    return explanationMessages.nodeUnavailable(at);
   }
   if (candidates.includes(here)) {
     if (candidates.length > 1)
-      return `${sid} is on ${here} because it already runs there; ${listed(candidates)} would all do, and HA does not move it for load alone.`;
-    if (round.usable.length === 1) return `${sid} is on ${here} because no other node can be used.`;
+      return explanationMessages.alreadyRunning({ ...at, candidates: listed(candidates) });
+    if (round.usable.length === 1) return explanationMessages.onlyAvailableNode(at);
     const near = [...(round.rules.together.get(sid) ?? [])].filter(
       (other) => round.usage.used(other).current === here,
     );
     if (near.length > 0 && choice.preferred.length > 1)
-      return `${sid} is on ${here} because it is kept together with ${near.join(', ')}.`;
-    if (choice.allowed.length === 1)
-      return `${sid} is on ${here} because ${named} allows no other node that can be used.`;
-    if (choice.preferred.length === 1) return `${sid} is on ${here} because ${named} prefers that node.`;
-    return `${sid} is on ${here} because it is kept apart from what runs on the other nodes.`;
+      return explanationMessages.keptTogether({ ...at, others: near.join(', ') });
+    if (choice.allowed.length === 1) return explanationMessages.onlyAllowedNode({ ...at, rule });
+    if (choice.preferred.length === 1) return explanationMessages.preferredNode({ ...at, rule });
+    return explanationMessages.keptApart(at);
   }
   if (candidates.length === 0)
-    return `${sid} is on ${here} against its rules, because no node fits. ${whyStuck(picture, sid, round)}`;
-  if (!choice.allowed.includes(here)) return `${sid} is on ${here} against ${named}.`;
-  if (affinity.separate.has(here))
-    return `${sid} is on ${here} against a rule that keeps it apart from what runs there.`;
+    return explanationMessages.violatesRulesStuck({ ...at, reason: whyStuck(picture, sid, round) });
+  if (!choice.allowed.includes(here)) return explanationMessages.nodeNotAllowed({ ...at, rule });
+  if (affinity.separate.has(here)) return explanationMessages.violatesSeparation(at);
   return reportedFailback(resource, picture.groups) === false
-    ? `${sid} stays on ${here} because failback is off, although ${listed(candidates)} would be better.`
-    : `${sid} is on ${here} although ${listed(candidates)} would be better.`;
+    ? explanationMessages.failbackDisabled({ ...at, candidates: listed(candidates) })
+    : explanationMessages.betterNodeExists({ ...at, candidates: listed(candidates) });
 }
 
-/** Which node, once it can be used again, would draw the resource to it; tried with the manager's own rounds. */
+/** Simulates the return of each unavailable node and reports the ones that HA would move the resource to. */
 function whatWouldMoveIt(facts: Facts): string[] {
   const { picture, round, resource, narrowed } = facts;
   const { sid, node: here } = resource;
@@ -293,8 +301,8 @@ function whatWouldMoveIt(facts: Facts): string[] {
     if (then.records[sid]?.node !== node.name || byLoad(facts, then) !== null) continue;
     outlook.push(
       isInMaintenance(node) === true
-        ? `It goes to ${node.name} when that node leaves maintenance.`
-        : `It goes to ${node.name} when that node is online again.`,
+        ? explanationMessages.movesAfterMaintenance({ node: node.name })
+        : explanationMessages.movesWhenOnline({ node: node.name }),
     );
   }
   if (
@@ -302,11 +310,11 @@ function whatWouldMoveIt(facts: Facts): string[] {
     reportedFailback(resource, picture.groups) === false &&
     !narrowed.candidates.includes(here)
   )
-    outlook.push('It moves only by hand, or when its node fails or goes into maintenance.');
+    outlook.push(explanationMessages.movesOnlyManually());
   return outlook;
 }
 
-/** The picture with one more node in service. */
+/** Returns the snapshot with the given node back in service. */
 function withNode(picture: ClusterPicture, name: string): ClusterPicture {
   return {
     ...picture,

@@ -5,7 +5,7 @@ import { chooseScheduler, UsageModel } from '../usage/usageModel.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 import type { ReportedServices } from './reportedServices.ts';
 
-/** Nodes that the manager may place on, as far as reported; one whose view was not reported counts as usable. */
+/** Returns the nodes that HA can place resources on. An online node whose HA state was not reported is included. */
 export function usableNodes({ nodes }: Pick<ClusterPicture, 'nodes'>): string[] {
   return nodes
     .filter(({ online, haState }) => online === true && (haState === 'online' || haState === null))
@@ -13,14 +13,14 @@ export function usableNodes({ nodes }: Pick<ClusterPicture, 'nodes'>): string[] 
     .sort(byCodeUnit);
 }
 
-/** What the manager would know in a round on the usable nodes: records, rules and usage, ready for its own placement. */
+/** The HA manager's state during a simulated round: service records, rules and node usage. */
 export class ForeseenRound {
   readonly usable: readonly string[];
   readonly records: Readonly<Record<string, ServiceRecord>>;
   readonly configs: Readonly<Record<string, ServiceConfig>>;
   readonly rules: CompiledRules;
   readonly usage: UsageModel;
-  /** Services that may move: all but those, and most are, that run where nothing will ever draw them away. */
+  /** Services that may move. This excludes the majority, which run on an available node and have no rules. */
   readonly restless: readonly string[];
   readonly reported: ReportedServices;
   readonly #records: Record<string, ServiceRecord>;
@@ -28,7 +28,7 @@ export class ForeseenRound {
   constructor(services: ReportedServices, usable: readonly string[]) {
     const { records, configs, rules, scheduler, figures } = services;
     this.reported = services;
-    // What changes lies over what was reported, so that thousands of records need no copy for each question.
+    // Changes are layered over the reported records, so that thousands of records are not copied for each prediction.
     this.#records = Object.create(records) as Record<string, ServiceRecord>;
     this.records = this.#records;
     this.usable = usable;
@@ -44,24 +44,27 @@ export class ForeseenRound {
     });
   }
 
-  /** Takes over the new record of a service, and what it uses with it. */
+  /** Stores a service's new record and updates the node usage. */
   set(sid: string, record: ServiceRecord): void {
     this.#records[sid] = record;
     this.usage.setRecord(sid, record);
   }
 
-  /** Whether nothing draws a service to a node: it stays where it is, as most do, and placement need not be asked. */
+  /**
+   * Returns whether a service has no rule and no node to return to. Such a service stays in place, so placement can
+   * be skipped.
+   */
   isUnbound(sid: string, { maintenance_node: home }: ServiceRecord): boolean {
     return home === undefined && !this.reported.bound.has(sid);
   }
 
-  /** The node for a service; `null` when none will do or nothing is known of it. */
+  /** Selects a node for a service. Returns `null` if no node is eligible or the service is unknown. */
   select(sid: string, preference: PlacementPreference): string | null {
     const input = this.placement(sid);
     return input === null ? null : selectNode(input, preference);
   }
 
-  /** How many services use each usable node. */
+  /** Counts the services on each available node. */
   counts(): ReadonlyMap<string, number> {
     const counts = new Map(this.usable.map((node) => [node, 0]));
     for (const sid of this.reported.sids)

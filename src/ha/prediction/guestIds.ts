@@ -1,13 +1,13 @@
 import type { Guest } from '../../contract/model/guest.ts';
 
-/** Id of a guest as HA names it. */
+/** Returns a guest's HA service ID, such as `vm:101`. */
 export function sidOf({ kind, vmid }: Pick<Guest, 'kind' | 'vmid'>): string {
   return `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
 }
 
 const indexes = new WeakMap<readonly Guest[], ReadonlyMap<string, Guest>>();
 
-/** Guests by the id that HA gives them. Most parts of a foresight ask for them, so a list is gone through only once. */
+/** Indexes guests by HA service ID. The index is cached per list, because most steps of a prediction need it. */
 export function guestsBySid(guests: readonly Guest[]): ReadonlyMap<string, Guest> {
   const known = indexes.get(guests);
   if (known !== undefined) return known;

@@ -1,6 +1,7 @@
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { JudgedNode } from '../../contract/model/placementExplanation.ts';
+import { checkMessages } from '../checks/checkMessages.ts';
 import {
   type AffinityNodes,
   affinityNodes,
@@ -10,17 +11,18 @@ import {
 } from '../placement.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 import type { ConsideredSource } from './consideredRules.ts';
+import { explanationMessages } from './explanationMessages.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
 import { isInMaintenance } from './maintenanceState.ts';
 
-/** What placement makes of the usable nodes for one service. */
+/** The available nodes for one service, filtered by its rules. */
 export interface Narrowed {
   readonly choice: NodeChoice;
   readonly affinity: AffinityNodes;
   readonly candidates: readonly string[];
 }
 
-/** Allowed nodes, those that affinity rules out or draws to, and what is left. */
+/** Applies node affinity and resource affinity to find a service's candidate nodes. */
 export function narrow(round: ForeseenRound, sid: string): Narrowed | null {
   const input = round.placement(sid);
   if (input === null) return null;
@@ -29,7 +31,7 @@ export function narrow(round: ForeseenRound, sid: string): Narrowed | null {
   return { choice, affinity, candidates: candidateNodes(choice, affinity, []) };
 }
 
-/** Every node of the cluster with what placement makes of it for one service, and why. */
+/** Evaluates every node of the cluster as a location for one service, with a reason for each verdict. */
 export function judgeNodes(
   picture: ClusterPicture,
   round: ForeseenRound,
@@ -57,15 +59,19 @@ type Judged = Pick<JudgedNode, 'verdict' | 'why'>;
 
 function whyUnusable(node: ClusterNode): Judged | null {
   const isMaintained = isInMaintenance(node);
-  if (node.online === null) return { verdict: 'unknown', why: 'Whether it is online was not reported.' };
+  if (node.online === null) return { verdict: 'unknown', why: explanationMessages.onlineStateMissing() };
   if (!node.online)
     return {
       verdict: 'excluded',
-      why: isMaintained === true ? 'It is in maintenance and switched off.' : 'It is not online.',
+      why:
+        isMaintained === true
+          ? explanationMessages.nodeOffForMaintenance()
+          : explanationMessages.nodeOffline(),
     };
-  if (node.haState === 'maintenance') return { verdict: 'excluded', why: 'It is in maintenance.' };
+  if (node.haState === 'maintenance')
+    return { verdict: 'excluded', why: explanationMessages.nodeInMaintenance() };
   if (node.haState !== null && node.haState !== 'online')
-    return { verdict: 'excluded', why: `HA does not use it: the manager calls it ${node.haState}.` };
+    return { verdict: 'excluded', why: explanationMessages.nodeInHaState({ state: node.haState }) };
   return null;
 }
 
@@ -80,30 +86,31 @@ function judge(
     const source = nodeSource(sources);
     return {
       verdict: 'excluded',
-      why:
-        source === undefined
-          ? 'Its rules do not allow it.'
-          : `${titleOf(source)} ${source.shown.text.replace(/^It /, '')}`,
+      why: source === undefined ? explanationMessages.excludedByRules() : source.shown.text,
     };
   }
   if (affinity.separate.has(node)) {
     const others = [...(round.rules.apart.get(sid) ?? [])].filter((other) => usesNode(round, other, node));
     return {
       verdict: 'excluded',
-      why: `${others.join(', ')} ${others.length === 1 ? 'is' : 'are'} there, and ${apartName(sources)} keeps them apart.`,
+      why: explanationMessages.excludedBySeparation({
+        others: others.join(', '),
+        count: others.length,
+        rule: apartName(sources),
+      }),
     };
   }
   if (!choice.preferred.includes(node)) {
     const source = nodeSource(sources);
     const own = round.rules.nodes.get(sid)?.get(node) ?? null;
-    const who = source === undefined ? 'Its rule' : titleOf(source);
+    const rule = source === undefined ? explanationMessages.unnamedRule() : titleOf(source);
     const better = choice.preferred.join(', ');
     return {
       verdict: 'lower',
       why:
         own === null || own < 0
-          ? `${who} prefers ${better}.`
-          : `${who} gives it priority ${own}, and ${better} a higher one.`,
+          ? explanationMessages.otherNodesPreferred({ rule, nodes: better })
+          : explanationMessages.lowerPriority({ rule, priority: own, nodes: better }),
     };
   }
   if (!candidates.includes(node)) {
@@ -111,13 +118,13 @@ function judge(
     const others = [...(round.rules.together.get(sid) ?? [])].filter((other) => usesNode(round, other, near));
     return {
       verdict: 'lower',
-      why: `It is kept together with ${others.join(', ')} on ${near}.`,
+      why: explanationMessages.colocatedElsewhere({ others: others.join(', '), node: near }),
     };
   }
-  return { verdict: 'candidate', why: 'It may run there.' };
+  return { verdict: 'candidate', why: explanationMessages.eligible() };
 }
 
-/** The rule or group that says on which nodes a resource may be. */
+/** Returns the node affinity rule or group that applies to a resource. */
 export function nodeSource(sources: readonly ConsideredSource[]): ConsideredSource | undefined {
   return sources.find(
     ({ shown, rule, group }) =>
@@ -125,9 +132,9 @@ export function nodeSource(sources: readonly ConsideredSource[]): ConsideredSour
   );
 }
 
-/** "Rule db-home". */
+/** Returns a label such as "Rule db-home". */
 export function titleOf({ shown }: ConsideredSource): string {
-  return `${shown.kind === 'group' ? 'Group' : 'Rule'} ${shown.name}`;
+  return (shown.kind === 'group' ? checkMessages.groupLabel : checkMessages.ruleLabel)({ name: shown.name });
 }
 
 function apartName(sources: readonly ConsideredSource[]): string {
@@ -135,7 +142,7 @@ function apartName(sources: readonly ConsideredSource[]): string {
     ({ shown, rule }) =>
       shown.effect !== 'ignored' && rule?.kind === 'resourceAffinity' && rule.affinity === 'negative',
   );
-  return source === undefined ? 'a rule' : `rule ${source.shown.name}`;
+  return source === undefined ? explanationMessages.unnamedRule() : titleOf(source);
 }
 
 function usesNode(round: ForeseenRound, sid: string, node: string): boolean {

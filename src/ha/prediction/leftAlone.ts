@@ -1,13 +1,14 @@
 import type { ClusterPicture } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
+import { predictionMessages } from './predictionMessages.ts';
 
-/** States in which the manager does not recover a resource, whatever becomes of its node (Proxmox HA manager, fencing). */
+/** States in which HA does not recover a resource after a node failure (Proxmox HA manager, fencing). */
 const reasons: ReadonlyMap<string | null, string> = new Map([
-  ['error', 'HA gave up on it, so nobody starts it elsewhere.'],
-  ['freeze', 'HA has frozen it, so nobody starts it elsewhere.'],
+  ['error', predictionMessages.errorNotRecovered()],
+  ['freeze', predictionMessages.frozenNotRecovered()],
 ]);
 
-/** Running resources that HA would start nowhere else, by id, with the reason. */
+/** Returns the running resources that HA would not recover, as a map from ID to reason. */
 export function leftAlone({
   resources,
   guests,

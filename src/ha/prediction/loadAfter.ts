@@ -2,8 +2,9 @@ import { compareNatural } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { FatedResource, TargetNode } from '../../contract/model/whatIf.ts';
+import { predictionMessages } from './predictionMessages.ts';
 
-/** What comes to a node: not a number where a figure was not reported. */
+/** The total load of the guests that move to a node. A value is NaN if an input was not reported. */
 interface Arrivals {
   readonly count: number;
   readonly memoryBytes: number;
@@ -13,11 +14,11 @@ interface Arrivals {
 const nothing: Arrivals = { count: 0, memoryBytes: 0, cores: 0 };
 
 /**
- * Nodes that stay, with memory and processor load of what comes to run there; `null` where a figure was not reported, or where
- * something may come of which nobody knows where it goes.
+ * Returns the remaining nodes with their predicted memory and CPU load. A value is `null` if an input was not
+ * reported, or if a resource with an unknown target could arrive.
  *
- * @param guestOf the guest of an HA resource, by its id.
- * @param gone names of nodes that are off then.
+ * @param guestOf returns the guest of an HA resource.
+ * @param gone names of the nodes that will be offline.
  */
 export function targetsAfter(
   nodes: readonly ClusterNode[],
@@ -36,7 +37,7 @@ export function targetsAfter(
       cores: cores + (guest?.cpuRatio ?? Number.NaN) * (guest?.maxCpu ?? Number.NaN),
     });
   }
-  // Whoever has no place yet may come to any of them.
+  // A resource without a known target could move to any node.
   const isOpen = fates.some(({ fate, to }) => fate === 'unknown' && to === null);
   return nodes
     .filter(({ name, online }) => online === true && !gone.has(name))
@@ -52,7 +53,7 @@ export function targetsAfter(
         cpuBefore: cpuRatio,
         cpuAfter: reported((cpuRatio ?? Number.NaN) + more.cores / (maxCpu ?? Number.NaN)),
       };
-      // What is too much already stays too much.
+      // A node that is already overcommitted stays so, whatever else arrives.
       return isOpen && !isShortOfMemory(target)
         ? { ...target, arriving: null, afterBytes: null, cpuAfter: null }
         : target;
@@ -63,13 +64,14 @@ function reported(figure: number): number | null {
   return Number.isFinite(figure) ? figure : null;
 }
 
-/** Whether a node gets short of memory if every guest that comes to it uses its limit. */
+/** Returns whether a node runs out of memory if every incoming guest uses its full allocation. */
 export function isShortOfMemory({ arriving, afterBytes, maxBytes }: TargetNode): boolean {
   return (
     arriving !== null && arriving > 0 && afterBytes !== null && maxBytes !== null && afterBytes > maxBytes
   );
 }
 
+/** Returns the warning for a node that will run out of memory. */
 export function shortOfMemory(node: string): string {
-  return `${node} has too little memory if every arriving guest uses its limit.`;
+  return predictionMessages.insufficientMemory({ node });
 }

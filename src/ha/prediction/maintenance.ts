@@ -2,6 +2,7 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { MaintenanceReadiness, StayingGuest } from '../../contract/model/maintenance.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
+import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { byCodeUnit } from '../haRecords.ts';
 import { quorumMargin } from '../quorumMargin.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
@@ -14,17 +15,16 @@ import { readinessAnswer } from './maintenanceAnswer.ts';
 import { isUnderway, keepsBusy } from './maintenanceState.ts';
 import { guestDoubts, isPlacementUnread, unreadInputs } from './missingInputs.ts';
 import { moveThere } from './moveThere.ts';
+import { predictionMessages } from './predictionMessages.ts';
 import { quorumAfter } from './quorumAfter.ts';
-import { failbackUnreported } from './reportedFailback.ts';
+import { readinessMessages } from './readinessMessages.ts';
 import { brokenRules, whyStuck } from './ruleWords.ts';
 import { drain } from './settle.ts';
 import { startUnknowns } from './startThere.ts';
-import { unclearText } from './unclearRules.ts';
 
 /**
- * What happens when a node is put in maintenance and then switched off: which HA resources move and where, which cannot,
- * what stays and stops, and how many votes are left. It is what the HA manager would do with what the API reports; whatever
- * is not reported is named and never guessed.
+ * Predicts the effect of putting a node in maintenance and powering it off: which HA resources move and where, which
+ * cannot, which guests stop, and how many votes remain. Missing data is reported, never guessed.
  */
 export function maintenanceReadiness(reported: ClusterPicture, node: string): MaintenanceReadiness {
   const picture = {
@@ -38,10 +38,9 @@ export function maintenanceReadiness(reported: ClusterPicture, node: string): Ma
   ];
   const ties = new TiedGuests(picture);
   const { fates, isAtRest, leftOut } = fatesOf(picture, node, ties);
-  if (!isAtRest) gaps.push('Rules make resources move without end, so where they rest is not known.');
+  if (!isAtRest) gaps.push(predictionMessages.endlessMoves());
   const quorum = quorumAfter(picture, new Set([node]));
-  if (quorum.holds === null)
-    gaps.push('Votes were not reported in full, so whether quorum holds is not known.');
+  if (quorum.holds === null) gaps.push(missingDataMessages.votesIncomplete());
   const unknowns = [...gaps, ...choiceDoubts(picture), ...startUnknowns(fates, ties)];
   const affected = fates.filter(({ fate }) => fate !== 'stays');
   const facts = {
@@ -63,13 +62,13 @@ export function maintenanceReadiness(reported: ClusterPicture, node: string): Ma
 
 function nodeDoubts({ nodes, cluster }: ClusterPicture, name: string): string[] {
   const node = nodes.find((candidate) => candidate.name === name);
-  if (node === undefined) return [`The cluster has no node ${name}.`];
+  if (node === undefined) return [missingDataMessages.nodeNotFound({ node: name })];
   if (cluster.mode !== 'cluster' && cluster.mode !== 'standalone')
-    return ['Only a cluster can move what runs on a node.'];
+    return [readinessMessages.requiresCluster()];
   return [];
 }
 
-/** What becomes of every HA resource, in order of their ids. */
+/** Returns the outcome for every HA resource, ordered by ID. */
 function fatesOf(
   picture: ClusterPicture,
   node: string,
@@ -97,49 +96,51 @@ function fatesOf(
       const head = { sid, name, from, to: null };
       const isHere = from === node;
       const isBusy = keepsBusy(resource);
-      if (from === null) return { ...head, fate: 'unknown', why: 'Where it is was not reported.' };
-      if (isBusy === null && isHere) return { ...head, fate: 'unknown', why: 'Its state was not reported.' };
+      if (from === null) return { ...head, fate: 'unknown', why: predictionMessages.nodeMissing() };
+      if (isBusy === null && isHere)
+        return { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
       if (isUnderway(resource) && isHere && round.records[sid]?.node === node)
-        return { ...head, fate: 'moves', why: 'It is on its way already; where to was not reported.' };
+        return { ...head, fate: 'moves', why: readinessMessages.alreadyMigrating() };
       if (isBusy !== true && resource.crmState !== 'request_start')
         return { ...head, fate: 'stays', why: isHere ? whyLeftAlone(resource) : null };
-      if (unclear.has(sid) && isHere) return { ...head, fate: 'unknown', why: unclearText };
+      if (unclear.has(sid) && isHere)
+        return { ...head, fate: 'unknown', why: predictionMessages.ruleNotUnderstood() };
       if (isHere && resource.requestState === null)
-        return { ...head, fate: 'unknown', why: 'Its request state was not reported.' };
+        return { ...head, fate: 'unknown', why: predictionMessages.requestStateMissing() };
       const to = round.records[sid]?.node ?? null;
       if (to === from || to === null)
         return isHere && round.records[sid]?.state === 'started' && isWantedStarted(resource)
           ? { ...head, fate: 'stuck', why: whyStuck(picture, sid, round) }
           : { ...head, fate: 'stays', why: isHere ? whyLeftAlone(resource) : null };
       if (!isHere && round.reported.failbackUnreported.has(sid))
-        return { ...head, fate: 'unknown', why: failbackUnreported };
-      const why = isHere ? howItMoves(resource) : 'It follows its rules.';
+        return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
+      const why = isHere ? howItMoves(resource) : readinessMessages.movesForRules();
       const moving: FatedResource = { ...head, fate: 'moves', to, why };
       return isUnderway(resource) ? moving : moveThere(moving, to, ties, isHere ? 'stuck' : 'stays');
     }),
   };
 }
 
-/** Why HA would not drain any node now; `null` when it would. */
+/** Returns why HA cannot drain the node now, or `null` if it can. */
 function drainObstacle(
   picture: ClusterPicture,
   name: string,
 ): { readonly fate: 'waits' | 'unknown'; readonly why: string } | null {
   const { cluster, nodes } = picture;
   const { quorum, fencing } = cluster;
-  if (quorum.state === 'notQuorate') return { fate: 'waits', why: 'Without quorum nothing is moved.' };
-  if (quorum.state !== 'quorate')
-    return { fate: 'unknown', why: 'Whether the cluster is quorate is not known.' };
+  if (quorum.state === 'notQuorate') return { fate: 'waits', why: readinessMessages.noQuorumToMove() };
+  if (quorum.state !== 'quorate') return { fate: 'unknown', why: readinessMessages.quorumStateUnknown() };
   if (fencing.state === 'disarmed' || fencing.state === 'disarming')
     return {
       fate: 'waits',
-      why: 'HA is disarmed: it takes no maintenance request before it is armed again.',
+      why: readinessMessages.disarmed(),
     };
   const node = nodes.find((candidate) => candidate.name === name);
-  if (node === undefined) return { fate: 'unknown', why: `The cluster has no node ${name}.` };
-  if (node.online === null) return { fate: 'unknown', why: `Whether ${name} is online was not reported.` };
-  if (!node.online) return { fate: 'waits', why: `${name} is not online, so nothing can move off it.` };
-  if (isPlacementUnread(picture)) return { fate: 'unknown', why: 'Rules or groups were never read.' };
+  if (node === undefined) return { fate: 'unknown', why: missingDataMessages.nodeNotFound({ node: name }) };
+  if (node.online === null)
+    return { fate: 'unknown', why: readinessMessages.onlineStateMissing({ node: name }) };
+  if (!node.online) return { fate: 'waits', why: readinessMessages.nodeOffline({ node: name }) };
+  if (isPlacementUnread(picture)) return { fate: 'unknown', why: predictionMessages.rulesNotLoaded() };
   return null;
 }
 
@@ -159,37 +160,39 @@ function isWantedStarted({ requestState }: HaResource): boolean {
 }
 
 function howItMoves({ kind }: HaResource): string {
-  return kind === 'ct' ? 'It is stopped, moved and started there.' : 'It moves while running.';
+  return kind === 'ct' ? readinessMessages.restartMigration() : readinessMessages.liveMigration();
 }
 
 function whyLeftAlone(resource: HaResource): string {
-  const { crmState, state } = resource;
+  const { crmState } = resource;
+  const state = crmState ?? resource.state;
   switch (crmState) {
     case 'error':
-      return 'HA leaves it alone: it is in error.';
+      return readinessMessages.inError();
     case 'freeze':
-      return 'HA leaves it alone: it is frozen.';
+      return readinessMessages.frozen();
     case 'stopped':
     case 'request_stop':
-      return 'Its request state is stopped, so it stays.';
+      return readinessMessages.stopped();
     case 'fence':
     case 'recovery':
-      return 'It waits for a new node.';
+      return readinessMessages.inRecovery();
     default:
-      if (isIgnored(resource)) return 'HA is set to ignore it.';
-      return isWantedStarted(resource)
-        ? `HA leaves it alone: it is ${crmState ?? state ?? 'in a state that was not reported'}.`
-        : 'Its request state is stopped, so it stays.';
+      if (isIgnored(resource)) return readinessMessages.ignored();
+      if (!isWantedStarted(resource)) return readinessMessages.stopped();
+      return state === null
+        ? predictionMessages.stateMissing()
+        : predictionMessages.notMovedInState({ state });
   }
 }
 
-/** Guests that run on the node and that HA does not take away. */
+/** Returns the running guests on the node that HA will not move. */
 function stayingGuests(
   { guests, nodes }: ClusterPicture,
   node: string,
   fates: readonly FatedResource[],
 ): StayingGuest[] {
-  // Whatever ran on a node that is gone has stopped already.
+  // The guests of an offline node have already stopped.
   if (nodes.find(({ name }) => name === node)?.online === false) return [];
   const fated = new Map(fates.map((fate) => [fate.sid, fate]));
   return guests
@@ -199,8 +202,8 @@ function stayingGuests(
       const own = fated.get(sid);
       const head = { sid, name: guest.name };
       if (own !== undefined) return own.fate === 'stays' ? [{ ...head, why: own.why }] : [];
-      if (guest.haManaged === 'notManaged') return [{ ...head, why: 'HA does not manage it.' }];
-      return [{ ...head, why: 'Whether HA manages it is not known.' }];
+      if (guest.haManaged === 'notManaged') return [{ ...head, why: readinessMessages.notManaged() }];
+      return [{ ...head, why: readinessMessages.managementUnknown() }];
     })
     .sort((a, b) => byCodeUnit(a.sid, b.sid));
 }
@@ -209,7 +212,10 @@ function runs({ status, template }: Guest): boolean {
   return !template && (status === 'running' || status === 'paused' || status === 'suspended');
 }
 
-/** How many voters may go once this node has; `null` where the votes of one that stays were not reported. */
+/**
+ * Returns how many more voters can fail once this node is off, or `null` if a remaining voter's votes were not
+ * reported.
+ */
 function marginWithout(
   { nodes, cluster: { quorum } }: ClusterPicture,
   node: string,

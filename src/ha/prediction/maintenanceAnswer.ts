@@ -4,13 +4,16 @@ import type { ClusterPicture } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from './loadAfter.ts';
 import { isUnderway } from './maintenanceState.ts';
+import { predictionMessages } from './predictionMessages.ts';
+import { readinessMessages } from './readinessMessages.ts';
 
 type Facts = Omit<MaintenanceReadiness, 'answer' | 'reasons'>;
 
 /**
- * Whether a node may be taken out of service, and what speaks against it, worst first. Unknown is never ready.
+ * Decides whether a node is ready for maintenance and lists the problems, most severe first. Missing data never
+ * results in `ready`.
  *
- * @param isWhole whether everything was reported that decides about it.
+ * @param isWhole whether all data that affects the decision was reported.
  */
 export function readinessAnswer(
   facts: Facts,
@@ -27,39 +30,45 @@ export function readinessAnswer(
   if (quorum.holds === false)
     blocks.push(
       cluster.mode === 'standalone'
-        ? `${node} stands alone: everything on it stops, and nobody takes over.`
+        ? readinessMessages.standalone({ node })
         : cluster.quorum.state === 'notQuorate'
-          ? 'The cluster has no quorum.'
-          : `Without ${node} the cluster has ${votes(quorum.votesAfter)} and needs ${quorum.neededVotes ?? 'an unknown number'}: quorum is lost.`,
+          ? readinessMessages.noQuorum()
+          : readinessMessages.losesQuorum({
+              node,
+              votes: quorum.votesAfter ?? '?',
+              needed: quorum.neededVotes ?? '?',
+            }),
     );
-  for (const { sid, why } of fated('stuck')) blocks.push(`${sid} cannot leave. ${why ?? ''}`.trim());
+  for (const { sid, why } of fated('stuck'))
+    blocks.push(readinessMessages.resourceCannotMove({ sid, reason: why ?? '' }).trim());
   const waiting = fated('waits');
   if (waiting.length > 0)
-    blocks.push(`${count(waiting.length)} cannot leave. ${waiting[0]?.why ?? ''}`.trim());
+    blocks.push(
+      readinessMessages.resourcesCannotMove({ count: waiting.length, reason: waiting[0]?.why ?? '' }).trim(),
+    );
   else if (cluster.fencing.state === 'disarmed' || cluster.fencing.state === 'disarming')
-    blocks.push('HA is disarmed: it takes no maintenance request before it is armed again.');
-  if (drain.state === 'lost') blocks.push(`${node} went away before it was drained; HA treats it as failed.`);
+    blocks.push(readinessMessages.disarmed());
+  if (drain.state === 'lost') blocks.push(readinessMessages.offlineBeforeDrained({ node }));
 
-  if (quorum.holds === null) unclear.push('Whether quorum holds without it is not known.');
+  if (quorum.holds === null) unclear.push(predictionMessages.quorumUnknown());
   const unknown = fated('unknown');
   if (unknown.length > 0)
-    unclear.push(`What happens to ${count(unknown.length)} is not known. ${unknown[0]?.why ?? ''}`.trim());
-
-  if (staying.length > 0)
-    cautions.push(
-      `${staying.length} running ${staying.length === 1 ? 'guest stays and stops' : 'guests stay and stop'} when ${node} is switched off.`,
+    unclear.push(
+      readinessMessages.outcomeUnknown({ count: unknown.length, reason: unknown[0]?.why ?? '' }).trim(),
     );
-  // The lock of one that is on its way is that of its own move.
+
+  if (staying.length > 0) cautions.push(readinessMessages.guestsWillStop({ count: staying.length, node }));
+  // A guest that is already migrating is locked by that migration.
   const underway = new Set(haResources.filter(isUnderway).map(({ sid }) => sid));
   const toMove = new Set(fated('moves').flatMap(({ sid }) => (underway.has(sid) ? [] : [sid])));
   for (const guest of guests)
     if (guest.node === node && guest.lock !== null && toMove.has(sidOf(guest)))
-      cautions.push(`${sidOf(guest)} is locked (${guest.lock}) and cannot move before that ends.`);
+      cautions.push(readinessMessages.guestLocked({ sid: sidOf(guest), lock: guest.lock }));
   for (const target of targets) if (isShortOfMemory(target)) cautions.push(shortOfMemory(target.node));
   if (quorum.holds === true && quorum.marginAfter === 0)
-    cautions.push(`Without ${node} no further vote may be lost.`);
+    cautions.push(readinessMessages.noVotesToSpare({ node }));
   if (cluster.master.node === node && cluster.master.state === 'active')
-    cautions.push(`${node} is the HA master; once it is off, another takes over within about two minutes.`);
+    cautions.push(readinessMessages.isMaster({ node }));
 
   return {
     answer:
@@ -72,12 +81,4 @@ export function readinessAnswer(
             : 'ready',
     reasons: [...blocks, ...unclear, ...cautions],
   };
-}
-
-function count(number: number): string {
-  return `${number} HA ${number === 1 ? 'resource' : 'resources'}`;
-}
-
-function votes(number: number | null): string {
-  return number === null ? 'an unknown number of votes' : `${number} ${number === 1 ? 'vote' : 'votes'}`;
 }

@@ -2,28 +2,29 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { isIgnored } from './clusterPicture.ts';
 
-/** States in which a resource needs its node: the local manager waits for these before it lets go (active services). */
+/** States in which a resource is not active. The local resource manager releases its lock once only these remain. */
 const idleStates: ReadonlySet<string | null> = new Set(['stopped', 'freeze', 'error', 'request_start']);
 const movingStates: ReadonlySet<string | null> = new Set(['migrate', 'relocate', 'request_start_balance']);
 
-/** Whether a node in maintenance still has to get rid of a resource; `null` when its state was not reported. */
+/** Returns whether a resource must be moved off a node in maintenance, or `null` if its state was not reported. */
 export function keepsBusy(resource: HaResource): boolean | null {
   const { crmState, configured } = resource;
   if (configured === false || isIgnored(resource)) return false;
   return crmState === null ? null : !idleStates.has(crmState);
 }
 
-/** Whether HA is to keep a resource running, so that it is missed when its node goes; `null` when that was not reported. */
+/** Returns whether HA is supposed to keep a resource running, or `null` if that was not reported. */
 export function isToRun({ requestState, crmState, configured }: HaResource): boolean | null {
   if (configured === false || crmState === 'error') return false;
   return requestState === null ? null : requestState === 'started' || requestState === 'enabled';
 }
 
+/** Returns whether HA is moving a resource to another node. */
 export function isUnderway({ crmState }: HaResource): boolean {
   return movingStates.has(crmState);
 }
 
-/** Whether somebody put a node in maintenance, by the manager's view or its local manager's; `null` when not reported. */
+/** Returns whether the CRM or the LRM reports a node as in maintenance, or `null` if neither reported a state. */
 export function isInMaintenance(node: Pick<ClusterNode, 'haState' | 'lrm'>): boolean | null {
   if (node.haState === 'maintenance' || node.lrm?.state === 'maintenance') return true;
   return node.haState === null && node.lrm === null ? null : false;

@@ -1,12 +1,13 @@
+import { joinSentences } from '../../base/text.ts';
 import type { FatedResource } from '../../contract/model/whatIf.ts';
 import type { TiedGuests } from '../ties/tiedGuests.ts';
-import { sentenceOf } from '../ties/tieJudgement.ts';
+import { predictionMessages } from './predictionMessages.ts';
 
 /**
- * What becomes of a running resource that HA wants on another node. Where its disks or devices keep it, HA tries again and
- * again, and it stays where it is.
+ * Predicts the outcome when HA migrates a running resource. If local disks or devices block the migration, HA keeps
+ * retrying and the resource stays on its node.
  *
- * @param blocked how to call one that cannot move.
+ * @param blocked the outcome to report for a resource that cannot move.
  */
 export function moveThere(
   fated: FatedResource,
@@ -16,14 +17,17 @@ export function moveThere(
 ): FatedResource {
   const { can, why, notes } = ties.move(fated.sid, to);
   if (can === true) return { ...fated, to, why: sentences(fated.why, notes) };
-  const said = `HA wants it on ${to}, ${can === null ? 'but whether it can move there is not known' : 'but it cannot move there'}: ${why}.`;
+  const said = (can === null ? predictionMessages.moveUncertain : predictionMessages.moveBlocked)({
+    node: to,
+    reason: why,
+  });
   return can === null
     ? { ...fated, fate: 'unknown', to, why: said }
     : { ...fated, fate: blocked, to: null, why: said };
 }
 
-/** Clauses as sentences after what was said before; `null` when there is nothing to say. */
+/** Appends notes to a reason. Returns `null` if both are empty. */
 export function sentences(before: string | null, notes: readonly string[]): string | null {
-  const text = [...(before === null ? [] : [before]), ...notes.map(sentenceOf)].join(' ').trim();
+  const text = joinSentences(before, ...notes);
   return text === '' ? null : text;
 }

@@ -4,26 +4,27 @@ import { byCodeUnit, type ServiceRecord } from '../haRecords.ts';
 import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
 import { ForeseenRound, usableNodes } from './foreseenRound.ts';
 import { isToRun } from './maintenanceState.ts';
-import { failbackUnreported } from './reportedFailback.ts';
+import { predictionMessages } from './predictionMessages.ts';
 import type { ReportedServices } from './reportedServices.ts';
 import { whyStuck } from './ruleWords.ts';
 import { playRounds } from './settle.ts';
 
-/** Where the manager puts everything, with the round at the end. */
+/** The placement after recovery, with the final simulated round. */
 export interface PlacedAnew {
-  /** In order of their ids; whatever is left out stays where it runs. */
+  /** Ordered by ID. Resources that are not listed stay on their nodes. */
   readonly fates: readonly FatedResource[];
   readonly round: ForeseenRound;
-  /** What decides about places but depends on how long things take, a sentence each. */
+  /** Sentences that describe timing effects that could change the placement. */
   readonly doubts: readonly string[];
 }
 
 /**
- * Plays what the manager does when nodes die: until they are surely off, everything else follows its rules without them; then
- * what was on them is placed anew, with what still waits on nodes that were lost before.
+ * Simulates the HA manager after nodes fail. Until those nodes are fenced, the other resources follow their rules
+ * without them. Then their resources are recovered, together with any that are still waiting on previously failed
+ * nodes.
  *
- * @param services what the picture reports of them.
- * @param lost names of the nodes that die.
+ * @param services the reported services of the cluster.
+ * @param lost names of the nodes that fail.
  */
 export function placeAll(
   reported: ClusterPicture,
@@ -52,24 +53,18 @@ export function placeAll(
       .sort((a, b) => byCodeUnit(a.sid, b.sid))
       .map((resource) => fateOf(resource, { picture, round, lost, isPlacedAnew: placed.has(resource.sid) })),
     doubts: [
-      ...doubt(
-        !restsFirst || !restsThen,
-        'Rules make resources move without end, so where they rest is not known.',
-      ),
-      ...doubt(
-        hasMoved && waiting.length > 0,
-        'What follows its rules may still be on its way when the rest is placed, which can change where it goes.',
-      ),
-      // A new master waits for all of them together.
+      ...doubt(!restsFirst || !restsThen, predictionMessages.endlessMoves()),
+      ...doubt(hasMoved && waiting.length > 0, predictionMessages.movesMayOverlap()),
+      // A new master fences all of the nodes at the same time.
       ...doubt(
         !isMasterLost && new Set(fenced.map(({ record }) => record.node)).size > 1,
-        'Nodes that die together are fenced some seconds apart, which can change where resources go.',
+        predictionMessages.staggeredFencing(),
       ),
     ],
   };
 }
 
-/** What on dead nodes the manager takes over: all but what it leaves alone in that state. */
+/** Returns the services on offline nodes that the manager will recover. */
 function recovered(
   { nodes }: ClusterPicture,
   round: ForeseenRound,
@@ -85,7 +80,7 @@ function recovered(
     const isLeftAlone =
       state === 'error' ||
       state === 'freeze' ||
-      // What is stopped on a node that was sent into maintenance waits for it.
+      // A stopped service on a node in maintenance waits for the node to return.
       (state === 'stopped' &&
         (round.configs[sid]?.state === 'disabled' || dead.get(node ?? '') === 'maintenance'));
     return isLeftAlone ? [] : [{ sid, record }];
@@ -106,12 +101,12 @@ function fateOf(resource: HaResource, { picture, round, lost, isPlacedAnew }: Af
   if (record === undefined)
     return isIgnored(resource)
       ? { ...head, fate: 'stays', why: null }
-      : { ...head, fate: 'unknown', why: 'Its state was not reported.' };
+      : { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
   const isLost = node !== null && lost.has(node);
   if (record.state === 'recovery') {
-    if (!isLost) return { ...head, fate: 'stays', why: 'It waits for a new node already.' };
+    if (!isLost) return { ...head, fate: 'stays', why: predictionMessages.alreadyInRecovery() };
     if (isToRun(resource) === false)
-      return { ...head, fate: 'stays', why: 'It is off, and no other node takes it over.' };
+      return { ...head, fate: 'stays', why: predictionMessages.stoppedNotReassigned() };
     return { ...head, fate: 'stuck', why: whyStuck(picture, sid, round) };
   }
   if (isPlacedAnew) {
@@ -119,13 +114,14 @@ function fateOf(resource: HaResource, { picture, round, lost, isPlacedAnew }: Af
     const to = record.node ?? null;
     return isStarted
       ? { ...head, fate: 'recovers', to, why: null }
-      : { ...head, fate: 'takenOver', to, why: 'Its request state is not started, so it stays off there.' };
+      : { ...head, fate: 'takenOver', to, why: predictionMessages.reassignedStopped() };
   }
-  if (isLost) return { ...head, fate: 'stays', why: `HA leaves it alone: it is ${record.state}.` };
+  if (isLost)
+    return { ...head, fate: 'stays', why: predictionMessages.notMovedInState({ state: record.state }) };
   if (record.node === node) return { ...head, fate: 'stays', why: null };
   const isLeaving = picture.nodes.some(({ name: at, haState }) => at === node && haState === 'maintenance');
   if (!isLeaving && round.reported.failbackUnreported.has(sid))
-    return { ...head, fate: 'unknown', why: failbackUnreported };
-  const why = isLeaving ? 'It leaves a node in maintenance.' : 'Its rules prefer that node then.';
+    return { ...head, fate: 'unknown', why: predictionMessages.failbackMissing() };
+  const why = isLeaving ? predictionMessages.leavesMaintenanceNode() : predictionMessages.rulesPreferTarget();
   return { ...head, fate: 'moves', to: record.node ?? null, why };
 }

@@ -2,15 +2,16 @@ import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 
 /**
- * Votes that are left when nodes die, by what the cluster reported. Needed votes stay what they are: corosync does not
- * lower them when nodes leave. Any vote that was not reported makes the answer unknown, and so does a node that nobody knows.
+ * Calculates the votes that remain after nodes fail. The required votes do not change, because corosync does not
+ * lower them when nodes leave. The result is unknown if a vote count was not reported or a node is not in the
+ * cluster.
  */
 export function quorumAfter(picture: ClusterPicture, gone: ReadonlySet<string>): WhatIf['quorum'] {
   const { quorum, mode } = picture.cluster;
   const { votes, neededVotes } = quorum;
   const unknown = { votesBefore: votes, votesAfter: null, neededVotes, holds: null };
   if ([...gone].some((name) => picture.nodes.every((node) => node.name !== name))) return unknown;
-  // Alone, a node is its own majority.
+  // A standalone node is its own majority.
   if (mode === 'standalone') {
     const votesAfter = gone.size === 0 ? 1 : 0;
     return { votesBefore: 1, votesAfter, neededVotes: 1, holds: votesAfter === 1 };
@@ -30,8 +31,9 @@ export function quorumAfter(picture: ClusterPicture, gone: ReadonlySet<string>):
 }
 
 /**
- * Whether the network is split and the picture is that of the side with quorum, where HA goes on: the answering node has it, and
- * counts every node out that has none. Behind one address the answers may be of either side.
+ * Returns whether the network is partitioned and the snapshot comes from the quorate partition, where HA keeps
+ * working. That requires the responding node to have quorum and to list every node without quorum as offline.
+ * Responses that share one address could come from either partition.
  */
 export function isQuorateSide({ cluster: { quorum }, nodes }: ClusterPicture): boolean {
   const { state, views, answeringNode } = quorum;

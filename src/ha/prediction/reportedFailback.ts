@@ -1,10 +1,10 @@
-import { plural } from '../../base/format.ts';
 import type { HaGroup, HaResource } from '../../contract/model/placement.ts';
+import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 
 /**
- * Whether a resource goes to a better node by itself; its group decides where it has one (Proxmox VE 8, `nofailback`).
- * `null`: not reported.
+ * Returns whether a resource fails back to a preferred node, or `null` if that was not reported. For a group member,
+ * the group's `nofailback` setting applies (Proxmox VE 8).
  */
 export function reportedFailback(
   { failback, group }: Pick<HaResource, 'failback' | 'group'>,
@@ -15,10 +15,7 @@ export function reportedFailback(
   return own.nofailback === null ? null : !own.nofailback;
 }
 
-/** Why nobody can say whether a resource moves that might stay where it is. */
-export const failbackUnreported = 'Whether it goes to a better node by itself was not reported.';
-
-/** Resources for which some node may be better than another, and of which nobody reported whether they go there, a sentence. */
+/** Returns a caveat if resources with rules or groups have an unknown failback setting. */
 export function failbackDoubts({
   resources,
   groups,
@@ -29,9 +26,5 @@ export function failbackDoubts({
     (resource) =>
       (resource.group !== null || named.has(resource.sid)) && reportedFailback(resource, groups) === null,
   ).length;
-  return unreported === 0
-    ? []
-    : [
-        `Whether ${plural(unreported, 'HA resource')} may go back to a better node by itself was not reported.`,
-      ];
+  return unreported === 0 ? [] : [missingDataMessages.failbackMissing({ count: unreported })];
 }

@@ -1,13 +1,13 @@
 import type { Guest } from '../../contract/model/guest.ts';
+import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { LoadFigures } from '../haEnvironment.ts';
 import { byCodeUnit } from '../haRecords.ts';
 import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
 import { guestsBySid } from './guestIds.ts';
 
 /**
- * What the load schedulers ask for, as the API reports it: cores and memory of nodes, the size of guests and what they use
- * now. What was not reported is absent; a running service without figures counts as using nothing. Guests are looked at with
- * the first question.
+ * Provides the load schedulers with the reported node capacity, guest sizes and guest usage. Unreported values are
+ * omitted, and a running service without metrics counts as idle. Guests are indexed on first use.
  */
 export function loadFigures({ nodes, guests }: ClusterPicture): LoadFigures {
   const guestOf = (sid: string): Guest | undefined => guestsBySid(guests).get(sid);
@@ -33,7 +33,7 @@ export function loadFigures({ nodes, guests }: ClusterPicture): LoadFigures {
   };
 }
 
-/** Why nodes cannot be compared by load just as HA does it, a sentence each; none: the comparison is HA's own. */
+/** Returns the reasons why the predicted load comparison may differ from HA's. It is exact if there are none. */
 export function loadDoubts(picture: ClusterPicture): string[] {
   const { scheduler } = picture.cluster.master;
   if (picture.resources.length === 0) return [];
@@ -41,15 +41,11 @@ export function loadDoubts(picture: ClusterPicture): string[] {
     case 'basic':
       return [];
     case 'unknown':
-      return ['How HA compares nodes was not reported, so they are compared by count of HA resources.'];
+      return [missingDataMessages.schedulerMissing()];
     case 'static':
       return [...nodeDoubts(picture), ...guestDoubts(picture)];
     case 'dynamic':
-      return [
-        'HA compares nodes by what guests use at that moment; the figures of now, which are rounded, stand in for it.',
-        ...nodeDoubts(picture),
-        ...guestDoubts(picture),
-      ];
+      return [missingDataMessages.dynamicLoadApproximated(), ...nodeDoubts(picture), ...guestDoubts(picture)];
   }
 }
 
@@ -61,11 +57,11 @@ function nodeDoubts({ nodes, cluster }: ClusterPicture): string[] {
     .map(({ name }) => name)
     .sort(byCodeUnit);
   if (silent.length === 0) return [];
-  const instead =
+  const format =
     cluster.master.scheduler === 'static'
-      ? 'nodes are compared by count instead'
-      : 'its size is assumed as HA does';
-  return [`How many cores and how much memory ${silent.join(', ')} has was not reported, so ${instead}.`];
+      ? missingDataMessages.nodeSizeMissingStatic
+      : missingDataMessages.nodeSizeMissingDynamic;
+  return [format({ nodes: silent.join(', ') })];
 }
 
 function guestDoubts({ nodes, guests, resources }: ClusterPicture): string[] {
@@ -81,22 +77,14 @@ function guestDoubts({ nodes, guests, resources }: ClusterPicture): string[] {
     else if (!areCoresAlike && mayBeUnlimited(guest, cores)) unlimited += 1;
   }
   return [
-    ...(silent === 0
-      ? []
-      : [
-          `How large ${silent} HA ${silent === 1 ? 'resource is' : 'resources are'} was not reported, so ${silent === 1 ? 'it counts' : 'they count'} as using nothing.`,
-        ]),
-    ...(unlimited === 0
-      ? []
-      : [
-          `Whether ${unlimited} ${unlimited === 1 ? 'container is' : 'containers are'} limited in cores is not known, because ${unlimited === 1 ? 'it shows' : 'they show'} as many as ${unlimited === 1 ? 'its node' : 'their nodes'} have.`,
-        ]),
+    ...(silent === 0 ? [] : [missingDataMessages.resourceSizeMissing({ count: silent })]),
+    ...(unlimited === 0 ? [] : [missingDataMessages.coreLimitUnknown({ count: unlimited })]),
   ];
 }
 
 /**
- * Proxmox shows a container without limit with every core of its node, while the scheduler takes it for every core of the
- * node that it would come to.
+ * Returns whether a container may have no CPU limit. Proxmox reports such a container with all cores of its current
+ * node, but the scheduler counts all cores of the target node.
  */
 function mayBeUnlimited({ kind, node, maxCpu }: Guest, cores: ReadonlyMap<string, number | null>): boolean {
   return kind === 'lxc' && (node === null || maxCpu === (cores.get(node) ?? maxCpu));

@@ -8,27 +8,28 @@ import { reportedFailback } from './reportedFailback.ts';
 import { loadFigures } from './reportedLoad.ts';
 import { tiedTo, unclearRules } from './unclearRules.ts';
 
-/** What every question about a picture begins with, whichever nodes are there: read once for all of them. */
+/** The HA services and rules of a snapshot, prepared once and shared by all predictions on it. */
 export interface ReportedServices {
   /** Services whose state and node were reported, in the order in which the manager processes them. */
   readonly sids: readonly string[];
   readonly records: Readonly<Record<string, ServiceRecord>>;
   readonly configs: Readonly<Record<string, ServiceConfig>>;
   readonly rules: CompiledRules;
-  /** Ids of rules that HA leaves out, as Proxmox says or because they contradict each other; a group's is that of its rule. */
+  /** IDs of the rules that HA ignores because they are invalid or conflict. A group appears under the ID of its rule. */
   readonly leftOut: ReadonlySet<string>;
-  /** Resources whose place hangs on a rule or group that is not understood. */
+  /** Resources whose placement depends on a rule or group that is not understood. */
   readonly unclear: ReadonlySet<string>;
-  /** Services that a rule names, or that are kept with or from one it names. */
+  /** Services that are affected by a node affinity or resource affinity rule. */
   readonly bound: ReadonlySet<string>;
-  /** Services of which nobody reported whether they go to a better node by themselves; they are taken as if they did. */
+  /** Services whose failback setting was not reported. Failback is assumed to be enabled. */
   readonly failbackUnreported: ReadonlySet<string>;
-  /** Services of which nobody reported on how many other nodes HA tries to start them. */
+  /** Services whose `max_relocate` setting was not reported. */
   readonly relocationsUnreported: ReadonlySet<string>;
   readonly scheduler: ClusterPicture['cluster']['master']['scheduler'];
   readonly figures: LoadFigures;
 }
 
+/** Converts a snapshot to the HA engine's records and compiles its rules. */
 export function reportedServices(picture: ClusterPicture): ReportedServices {
   const { scheduler } = picture.cluster.master;
   const figures = loadFigures(picture);

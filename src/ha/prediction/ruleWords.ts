@@ -2,10 +2,11 @@ import type { FatedResource } from '../../contract/model/whatIf.ts';
 import { ruleIdOfGroup } from '../rules/affinityRules.ts';
 import { type ClusterPicture, wantedNodes } from './clusterPicture.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
+import { predictionMessages } from './predictionMessages.ts';
 
-/** Why no node may take a resource: the rule or group that leaves none. */
+/** Explains why a resource has no eligible node, naming the responsible rule or group. */
 export function whyStuck(picture: ClusterPicture, sid: string, { usable, reported }: ForeseenRound): string {
-  if (usable.length === 0) return 'No node is left that HA may use.';
+  if (usable.length === 0) return predictionMessages.noAvailableNode();
   const isLeft = (nodes: readonly { readonly name: string }[]): boolean =>
     nodes.some(({ name }) => usable.includes(name));
   const names = (nodes: readonly { readonly name: string }[]): string =>
@@ -22,25 +23,26 @@ export function whyStuck(picture: ClusterPicture, sid: string, { usable, reporte
   );
   if (rule !== undefined)
     return rule.affinity === 'negative'
-      ? `Rule ${rule.name} forbids ${names(rule.nodes)}.`
-      : `Rule ${rule.name} allows only ${names(rule.nodes)}.`;
+      ? predictionMessages.ruleForbids({ rule: rule.name, nodes: names(rule.nodes) })
+      : predictionMessages.ruleAllowsOnly({ rule: rule.name, nodes: names(rule.nodes) });
   const groupName = picture.resources.find((resource) => resource.sid === sid)?.group ?? null;
   const group = picture.groups.find(({ name }) => name === groupName);
   if (group?.restricted === true && !reported.leftOut.has(ruleIdOfGroup(group.name)) && !isLeft(group.nodes))
-    return `Group ${group.name} allows only ${names(group.nodes)}.`;
+    return predictionMessages.groupAllowsOnly({ group: group.name, nodes: names(group.nodes) });
   const apart = inForce.find(
     ({ kind, affinity, resources }) =>
       kind === 'resourceAffinity' && affinity === 'negative' && resources.includes(sid),
   );
   return apart === undefined
-    ? 'Its rules leave no node.'
-    : `Rule ${apart.name} keeps it apart from resources on every node that it may use.`;
+    ? predictionMessages.noEligibleNode()
+    : predictionMessages.separatedOnAllNodes({ rule: apart.name });
 }
 
 /**
- * Rules that do not hold once everything is where it goes. What has no fate stays; what has no place then breaks none.
+ * Describes the rules that the predicted placement violates. A resource without an outcome stays on its node, and one
+ * without a target violates no rule.
  *
- * @param leftOut ids of rules that HA does not apply.
+ * @param leftOut IDs of the rules that HA ignores.
  */
 export function brokenRules(
   picture: ClusterPicture,
@@ -57,13 +59,15 @@ export function brokenRules(
     if (rule.kind === 'resourceAffinity') {
       const different = new Set(nodes).size;
       if (rule.affinity === 'positive' && different > 1)
-        return [`${rule.name}: ${rule.resources.join(', ')} are not together.`];
+        return [
+          predictionMessages.togetherRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') }),
+        ];
       if (rule.affinity === 'negative' && different < nodes.length)
-        return [`${rule.name}: ${rule.resources.join(', ')} are not all apart.`];
+        return [predictionMessages.apartRuleViolated({ rule: rule.name, sids: rule.resources.join(', ') })];
     }
     const allowed = new Set(wantedNodes(rule, picture.nodes).map(({ name }) => name));
     if (rule.kind === 'nodeAffinity' && rule.strict === true && nodes.some((node) => !allowed.has(node)))
-      return [`${rule.name}: a resource is outside of its nodes.`];
+      return [predictionMessages.strictRuleViolated({ rule: rule.name })];
     return [];
   });
 }

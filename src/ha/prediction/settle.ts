@@ -3,18 +3,18 @@ import type { ClusterPicture } from './clusterPicture.ts';
 import { ForeseenRound, usableNodes } from './foreseenRound.ts';
 import { reportedServices } from './reportedServices.ts';
 
-/** Rounds after which moves that chase each other are given up; a drain takes two to four. */
+/** The simulation stops after this many rounds if resources keep moving. A drain takes two to four. */
 const mostRounds = 20;
 
-/** Where everything comes to rest. */
+/** The result of simulating the HA manager until the placement is stable. */
 export interface Settled {
-  /** The round at the end, with every service where it came to rest. */
+  /** The final round, with every service on its final node. */
   readonly round: ForeseenRound;
-  /** False when rules made services move without end. */
+  /** False if the rules cause endless moves. */
   readonly isAtRest: boolean;
 }
 
-/** Plays the manager's rounds after a node was put in maintenance. */
+/** Simulates the HA manager after a node is put in maintenance. */
 export function drain(picture: ClusterPicture, node: string): Settled {
   return settle({
     ...picture,
@@ -24,19 +24,18 @@ export function drain(picture: ClusterPicture, node: string): Settled {
   });
 }
 
-/** Plays the manager's rounds on a picture until nothing moves. */
+/** Simulates the HA manager on a snapshot until no service moves. */
 export function settle(picture: ClusterPicture): Settled {
   const round = new ForeseenRound(reportedServices(picture), usableNodes(picture));
   return { round, isAtRest: playRounds(round, picture) };
 }
 
 /**
- * Plays the manager's rounds until nothing moves: in order of their ids, services leave nodes in maintenance for the node
- * that placement gives them, those elsewhere go where rules want them, and those in recovery are placed anew; what a local
- * manager works on is done by the next round. A started service remembers the node in maintenance that it left. What needs
- * a fence first is left where it is.
+ * Runs simulated manager rounds until no service moves. Services are processed in ID order: they leave nodes in
+ * maintenance, follow their rules, or are recovered. LRM work completes by the next round. A started service
+ * remembers the maintenance node that it left. Services that need fencing first stay in place.
  *
- * @returns whether everything came to rest.
+ * @returns whether the placement became stable.
  */
 export function playRounds(round: ForeseenRound, { nodes }: Pick<ClusterPicture, 'nodes'>): boolean {
   const alive = nodes.filter(({ online }) => online === true);
@@ -45,7 +44,7 @@ export function playRounds(round: ForeseenRound, { nodes }: Pick<ClusterPicture,
     leaving: new Set(alive.filter(({ haState }) => haState === 'maintenance').map(({ name }) => name)),
   };
   const { restless } = round;
-  // One that is about to start is started where it is first.
+  // A service that is about to start is first started on its current node.
   for (const sid of restless) {
     const record = round.records[sid];
     if (record?.state === 'request_start') round.set(sid, { ...record, state: 'started' });
@@ -62,19 +61,19 @@ export function playRounds(round: ForeseenRound, { nodes }: Pick<ClusterPicture,
   return false;
 }
 
-/** Names of nodes that are there, and of those that are in maintenance. */
+/** Names of the online nodes, and of those among them that are in maintenance. */
 interface Members {
   readonly alive: ReadonlySet<string>;
   readonly leaving: ReadonlySet<string>;
 }
 
-/** Whether the local manager of its node moves or stops a service. */
+/** Returns whether the LRM of a service's node is moving or stopping it. */
 function isWorkedOn(record: ServiceRecord | undefined, { alive }: Members): boolean {
   if (record?.node === undefined || !alive.has(record.node)) return false;
   return record.target !== undefined || record.state === 'request_stop';
 }
 
-/** One service in one pass, as the manager processes it. */
+/** Processes one service in one pass. Returns whether its record changed. */
 function step(round: ForeseenRound, sid: string, members: Members, done: Set<string>): boolean {
   const record = round.records[sid];
   if (record?.node === undefined) return false;
@@ -87,7 +86,7 @@ function step(round: ForeseenRound, sid: string, members: Members, done: Set<str
   if (record.state === 'recovery') {
     const node = round.select(sid, 'best-score');
     if (node === null) return false;
-    // It is not running there yet, which counts where HA looks at what runs.
+    // The service is not running on the new node yet, which matters to the load schedulers.
     const { running: _, ...rest } = record;
     round.set(sid, { ...rest, node, state: isWanted ? 'started' : 'request_stop' });
     return true;
@@ -95,13 +94,13 @@ function step(round: ForeseenRound, sid: string, members: Members, done: Set<str
   return record.state === 'started' && isWanted && moves(round, sid, record, members);
 }
 
-/** A move to a node that is gone ends where it began. */
+/** Completes a move or stop. A move to an offline node leaves the service on its source node. */
 function afterWork({ target, ...record }: ServiceRecord, { alive }: Members): ServiceRecord {
   if (target === undefined) return { ...record, state: 'stopped' };
   return { ...record, state: 'started', ...(alive.has(target) ? { node: target } : {}) };
 }
 
-/** Sends a running service to the node that placement gives it, if that is another. */
+/** Starts migrating a running service if placement selects a different node. */
 function moves(round: ForeseenRound, sid: string, record: ServiceRecord, { leaving }: Members): boolean {
   const { node = '' } = record;
   const isLeaving = leaving.has(node);

@@ -1,13 +1,15 @@
-import { plural } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { FatedResource } from '../../contract/model/whatIf.ts';
 import type { TiedGuests } from '../ties/tiedGuests.ts';
 import type { ForeseenRound } from './foreseenRound.ts';
 import { moveThere, sentences } from './moveThere.ts';
 import type { PlacedAnew } from './placedAnew.ts';
+import { predictionMessages } from './predictionMessages.ts';
 
 /**
- * What becomes of everything once it is to run where the manager put it. A guest that cannot start there is tried on other
- * nodes, as often as its limit of relocations says; the manager learns from the failure, so this comes after the placing.
+ * Predicts whether each resource can run on the node that HA selected. A guest that cannot start there is tried on
+ * other nodes, up to its relocation limit. This runs after placement, because HA only learns of the problem from the
+ * failed start.
  */
 export function startThere(
   { fates, round }: Pick<PlacedAnew, 'fates' | 'round'>,
@@ -29,9 +31,15 @@ function started(fated: FatedResource, first: string, round: ForeseenRound, ties
   let before = '';
   for (;;) {
     const { can, why, notes } = ties.start(sid, to);
-    if (can === true) return { ...fated, to, why: sentences(before.trimEnd(), notes) };
+    if (can === true) return { ...fated, to, why: sentences(before, notes) };
     const doubt = can === null;
-    const said = `${before}Placed on ${to}, ${doubt ? 'but whether it can start there is not known' : 'but it cannot start there'}: ${why}.`;
+    const said = joinSentences(
+      before,
+      (doubt ? predictionMessages.startUncertain : predictionMessages.startBlocked)({
+        node: to,
+        reason: why,
+      }),
+    );
     const record = round.records[sid];
     if (doubt || record === undefined) return { ...fated, to, fate: 'unknown', why: said };
     if (round.reported.relocationsUnreported.has(sid))
@@ -39,32 +47,26 @@ function started(fated: FatedResource, first: string, round: ForeseenRound, ties
         ...fated,
         to,
         fate: 'unknown',
-        why: `${said} On how many others HA tries it was not reported.`,
+        why: joinSentences(said, predictionMessages.relocationLimitMissing()),
       };
     failed.push(to);
     round.set(sid, { ...record, failed_nodes: [...failed] });
     const next = failed.length <= limit ? round.select(sid, 'try-next') : null;
     if (next === null || next === to) return { ...fated, to, fate: 'fails', why: said };
     round.set(sid, { ...record, node: next, failed_nodes: [...failed] });
-    before = `It cannot start on ${to}: ${why}. `;
+    before = predictionMessages.firstStartFails({ node: to, reason: why });
     to = next;
   }
 }
 
-/** How many resources nobody can foresee the start of, and why, a sentence each. */
+/** Returns caveats that count the resources whose start cannot be predicted. */
 export function startUnknowns(fates: readonly FatedResource[], ties: TiedGuests): string[] {
   const unsure = fates.filter(({ fate, to }) => fate === 'unknown' && to !== null);
   const unread = unsure.filter(({ sid }) => !ties.isRead(sid)).length;
   return [
-    ...(unread === 0
-      ? []
-      : [
-          `Disks and devices of ${plural(unread, 'HA resource')} were not read, so whether ${unread === 1 ? 'it' : 'they'} can run elsewhere is not known.`,
-        ]),
+    ...(unread === 0 ? [] : [predictionMessages.configsNotLoaded({ count: unread })]),
     ...(unsure.length === unread
       ? []
-      : [
-          `Whether ${plural(unsure.length - unread, 'HA resource')} can run where HA wants ${unsure.length - unread === 1 ? 'it' : 'them'} is not known.`,
-        ]),
+      : [predictionMessages.startsUncertain({ count: unsure.length - unread })]),
   ];
 }

@@ -1,28 +1,33 @@
 import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
+import { predictionMessages } from './predictionMessages.ts';
 
 /**
- * Seconds of Proxmox's HA stack: a node out of sight is fenced after 60; its lock is free 120 after it was last renewed,
- * which is when its resources are recovered; when the master dies with it, its own lock must run out first and the new
- * master waits 60 anew.
+ * Timings of the Proxmox HA stack, in seconds. An unreachable node is fenced after 60s. Its lock expires 120s after
+ * the last renewal, and its resources are recovered then. If the master fails too, its lock must expire first, and
+ * the new master waits another 60s.
  */
 export const fenceS = 60;
 export const recoveryS = 120;
 const takeoverS = 120;
 export const recoveryAfterTakeoverS = 180;
 
+/** The results of a prediction that determine its timeline. */
 export interface TimelineInput {
   readonly lost: readonly string[];
-  /** Those of them that are off already. */
+  /** The lost nodes that are already offline. */
   readonly off: readonly string[];
   readonly quorum: WhatIf['quorum'];
   readonly isMasterLost: boolean;
-  /** Names of nodes that reset themselves without quorum. */
+  /** Names of the nodes that self-fence without quorum. */
   readonly resets: readonly string[];
   readonly isDisarmed: boolean;
   readonly fates: readonly FatedResource[];
 }
 
-/** What happens when, counted from the moment the nodes die. Times are the earliest, in rounds of about ten seconds. */
+/**
+ * Builds the sequence of events after nodes fail. Times are the earliest possible, and HA works in rounds of about
+ * ten seconds.
+ */
 export function timelineOf({
   lost,
   off,
@@ -36,48 +41,51 @@ export function timelineOf({
   const start = [
     ...(off.length === 0
       ? []
-      : [{ atS: 0, text: `${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} off already.` }]),
+      : [{ atS: 0, text: predictionMessages.timelineAlreadyOffline(nodeParams(off)) }]),
     ...(dying.length === 0
       ? []
-      : [{ atS: 0, text: `${dying.join(', ')} ${dying.length === 1 ? 'dies' : 'die'}.` }]),
+      : [{ atS: 0, text: predictionMessages.timelineNodesFail(nodeParams(dying)) }]),
   ];
-  if (quorum.holds === null) return [...start, { atS: 0, text: 'Whether quorum holds is not known.' }];
+  if (quorum.holds === null) return [...start, { atS: 0, text: predictionMessages.quorumUnknown() }];
   if (quorum.holds === false)
     return [
       ...start,
-      { atS: 0, text: 'Quorum is lost: nothing is started or moved.' },
+      { atS: 0, text: predictionMessages.timelineQuorumLost() },
       ...(resets.length === 0
         ? []
         : [
             {
               atS: fenceS,
-              text: `${resets.join(', ')} ${resets.length === 1 ? 'resets itself' : 'reset themselves'}.`,
+              text: predictionMessages.timelineSelfFence(nodeParams(resets)),
             },
           ]),
     ];
-  if (isDisarmed) return [...start, { atS: 0, text: 'HA is disarmed: nothing is fenced or recovered.' }];
-  const takeover = isMasterLost ? [{ atS: takeoverS, text: 'Another node becomes master.' }] : [];
+  if (isDisarmed) return [...start, { atS: 0, text: predictionMessages.timelineDisarmed() }];
+  const takeover = isMasterLost ? [{ atS: takeoverS, text: predictionMessages.timelineNewMaster() }] : [];
   const placed = fates.filter(({ from, fate }) => isPlacedAnew.has(fate) && lost.includes(from ?? ''));
-  // Only a node with something to recover is fenced.
+  // HA fences only nodes that have resources to recover.
   const fenced = lost.filter((name) => placed.some(({ from }) => from === name));
   if (fenced.length === 0)
-    return [...start, { atS: 0, text: 'HA has nothing to start elsewhere.' }, ...takeover];
+    return [...start, { atS: 0, text: predictionMessages.timelineNothingToRecover() }, ...takeover];
   const ends = isMasterLost ? recoveryAfterTakeoverS : recoveryS;
   return [
     ...start,
     ...takeover,
     {
       atS: isMasterLost ? recoveryAfterTakeoverS : fenceS,
-      text: `${fenced.join(', ')} ${fenced.length === 1 ? 'is' : 'are'} fenced.`,
+      text: predictionMessages.timelineFenced(nodeParams(fenced)),
     },
-    ...endings.flatMap(({ isSo, one, many }) => {
+    ...endings.flatMap(({ isSo, format }) => {
       const count = placed.filter(isSo).length;
-      return count === 0 ? [] : [{ atS: ends, text: `${count} ${count === 1 ? one : many}.` }];
+      return count === 0 ? [] : [{ atS: ends, text: format({ count }) }];
     }),
   ];
 }
 
-/** Fates of resources that HA takes off a dead node, or would. */
+function nodeParams(names: readonly string[]): { nodes: string; count: number } {
+  return { nodes: names.join(', '), count: names.length };
+}
+/** The outcomes of resources that HA tries to recover from a failed node. */
 const isPlacedAnew: ReadonlySet<FatedResource['fate']> = new Set([
   'recovers',
   'takenOver',
@@ -88,39 +96,32 @@ const isPlacedAnew: ReadonlySet<FatedResource['fate']> = new Set([
 
 interface Ending {
   readonly isSo: (fated: FatedResource) => boolean;
-  readonly one: string;
-  readonly many: string;
+  readonly format: (params: { count: number }) => string;
 }
 
 const endings: readonly Ending[] = [
   {
     isSo: ({ fate }) => fate === 'recovers',
-    one: 'resource starts elsewhere',
-    many: 'resources start elsewhere',
+    format: predictionMessages.timelineRecovered,
   },
   {
     isSo: ({ fate }) => fate === 'takenOver',
-    one: 'stopped resource changes its node',
-    many: 'stopped resources change their node',
+    format: predictionMessages.timelineReassigned,
   },
   {
     isSo: ({ fate }) => fate === 'fails',
-    one: 'is placed where it cannot start',
-    many: 'are placed where they cannot start',
+    format: predictionMessages.timelineStartFails,
   },
   {
     isSo: ({ fate, to }) => fate === 'unknown' && to !== null,
-    one: 'is placed, but whether it starts is not known',
-    many: 'are placed, but whether they start is not known',
+    format: predictionMessages.timelineStartUncertain,
   },
   {
     isSo: ({ fate, to }) => fate === 'unknown' && to === null,
-    one: 'resource cannot be foreseen',
-    many: 'resources cannot be foreseen',
+    format: predictionMessages.timelineUnpredictable,
   },
   {
     isSo: ({ fate }) => fate === 'stuck',
-    one: 'finds no node and waits',
-    many: 'find no node and wait',
+    format: predictionMessages.timelineNoEligibleNode,
   },
 ];

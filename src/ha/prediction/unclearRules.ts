@@ -1,22 +1,21 @@
 import type { HaGroup, HaRule } from '../../contract/model/placement.ts';
+import { checkMessages } from '../checks/checkMessages.ts';
 import { said } from '../checks/findingText.ts';
+import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { type AffinityRule, ruleIdOfGroup } from '../rules/affinityRules.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 
-/** A rule or group of which nobody here can say what HA makes of it. */
+/** A rule or group whose effect cannot be determined. */
 export interface UnclearRule {
-  /** Its id as a rule; a group has that of the rule it stands for. */
+  /** The rule ID. A group uses the ID of the rule that represents it. */
   readonly id: string;
-  /** HA resources that it names. */
+  /** The HA resources that it lists. */
   readonly sids: readonly string[];
-  /** What is not understood, a sentence each. */
+  /** One sentence for each problem. */
   readonly why: readonly string[];
 }
 
-/** Why nobody can say where a resource goes that hangs on one of them. */
-export const unclearText = 'What a rule or group asks for that decides about it was not understood.';
-
-/** Rules and groups that were reported but not understood. */
+/** Returns the rules and groups that are incomplete or not understood. */
 export function unclearRules({
   rules,
   groups,
@@ -24,7 +23,7 @@ export function unclearRules({
 }: Pick<ClusterPicture, 'rules' | 'groups' | 'resources'>): UnclearRule[] {
   const known = new Set(groups.map(({ name }) => name));
   const ofRules = rules
-    // What stands for a group is read from the group.
+    // A rule that represents a group is checked through the group.
     .filter(({ disabled, fromGroup }) => !disabled && (fromGroup === null || !known.has(fromGroup)))
     .map((rule): UnclearRule => ({ id: rule.name, sids: rule.resources, why: whyRule(rule) }));
   const ofGroups = groups.map(
@@ -37,7 +36,10 @@ export function unclearRules({
   return [...ofRules, ...ofGroups].filter(({ why }) => why.length > 0);
 }
 
-/** Everything that rules tie to one of these resources, because a rule that is left out takes others with it. */
+/**
+ * Returns these resources and all that are connected to them through rules, because an ignored rule can invalidate
+ * others.
+ */
 export function tiedTo(sids: Iterable<string>, rules: readonly AffinityRule[]): ReadonlySet<string> {
   const tied = new Set(sids);
   for (let before = 0; before !== tied.size; ) {
@@ -49,36 +51,38 @@ export function tiedTo(sids: Iterable<string>, rules: readonly AffinityRule[]): 
 }
 
 function whyGroup(group: HaGroup): string[] {
-  const why = whyPriorities('Group', group);
-  if (group.nodes.length === 0) why.push(`Which nodes group ${said(group.name)} names was not reported.`);
+  const why = whyPriorities(checkMessages.groupLabel, group);
+  if (group.nodes.length === 0) why.push(missingDataMessages.groupNodesMissing({ group: said(group.name) }));
   if (group.restricted === null)
-    why.push(`Whether group ${said(group.name)} allows only its nodes was not reported.`);
+    why.push(missingDataMessages.groupRestrictedMissing({ group: said(group.name) }));
   return why;
 }
 
 function whyRule(rule: HaRule): string[] {
   const { name, kind, affinity, strict, disabled } = rule;
-  const why = whyPriorities('Rule', rule);
-  // Proxmox has no rule without resources, and no node rule without nodes.
+  const why = whyPriorities(checkMessages.ruleLabel, rule);
+  // Proxmox allows no rule without resources and no node affinity rule without nodes.
   if (kind !== 'unknown' && rule.resources.length === 0)
-    why.push(`Which resources rule ${said(name)} names was not reported.`);
+    why.push(missingDataMessages.ruleResourcesMissing({ rule: said(name) }));
   if (kind === 'nodeAffinity' && rule.nodes.length === 0)
-    why.push(`Which nodes rule ${said(name)} names was not reported.`);
-  if (disabled === null) why.push(`Whether rule ${said(name)} is switched off was not reported.`);
+    why.push(missingDataMessages.ruleNodesMissing({ rule: said(name) }));
+  if (disabled === null) why.push(missingDataMessages.ruleDisabledMissing({ rule: said(name) }));
   if (kind === 'unknown' || affinity === 'unknown')
-    why.push(`What rule ${said(name)} asks for is not known here.`);
+    why.push(missingDataMessages.ruleTypeUnsupported({ rule: said(name) }));
   else if (kind === 'nodeAffinity' && strict === null)
-    why.push(`Whether rule ${said(name)} is strict was not reported.`);
+    why.push(missingDataMessages.ruleStrictMissing({ rule: said(name) }));
   return why;
 }
 
-function whyPriorities(what: 'Rule' | 'Group', { name, nodes }: HaRule | HaGroup): string[] {
+function whyPriorities(label: typeof checkMessages.ruleLabel, { name, nodes }: HaRule | HaGroup): string[] {
   return nodes
     .filter(({ priority }) => !isReadable(priority))
-    .map((node) => `${what} ${said(name)} gives ${said(node.name)} a priority that is not a number.`);
+    .map((node) =>
+      missingDataMessages.invalidPriority({ rule: label({ name: said(name) }), node: said(node.name) }),
+    );
 }
 
-/** Proxmox takes whole numbers from 0; where none is given, the model fills in 0. */
+/** Proxmox accepts non-negative integers. The model uses 0 if no priority is given. */
 function isReadable(priority: number | null): boolean {
   return priority !== null && Number.isInteger(priority) && priority >= 0;
 }

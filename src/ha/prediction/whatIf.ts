@@ -1,6 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
+import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import { TiedGuests } from '../ties/tiedGuests.ts';
 import { type ClusterPicture, isIgnored } from './clusterPicture.ts';
 import { sidOf } from './guestIds.ts';
@@ -9,32 +10,32 @@ import { targetsAfter } from './loadAfter.ts';
 import { isToRun } from './maintenanceState.ts';
 import { isPlacementUnread, isWishReported, missingInputs } from './missingInputs.ts';
 import { placeAll } from './placedAnew.ts';
+import { predictionMessages } from './predictionMessages.ts';
 import { isQuorateSide, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
 import { brokenRules } from './ruleWords.ts';
 import { startThere, startUnknowns } from './startThere.ts';
 import { fenceS, timelineOf } from './timeline.ts';
-import { unclearText } from './unclearRules.ts';
 import { quorumLoss, withoutQuorum } from './withoutQuorum.ts';
 
 /**
- * What happens when nodes of a cluster die: whether quorum holds, where HA brings each resource, what stays down. It is
- * what the HA manager would do with what the API reports; whatever is not reported is named and never guessed.
+ * Predicts the effect of node failures: whether the cluster keeps quorum, where HA recovers each resource, and which
+ * guests stay down. Missing data is reported, never guessed.
  *
- * @param lost names of nodes. Unknown names are named among the unknowns.
+ * @param lost node names. Names that are not in the cluster are reported in `unknowns`.
  */
 export function whatIf(reported: ClusterPicture, lost: readonly string[]): WhatIf {
   return foreseeLosses(reported)(lost);
 }
 
-/** Reads a picture once and answers {@link whatIf} for one loss after the other. */
+/** Prepares a snapshot once and returns a function that runs {@link whatIf} on it for any set of nodes. */
 export function foreseeLosses(reported: ClusterPicture): (lost: readonly string[]) => WhatIf {
   const { cluster } = reported;
   const isSplit = isQuorateSide(reported);
   const picture: ClusterPicture = {
     ...reported,
     cluster: isSplit ? { ...cluster, quorum: { ...cluster.quorum, state: 'quorate' } } : cluster,
-    // A resource that is being removed is nobody's to recover any more.
+    // HA does not recover a resource that is being removed.
     resources: reported.resources.filter(({ configured }) => configured !== false),
   };
   const ignored = new Set(picture.resources.filter(isIgnored).map(({ sid }) => sid));
@@ -44,10 +45,10 @@ export function foreseeLosses(reported: ClusterPicture): (lost: readonly string[
     services,
     ties: new TiedGuests(picture),
     missing: [
-      ...(isSplit ? ['The network is split; this is what the side with quorum does.'] : []),
+      ...(isSplit ? [predictionMessages.networkSplit()] : []),
       ...missingInputs(picture),
       ...(picture.resources.length > 0 && picture.cluster.master.state === 'unknown'
-        ? ['Which node is the HA master was not reported; when it dies, everything takes a minute longer.']
+        ? [missingDataMessages.masterMissing()]
         : []),
     ],
     whyUnclear: whyUnclear(picture, services),
@@ -65,11 +66,11 @@ interface Read {
   readonly services: ReportedServices;
   readonly ties: TiedGuests;
   readonly missing: readonly string[];
-  /** Why nobody can say where a resource goes; `null` where it can be said. */
+  /** Returns why a resource's target cannot be predicted, or `null` if it can. */
   readonly whyUnclear: (sid: string) => string | null;
-  /** Running guests that nobody starts again. */
+  /** Running guests that HA does not manage. */
   readonly unmanaged: readonly Guest[];
-  /** Why HA starts a running resource nowhere else, by its id. */
+  /** The reason why HA will not recover a running resource, by ID. */
   readonly leftAlone: ReadonlyMap<string, string>;
 }
 
@@ -78,15 +79,14 @@ function foresee(read: Read, asked: readonly string[]): WhatIf {
   const gone = new Set(asked);
   const lost = [...gone];
   const strangers = lost.filter((name) => picture.nodes.every((node) => node.name !== name));
-  const unknowns = [...strangers.map((name) => `The cluster has no node ${name}.`), ...missing];
+  const unknowns = [...strangers.map((name) => missingDataMessages.nodeNotFound({ node: name })), ...missing];
   const quorum = quorumAfter(picture, gone);
-  if (quorum.holds === null && strangers.length === 0)
-    unknowns.push('Votes were not reported in full, so whether quorum holds is not known.');
+  if (quorum.holds === null && strangers.length === 0) unknowns.push(missingDataMessages.votesIncomplete());
   const { state: fencing } = picture.cluster.fencing;
   const isDisarmed = fencing === 'disarmed' || fencing === 'disarming';
   const loss = quorum.holds === false ? quorumLoss(picture, gone) : null;
   if (loss !== null && loss.unsure.size > 0)
-    unknowns.push(`Whether ${[...loss.unsure].join(', ')} would reset without quorum was not reported.`);
+    unknowns.push(predictionMessages.nodesMaySelfFence({ nodes: [...loss.unsure].join(', ') }));
   const placed = quorum.holds === true && !isDisarmed ? placeAll(picture, services, gone) : null;
   const down = new Set([...gone, ...(loss?.resets ?? [])]);
   const fates = (
@@ -133,20 +133,23 @@ function whyUnclear(picture: ClusterPicture, { unclear }: ReportedServices): (si
   const isUnread = isPlacementUnread(picture);
   const unreported = new Set(picture.resources.filter((one) => !isWishReported(one)).map(({ sid }) => sid));
   return (sid) => {
-    if (isUnread) return 'Rules or groups were never read.';
-    if (unclear.has(sid)) return unclearText;
-    return unreported.has(sid) ? 'Its request state was not reported.' : null;
+    if (isUnread) return predictionMessages.rulesNotLoaded();
+    if (unclear.has(sid)) return predictionMessages.ruleNotUnderstood();
+    return unreported.has(sid) ? predictionMessages.requestStateMissing() : null;
   };
 }
 
-/** A place that hangs on something nobody could read is no place to tell; that there is none is a warning all the same. */
+/**
+ * Marks an outcome as unknown if its target depends on missing data. `stuck` is kept, because it is still a useful
+ * warning.
+ */
 function asFarAsReported(fated: FatedResource, read: Read): FatedResource {
   if (fated.fate === 'stays' || fated.fate === 'stuck') return fated;
   const why = read.whyUnclear(fated.sid);
   return why === null ? fated : { ...fated, fate: 'unknown', to: null, why };
 }
 
-/** What HA leaves alone is down with its node, if it ran. */
+/** Marks a running resource that HA will not recover as down if its node is down. */
 function stopsWithNode(fated: FatedResource, down: ReadonlySet<string>, read: Read): FatedResource {
   const why =
     fated.fate === 'stays' && down.has(fated.from ?? '') ? read.leftAlone.get(fated.sid) : undefined;
@@ -154,13 +157,13 @@ function stopsWithNode(fated: FatedResource, down: ReadonlySet<string>, read: Re
 }
 
 function unforeseen({ sid, name, node }: HaResource): FatedResource {
-  return { sid, name, from: node, fate: 'unknown', to: null, why: 'Whether quorum holds is not known.' };
+  return { sid, name, from: node, fate: 'unknown', to: null, why: predictionMessages.quorumUnknown() };
 }
 
 function whileDisarmed(resource: HaResource, gone: ReadonlySet<string>): FatedResource {
   const { sid, name, node } = resource;
   if (node === null || !gone.has(node) || isToRun(resource) === false)
     return { sid, name, from: node, fate: 'stays', to: null, why: null };
-  const why = 'HA is disarmed: nobody starts it elsewhere before HA is armed again.';
+  const why = predictionMessages.disarmedNotRecovered();
   return { sid, name, from: node, fate: 'waits', to: null, why };
 }

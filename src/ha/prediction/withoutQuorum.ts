@@ -3,16 +3,17 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { FatedResource } from '../../contract/model/whatIf.ts';
 import type { ClusterPicture } from './clusterPicture.ts';
 import { isToRun, keepsBusy } from './maintenanceState.ts';
+import { predictionMessages } from './predictionMessages.ts';
 
-/** What becomes of the nodes that are left when quorum is lost. */
+/** The effect of quorum loss on the remaining nodes. */
 export interface QuorumLoss {
-  /** Names of nodes that reset themselves, because their local manager holds a watchdog. */
+  /** Names of the nodes that self-fence, because their LRM has an active watchdog. */
   readonly resets: ReadonlySet<string>;
-  /** Names of nodes of which nobody reported enough. */
+  /** Names of the nodes for which too little was reported to decide. */
   readonly unsure: ReadonlySet<string>;
 }
 
-/** @param lost names of the nodes whose loss ends quorum. */
+/** Predicts which of the remaining nodes self-fence when the loss of the `lost` nodes ends quorum. */
 export function quorumLoss(picture: ClusterPicture, lost: ReadonlySet<string>): QuorumLoss {
   const resets = new Set<string>();
   const unsure = new Set<string>();
@@ -26,8 +27,8 @@ export function quorumLoss(picture: ClusterPicture, lost: ReadonlySet<string>): 
 }
 
 /**
- * Whether a node without quorum resets itself: only while its local manager holds its lock, which one in maintenance does
- * as long as something is left to move (Proxmox VE HA manager, fencing). `null` when that was not reported.
+ * Returns whether a node self-fences without quorum, or `null` if unknown. It does so only while its LRM holds the
+ * lock, which a node in maintenance does until it is drained (Proxmox VE HA manager, fencing).
  */
 function resetsItself({ name, lrm }: ClusterNode, resources: readonly HaResource[]): boolean | null {
   switch (lrm?.state) {
@@ -49,7 +50,7 @@ function resetsItself({ name, lrm }: ClusterNode, resources: readonly HaResource
   }
 }
 
-/** What becomes of a resource once quorum is lost: whatever stops then, stays down. */
+/** Predicts the outcome for a resource after quorum is lost. A resource that stops then stays down. */
 export function withoutQuorum(
   resource: HaResource,
   lost: ReadonlySet<string>,
@@ -59,20 +60,21 @@ export function withoutQuorum(
   const head = { sid, name, from: node, to: null };
   const runs = isToRun(resource);
   if (runs === false) return { ...head, fate: 'stays', why: null };
-  if (runs === null || node === null) return { ...head, fate: 'unknown', why: 'Its state was not reported.' };
+  if (runs === null || node === null)
+    return { ...head, fate: 'unknown', why: predictionMessages.stateMissing() };
   if (lost.has(node))
     return {
       ...head,
       fate: 'waits',
-      why: 'Without quorum HA may not start it elsewhere.',
+      why: predictionMessages.noQuorumNotRecovered(),
     };
   if (resets.has(node))
     return {
       ...head,
       fate: 'waits',
-      why: 'Its node resets itself, and without quorum nobody may start it elsewhere.',
+      why: predictionMessages.selfFencedNotRecovered(),
     };
   return unsure.has(node)
-    ? { ...head, fate: 'unknown', why: `Whether ${node} resets itself was not reported.` }
+    ? { ...head, fate: 'unknown', why: predictionMessages.selfFencingUnknown({ node }) }
     : { ...head, fate: 'stays', why: null };
 }

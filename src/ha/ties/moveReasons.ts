@@ -1,10 +1,11 @@
 import type { GuestTies, HostDevice, TiedStorage } from '../../contract/model/guestTies.ts';
+import { localResourceMessages } from './localResourceMessages.ts';
 import { presence } from './startReasons.ts';
 import type { Reasons, TieQuestion } from './tieJudgement.ts';
 
 /**
- * What stands against moving a guest that runs, both nodes being there (Proxmox VE administration guide: online migration
- * copies local disks and refuses passed-through devices; a container is stopped, moved and started).
+ * Checks whether a running guest can be migrated between two online nodes. Online migration copies local disks and
+ * rejects passed-through devices. A container is stopped, moved and started (Proxmox VE administration guide).
  */
 export function moveReasons(question: TieQuestion): Reasons {
   const { ties, to, kind } = question;
@@ -13,29 +14,30 @@ export function moveReasons(question: TieQuestion): Reasons {
   const unknown: string[] = [];
   for (const storage of ties.storages) {
     presence(storage, question, { against, unknown });
-    if (storage.shared === null) unknown.push(`whether storage ${storage.name} is shared was not reported`);
+    if (storage.shared === null)
+      unknown.push(localResourceMessages.sharedFlagMissing({ storage: storage.name }));
     else if (!storage.shared && storage.use === 'file')
-      unknown.push(
-        `its file on ${storage.name} may keep it here: a CD image does, and a script must be on ${to} as well`,
-      );
+      unknown.push(localResourceMessages.localFileMayBlock({ storage: storage.name, node: to }));
   }
   for (const device of ties.hostDevices) {
     if (!isContainer) machineDevice(device, { against, unknown });
-    else unknown.push(`whether ${to} has the device that ${device.key} passes through is not known`);
+    else unknown.push(localResourceMessages.deviceMayBeAbsent({ device: device.key, node: to }));
   }
   for (const path of ties.hostPaths)
-    against.push(isContainer ? `${path} is mounted from its node` : `its disk ${path} is one of its node`);
+    against.push(
+      isContainer ? localResourceMessages.bindMount({ path }) : localResourceMessages.hostDisk({ path }),
+    );
   copying(question, { against, unknown });
   return { against, unknown, notes: against.length > 0 ? [] : copied(ties, question) };
 }
 
-/** Kinds of storage whose disks Proxmox sends to another node, and those of them that send a container's snapshots along. */
+/** Storage types whose disks Proxmox can migrate, and the subset that can also migrate a container's snapshots. */
 const sendable: ReadonlySet<string> = new Set(['dir', 'btrfs', 'zfspool', 'lvm', 'lvmthin']);
 const sendsSnapshots: ReadonlySet<string> = new Set(['btrfs', 'zfspool']);
 
 /**
- * Why local disks cannot be copied: not every kind of storage sends them, a linked clone would leave its base behind, a template its
- * clones, and a running machine its snapshots, unless replication takes them along.
+ * Checks whether local disks can be copied. Not every storage type supports it. A linked clone needs its base image,
+ * a template is needed by its clones, and a running VM cannot take its snapshots along unless they are replicated.
  */
 function copying(
   { ties, to, kind, isTemplate, storages }: TieQuestion,
@@ -43,27 +45,26 @@ function copying(
 ): void {
   const local = ties.storages.filter(isLocalDisk).map(({ name }) => name);
   if (local.length === 0) return;
-  const where = `on ${local.join(', ')}`;
-  // What the node does not have stands against it already.
+  const names = local.join(', ');
+  // A storage that the target lacks has already been reported.
   const kinds = local.flatMap((name) => {
     const there = storages?.get(name);
     return there === undefined ? [] : [{ name, type: there.type }];
   });
   for (const { name, type } of kinds)
-    if (type === null)
-      unknown.push(`whether disks on ${name} can be copied depends on its kind, which was not reported`);
-    else if (!sendable.has(type)) against.push(`its disk on ${name} cannot be copied (${type})`);
-  if (ties.isLinkedClone === true) against.push(`it is a linked clone ${where}, which cannot be copied`);
-  if (isTemplate)
-    unknown.push(`linked clones may stand on its disks ${where}, and then it cannot leave them`);
+    if (type === null) unknown.push(localResourceMessages.storageTypeMissing({ storage: name }));
+    else if (!sendable.has(type))
+      against.push(localResourceMessages.storageCannotMigrate({ storage: name, type }));
+  if (ties.isLinkedClone === true) against.push(localResourceMessages.linkedClone({ storages: names }));
+  if (isTemplate) unknown.push(localResourceMessages.templateMayHaveClones({ storages: names }));
   if (ties.hasSnapshot !== true || ties.replicatedTo?.includes(to) === true) return;
   if (kind !== 'lxc') {
-    against.push(`it has a snapshot, and its disks ${where} are not replicated to ${to}`);
+    against.push(localResourceMessages.snapshotNotReplicated({ storages: names, node: to }));
     return;
   }
   for (const { name, type } of kinds)
     if (type !== null && !sendsSnapshots.has(type))
-      against.push(`it has a snapshot, which ${name} cannot send along (${type})`);
+      against.push(localResourceMessages.snapshotCannotMigrate({ storage: name, type }));
 }
 
 function machineDevice(
@@ -71,20 +72,23 @@ function machineDevice(
   { against, unknown }: { readonly against: string[]; readonly unknown: string[] },
 ): void {
   if (mapping === null || key.startsWith('virtiofs'))
-    against.push(`${key} is passed through from its node, so it cannot move while it runs`);
-  else unknown.push(`${key} lets it move while it runs only if mapping ${mapping} is marked for that`);
+    against.push(localResourceMessages.passthroughBlocksLive({ device: key }));
+  else unknown.push(localResourceMessages.mappingMustSupportLive({ device: key, mapping }));
 }
 
 function copied({ storages, replicatedTo }: GuestTies, { to, kind }: TieQuestion): string[] {
   const local = storages.filter(isLocalDisk).map(({ name }) => name);
   if (local.length === 0) return [];
-  const disks = `its disks on ${local.join(', ')} are copied to ${to}`;
-  if (replicatedTo?.includes(to) === true)
-    return [`${disks}, but only what changed since the last replication`];
-  return [kind === 'lxc' ? `${disks} while it is stopped, which takes long` : `${disks}, which takes long`];
+  const params = { storages: local.join(', '), node: to };
+  if (replicatedTo?.includes(to) === true) return [localResourceMessages.copiesChanges(params)];
+  return [
+    kind === 'lxc'
+      ? localResourceMessages.copiesWhileStopped(params)
+      : localResourceMessages.copiesDisks(params),
+  ];
 }
 
-/** Whether data of a guest lies on a storage of one node. */
+/** Returns whether a guest has data on a storage that is not shared. */
 export function isLocalDisk({ shared, use }: TiedStorage): boolean {
   return shared === false && (use === 'disk' || use === 'unknown');
 }

@@ -1,10 +1,11 @@
 import type { HostDevice, TiedStorage } from '../../contract/model/guestTies.ts';
+import { localResourceMessages } from './localResourceMessages.ts';
 import type { Reasons, TieQuestion } from './tieJudgement.ts';
 
 /**
- * What stands against a start on another node once the present one is gone (Proxmox VE administration guide: storage
- * content is on one node unless shared; replication keeps a copy of local volumes on other nodes; a passed-through device
- * is one of its node).
+ * Checks whether a guest can start on another node after its own has failed. Storage content exists on one node only
+ * unless it is shared or replicated, and a passed-through device belongs to its node (Proxmox VE administration
+ * guide).
  */
 export function startReasons(question: TieQuestion): Reasons {
   const { ties, to } = question;
@@ -15,14 +16,14 @@ export function startReasons(question: TieQuestion): Reasons {
     if (storage.shared !== false) sharedStorage(storage, question, { against, unknown });
     else if (storage.use === 'file') {
       presence(storage, question, { against, unknown });
-      unknown.push(`whether ${to} has the file on ${storage.name} that it uses is not known`);
+      unknown.push(localResourceMessages.fileMayBeAbsent({ storage: storage.name, node: to }));
     }
-    // A cloud-init drive is made anew at every start.
+    // A cloud-init drive is regenerated at every start.
     else if (storage.use === 'cloudInit') presence(storage, question, { against, unknown });
     else localDisk(storage, question, { against, unknown, notes });
   }
   for (const device of ties.hostDevices) hostDevice(device, question, { against, unknown });
-  for (const path of ties.hostPaths) unknown.push(`whether ${to} has ${path} is not known`);
+  for (const path of ties.hostPaths) unknown.push(localResourceMessages.pathMayBeAbsent({ path, node: to }));
   return { against, unknown, notes };
 }
 
@@ -33,32 +34,33 @@ interface Lists {
 
 function sharedStorage(storage: TiedStorage, question: TieQuestion, lists: Lists): void {
   if (storage.shared === null)
-    lists.unknown.push(`whether storage ${storage.name} is shared was not reported`);
+    lists.unknown.push(localResourceMessages.sharedFlagMissing({ storage: storage.name }));
   presence(storage, question, lists);
 }
 
-/** Whether a node has a storage and can use it now. */
+/** Checks that the target node has a storage and that it is available. */
 export function presence(
   { name, use }: Pick<TiedStorage, 'name' | 'use'>,
   { to, storages }: TieQuestion,
   { against, unknown }: Lists,
 ): void {
   if (storages === null) {
-    unknown.push(`which storages ${to} has were not reported`);
+    unknown.push(localResourceMessages.storagesMissing({ node: to }));
     return;
   }
   const there = storages.get(name);
-  if (there === undefined) against.push(`its ${thing[use]} is on ${name}, which ${to} does not have`);
-  else if (there.available === false) against.push(`storage ${name} cannot be used on ${to} now`);
+  if (there === undefined) against.push(storageAbsent[use]({ storage: name, node: to }));
+  else if (there.available === false)
+    against.push(localResourceMessages.storageUnavailable({ storage: name, node: to }));
   else if (there.available === null)
-    unknown.push(`whether ${name} can be used on ${to} now was not reported`);
+    unknown.push(localResourceMessages.storageStateMissing({ storage: name, node: to }));
 }
 
-const thing: Readonly<Record<TiedStorage['use'], string>> = {
-  disk: 'disk',
-  cloudInit: 'cloud-init drive',
-  file: 'file',
-  unknown: 'volume',
+const storageAbsent: Readonly<Record<TiedStorage['use'], typeof localResourceMessages.diskStorageAbsent>> = {
+  disk: localResourceMessages.diskStorageAbsent,
+  cloudInit: localResourceMessages.cloudInitStorageAbsent,
+  file: localResourceMessages.fileStorageAbsent,
+  unknown: localResourceMessages.volumeStorageAbsent,
 };
 
 function localDisk(
@@ -69,17 +71,28 @@ function localDisk(
   const { name } = storage;
   const { from, to, ties } = question;
   if (ties.replicatedTo === null)
-    lists.unknown.push(`whether its disk on ${name} is replicated to ${to} was not reported`);
+    lists.unknown.push(localResourceMessages.replicationUnknown({ storage: name, node: to }));
   else if (ties.replicatedTo.includes(to)) {
-    lists.notes.push(`its data on ${name} is as old as the last replication then`);
+    lists.notes.push(localResourceMessages.startsFromReplica({ storage: name }));
     presence(storage, question, lists);
-  } else lists.against.push(`its disk on ${name} is on ${from ?? 'another node'} only`);
+  } else
+    lists.against.push(
+      localResourceMessages.diskOnlyOnSource({
+        storage: name,
+        node: from ?? localResourceMessages.unknownSourceNode(),
+      }),
+    );
 }
 
 function hostDevice({ key, mapping }: HostDevice, { from, to }: TieQuestion, lists: Lists): void {
   if (mapping !== null)
-    lists.unknown.push(`whether mapping ${mapping} has a device on ${to} is not known (${key})`);
+    lists.unknown.push(localResourceMessages.mappingMayBeAbsent({ mapping, device: key, node: to }));
   else if (key.startsWith('hostpci'))
-    lists.against.push(`${key} is a device of ${from ?? 'another node'}, passed through without a mapping`);
-  else lists.unknown.push(`whether ${to} has the device that ${key} passes through is not known`);
+    lists.against.push(
+      localResourceMessages.unmappedDevice({
+        device: key,
+        node: from ?? localResourceMessages.unknownSourceNode(),
+      }),
+    );
+  else lists.unknown.push(localResourceMessages.deviceMayBeAbsent({ device: key, node: to }));
 }

@@ -1,38 +1,41 @@
+import { joinSentences } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestTies, NodeStorage } from '../../contract/model/guestTies.ts';
+import { localResourceMessages } from './localResourceMessages.ts';
 
-/** A guest, what ties it, and a node that it is to come to. */
+/** The input of a placement check: a guest, its local resources and a target node. */
 export interface TieQuestion {
   readonly kind: Guest['kind'];
   readonly isTemplate: boolean;
-  /** Where it is; `null` when not reported. */
+  /** The current node, or `null` if it was not reported. */
   readonly from: string | null;
   readonly to: string;
   readonly ties: GuestTies;
-  /** Storages of the node that it is to come to, by name; `null` when they were not reported. */
+  /** The target node's storages by name, or `null` if they were not reported. */
   readonly storages: ReadonlyMap<string, NodeStorage> | null;
 }
 
-/** Clauses without a capital and a full stop. */
+/** The results of a placement check, as sentences. */
 export interface Reasons {
   readonly against: readonly string[];
-  /** What would have to be known. */
+  /** Missing information that prevents a decision. */
   readonly unknown: readonly string[];
-  /** What does not stand against it, but somebody should know. */
+  /** Side effects that do not block the operation. */
   readonly notes: readonly string[];
 }
 
-/** Whether something can be done; `null` when that is not known. */
+/** Whether a guest can start on or migrate to a node. `can` is `null` if that is unknown. */
 export interface TieJudgement {
   readonly can: boolean | null;
-  /** Why not, or what is not known, as a clause; empty when it can. */
+  /** The blockers or the missing information, as sentences. Empty if `can` is true. */
   readonly why: string;
   readonly notes: readonly string[];
 }
 
-/** Clauses said one after the other; more are counted. */
+/** Further reasons are only counted. */
 const clausesSaid = 2;
 
+/** Reduces the results of a check to a verdict. Blockers take precedence over missing information. */
 export function judged({ against, unknown, notes }: Reasons): TieJudgement {
   if (against.length > 0) return { can: false, why: joined(against), notes };
   if (unknown.length > 0) return { can: null, why: joined(unknown), notes };
@@ -41,10 +44,8 @@ export function judged({ against, unknown, notes }: Reasons): TieJudgement {
 
 function joined(clauses: readonly string[]): string {
   const more = clauses.length - clausesSaid;
-  return `${clauses.slice(0, clausesSaid).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
-}
-
-/** A clause as a sentence. */
-export function sentenceOf(clause: string): string {
-  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
+  return joinSentences(
+    ...clauses.slice(0, clausesSaid),
+    more > 0 ? localResourceMessages.moreReasons({ count: more }) : null,
+  );
 }

@@ -3,13 +3,14 @@ import type { Guest } from '../../contract/model/guest.ts';
 import type { NodeStorage } from '../../contract/model/guestTies.ts';
 import type { ClusterPicture } from '../prediction/clusterPicture.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
+import { localResourceMessages } from './localResourceMessages.ts';
 import { moveReasons } from './moveReasons.ts';
 import { startReasons } from './startReasons.ts';
 import { judged, type Reasons, type TieJudgement } from './tieJudgement.ts';
 
 /**
- * What ties guests to nodes beside HA rules. The HA manager places without regard to any of it and learns from the failed
- * start or move.
+ * Checks whether local disks and devices prevent guests from running on other nodes. The HA manager ignores them
+ * during placement and finds out only when the start or migration fails.
  */
 export class TiedGuests {
   readonly #guests: ReadonlyMap<string, Guest>;
@@ -27,20 +28,20 @@ export class TiedGuests {
     this.#memoryBytes = new Map(nodes.map(({ name, maxMemoryBytes }) => [name, maxMemoryBytes]));
   }
 
-  /** The guest of an HA resource, by its id. */
+  /** Returns the guest of an HA resource. */
   readonly guestOf = (sid: string): Guest | undefined => this.#guests.get(sid);
 
-  /** Whether the configuration of a guest was read. */
+  /** Returns whether a guest's configuration has been loaded. */
   isRead(sid: string): boolean {
     return (this.#guests.get(sid)?.ties ?? null) !== null;
   }
 
-  /** Whether a guest could be started on a node after the one it is on is gone. */
+  /** Checks whether a guest could start on a node after its current node has failed. */
   start(sid: string, node: string): TieJudgement {
     return judged(this.#ask(sid, node, startReasons));
   }
 
-  /** Whether HA could move a running guest to a node: a machine while it runs, a container by stopping it. */
+  /** Checks whether HA could migrate a running guest to a node: a VM live, a container with a restart. */
   move(sid: string, node: string): TieJudgement {
     return judged(this.#ask(sid, node, moveReasons));
   }
@@ -49,7 +50,7 @@ export class TiedGuests {
     const guest = this.#guests.get(sid);
     const ties = guest?.ties ?? null;
     if (guest === undefined || ties === null)
-      return { against: [], unknown: ['its disks and devices were not read'], notes: [] };
+      return { against: [], unknown: [localResourceMessages.configNotLoaded()], notes: [] };
     if (guest.node === node) return { against: [], unknown: [], notes: [] };
     const reasons = ask({
       kind: guest.kind,
@@ -62,13 +63,20 @@ export class TiedGuests {
     return { ...reasons, unknown: [...this.#tooLarge(guest, node), ...reasons.unknown] };
   }
 
-  /** A machine asks for all its memory at its start; swap, which is not reported, may make up for what a node has not. */
+  /**
+   * A VM allocates all of its memory at start. The result is only uncertain, because unreported swap space could
+   * cover the difference.
+   */
   #tooLarge({ kind, maxMemoryBytes }: Guest, node: string): string[] {
     const available = this.#memoryBytes.get(node) ?? null;
     return kind === 'lxc' || maxMemoryBytes === null || available === null || maxMemoryBytes <= available
       ? []
       : [
-          `its ${formatBytes(maxMemoryBytes)} of memory are more than ${node} has (${formatBytes(available)})`,
+          localResourceMessages.exceedsNodeMemory({
+            memory: formatBytes(maxMemoryBytes),
+            node,
+            available: formatBytes(available),
+          }),
         ];
   }
 }

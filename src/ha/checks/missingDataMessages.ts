@@ -1,0 +1,94 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Reasons why an HA check or a prediction is incomplete: data that is missing, stale or not understood. */
+export const missingDataMessages = defineMessages('haMissingData', {
+  noQuorum: 'The responding node has no quorum, so its data is stale.',
+  quorumUnknown: 'The quorum state of the responding node is unknown, so its data may be stale.',
+  stale: 'The data for this cluster is stale.',
+  neverRead: 'No data has been loaded for this cluster yet.',
+
+  statusSection: 'The node list',
+  resourcesSection: 'The guest list',
+  haStatusSection: 'The HA status',
+  haResourcesSection: 'The HA resource list',
+  haGroupsSection: 'The HA group list',
+  haRulesSection: 'The HA rule list',
+  configNodesSection: 'The vote configuration',
+  qdeviceSection: 'The quorum device status',
+  managerStatusSection: 'The HA manager status',
+  sectionHasInvalidRows: '{section} has entries that could not be parsed.',
+  sectionUnsupported: '{section} is not available from this server.',
+  sectionFailed: '{section} could not be loaded.',
+  sectionNotLoaded: '{section} has not been loaded yet.',
+  sectionStateUnknown: '{section} may not have been loaded.',
+
+  guestsPart: 'guests',
+  loadPart: 'node metrics and tasks',
+  storagesPart: 'storages',
+  poolsPart: 'pools',
+  haPart: 'quorum and HA data',
+  tasksPart: "other users' tasks",
+  unknownPart: 'other data',
+  partHidden: 'The API token cannot read {part} (requires {privilege} on {path}).',
+  partPartlyHidden: 'The API token has only partial access to {part} (requires {privilege} on {path}).',
+  objectHidden: 'The API token has only partial access to {part} (no {privilege} on {path}).',
+
+  nodeNotFound: 'The cluster has no node {node}.',
+  onlineStateMissing: 'The online state of some nodes was not reported.',
+  nodeHaStateMissing:
+    'The HA state of some nodes was not reported, so a node in maintenance may appear available.',
+  bestNodeNotChecked: 'The HA state of some nodes was not reported, so preferred nodes were not checked.',
+  nodeHaStateUnrecognized: 'The HA state of {nodes} was not recognized.',
+  votesIncomplete: 'Some votes were not reported, so the effect on quorum is unknown.',
+  expectedVotesMissing: 'The number of expected votes was not reported.',
+  quorumDeviceMissing: 'The quorum device status was not reported.',
+
+  armStateMissing: 'The cluster did not report whether HA is armed.',
+  armStateMissingForRecovery:
+    'The cluster did not report whether HA is armed. A disarmed HA stack recovers no guests.',
+  disarmTimeMissing: 'HA is disarmed, but the start time was not reported.',
+  disarmedBeforeMonitoring: 'HA was disarmed before monitoring started, so the duration is unknown.',
+  resourcesIgnoredWhileDisarmed:
+    'HA is disarmed and ignores its resources, so their placement was not checked.',
+  masterMissing: 'The HA master was not reported. If the master fails, recovery takes a minute longer.',
+  masterUnresponsive:
+    'The HA manager is not responding. No guests will be recovered until another node takes over.',
+  lrmUnresponsive:
+    'Resources placed on {nodes} may not start, because the local resource manager is not responding.',
+
+  resourceStateOrNodeMissing: 'The state or node of {count} HA {count:resource|resources} was not reported.',
+  resourceStateMissing: 'The state of {count} HA {count:resource|resources} was not reported.',
+  requestStateMissing: 'The requested state of {count} HA {count:resource|resources} was not reported.',
+  failbackMissing: 'The failback setting of {count} HA {count:resource|resources} was not reported.',
+  resourcesOnUnknownNodes:
+    '{count} HA {count:resource is|resources are} assigned to nodes outside this cluster: {nodes}.',
+  haMembershipMissing: 'It is unknown whether some guests are managed by HA.',
+  runningHaMembershipMissing:
+    'It is unknown whether {count} running {count:guest is|guests are} managed by HA.',
+
+  ruleConflictsMissing: 'Rule conflicts were not reported, so the result may include rules that HA ignores.',
+  ruleListsUnknownGuest: 'Rule {rule} lists {sid}, which is not in this cluster.',
+  ruleListsUnknownNode: '{rule} lists node {node}, which is not in this cluster.',
+  avoidanceUnsupported: 'Rule {rule} lists nodes to avoid, and its exact effect cannot be predicted.',
+  groupNodesMissing: 'The nodes of group {group} were not reported.',
+  groupRestrictedMissing: 'The "restricted" setting of group {group} was not reported.',
+  ruleResourcesMissing: 'The resources of rule {rule} were not reported.',
+  ruleNodesMissing: 'The nodes of rule {rule} were not reported.',
+  ruleDisabledMissing: 'The enabled state of rule {rule} was not reported.',
+  ruleTypeUnsupported: 'Rule {rule} has an unsupported type.',
+  ruleStrictMissing: 'The "strict" setting of rule {rule} was not reported.',
+  invalidPriority: '{rule} has an invalid priority for node {node}.',
+
+  schedulerMissing:
+    'The HA scheduler mode was not reported, so nodes are compared by their number of HA resources.',
+  dynamicLoadApproximated:
+    'HA compares nodes by the load at the time of the move. This prediction uses the current, rounded load.',
+  nodeSizeMissingStatic:
+    'The CPU and memory size of {nodes} was not reported, so nodes are compared by their number of HA resources.',
+  nodeSizeMissingDynamic:
+    "The CPU and memory size of {nodes} was not reported, so HA's default size is assumed.",
+  resourceSizeMissing:
+    'The size of {count} HA {count:resource|resources} was not reported and is counted as zero.',
+  coreLimitUnknown:
+    '{count} {count:container reports|containers report} as many cores as {count:its node|their nodes}, so the CPU limit is unknown.',
+});

@@ -1,0 +1,73 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Outcomes, caveats and timeline entries of the node failure prediction (What If). */
+export const predictionMessages = defineMessages('haPrediction', {
+  stateMissing: 'Its state was not reported.',
+  nodeMissing: 'Its node was not reported.',
+  requestStateMissing: 'Its requested state was not reported.',
+  failbackMissing: 'Its failback setting was not reported.',
+  rulesNotLoaded: 'HA rules or groups have not been loaded.',
+  ruleNotUnderstood: 'A rule or group that applies to it could not be interpreted.',
+  quorumUnknown: 'The effect on quorum is unknown.',
+
+  errorNotRecovered: 'It is in the error state and will not be recovered.',
+  frozenNotRecovered: 'It is frozen and will not be recovered.',
+  disarmedNotRecovered: 'HA is disarmed. It will not be recovered until HA is armed again.',
+  noQuorumNotRecovered: 'HA cannot recover it without quorum.',
+  selfFencedNotRecovered: 'Its node will self-fence, and HA cannot recover it without quorum.',
+  selfFencingUnknown: 'It is unknown whether {node} will self-fence.',
+  alreadyInRecovery: 'It is already waiting for a new node.',
+  stoppedNotReassigned: 'It is stopped, and no other node will take it over.',
+  reassignedStopped: 'Its requested state is not "started", so it will stay stopped on the new node.',
+  notMovedInState: 'HA does not move resources in the "{state}" state.',
+  leavesMaintenanceNode: 'Its node is in maintenance.',
+  rulesPreferTarget: 'Its rules will prefer that node.',
+
+  moveBlocked: 'HA will select {node}, but the guest cannot migrate there. {reason}',
+  moveUncertain: 'HA will select {node}, but the migration may fail. {reason}',
+  startBlocked: 'HA will select {node}, but the guest cannot start there. {reason}',
+  startUncertain: 'HA will select {node}, but the guest may not start there. {reason}',
+  firstStartFails: 'It cannot start on {node}. {reason}',
+  relocationLimitMissing: 'Its relocation limit was not reported.',
+
+  noAvailableNode: 'No nodes are available to HA.',
+  ruleForbids: 'Rule {rule} excludes {nodes}.',
+  ruleAllowsOnly: 'Rule {rule} allows only {nodes}.',
+  groupAllowsOnly: 'Group {group} allows only {nodes}.',
+  noEligibleNode: 'No node satisfies its rules.',
+  separatedOnAllNodes: 'Rule {rule} keeps it apart from resources on every eligible node.',
+  togetherRuleViolated: 'Rule {rule} will be violated: {sids} will not be on the same node.',
+  apartRuleViolated: 'Rule {rule} will be violated: some of {sids} will share a node.',
+  strictRuleViolated: 'Rule {rule} will be violated: a resource will be on a node that is not allowed.',
+  insufficientMemory: '{node} will run out of memory if all incoming guests use their full allocation.',
+
+  networkSplit: 'The network is partitioned. This prediction is for the partition that has quorum.',
+  nodesMaySelfFence: 'It is unknown whether {nodes} would self-fence without quorum.',
+  endlessMoves: 'The rules cause endless migrations, so the final placement is unknown.',
+  movesMayOverlap:
+    'Rule-driven migrations may still be running during recovery, which can change the placement.',
+  staggeredFencing:
+    'Nodes that fail together are fenced a few seconds apart, which can change the placement.',
+  configsNotLoaded:
+    'The disks and devices of {count} HA {count:resource|resources} have not been loaded, so {count:it|they} may not run on another node.',
+  startsUncertain: '{count} HA {count:resource|resources} may not run on the node that HA selects.',
+  changeEffectUnknown: 'The resulting migrations cannot be predicted, because some data has not been loaded.',
+  changeCausesEndlessMoves: 'The rules would cause endless migrations.',
+
+  timelineAlreadyOffline: '{nodes} {count:is|are} already offline.',
+  timelineNodesFail: '{nodes} {count:fails|fail}.',
+  timelineQuorumLost: 'The cluster loses quorum. HA cannot start or move guests.',
+  timelineSelfFence: '{nodes} {count:self-fences|self-fence}.',
+  timelineDisarmed: 'HA is disarmed and will not fence nodes or recover guests.',
+  timelineNewMaster: 'Another node becomes the HA master.',
+  timelineNothingToRecover: 'HA has no resources to recover.',
+  timelineFenced: '{nodes} {count:is|are} fenced.',
+  timelineRecovered: '{count} {count:resource starts on another node|resources start on other nodes}.',
+  timelineReassigned:
+    '{count} stopped {count:resource is assigned to another node|resources are assigned to other nodes}.',
+  timelineStartFails:
+    '{count} {count:resource fails to start on its new node|resources fail to start on their new nodes}.',
+  timelineStartUncertain: '{count} {count:resource is|resources are} relocated but may not start.',
+  timelineUnpredictable: 'The outcome for {count} {count:resource|resources} is unknown.',
+  timelineNoEligibleNode: '{count} {count:resource has|resources have} no eligible node.',
+});

@@ -1,0 +1,35 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the maintenance readiness check. */
+export const readinessMessages = defineMessages('haReadiness', {
+  requiresCluster: 'Guests can be migrated only within a cluster.',
+  noQuorumToMove: 'HA cannot move resources without quorum.',
+  quorumStateUnknown: 'The quorum state of the cluster is unknown.',
+  disarmed: 'HA is disarmed and will not accept maintenance requests until it is armed again.',
+  onlineStateMissing: 'The online state of {node} was not reported.',
+  nodeOffline: '{node} is offline, so its resources cannot be migrated.',
+
+  alreadyMigrating: 'It is already being migrated. The target node was not reported.',
+  movesForRules: 'It will be moved to satisfy its rules.',
+  restartMigration: 'It will be stopped, migrated and started again.',
+  liveMigration: 'It will be live-migrated.',
+  inError: 'HA does not move resources in the error state.',
+  frozen: 'HA does not move frozen resources.',
+  stopped: 'HA does not move stopped resources.',
+  inRecovery: 'It is waiting for a new node.',
+  ignored: 'HA is configured to ignore it.',
+  notManaged: 'It is not managed by HA.',
+  managementUnknown: 'It is unknown whether it is managed by HA.',
+
+  standalone: '{node} is a standalone node. All of its guests will stop, and no other node can take over.',
+  noQuorum: 'The cluster has no quorum.',
+  losesQuorum: 'Without {node}, the cluster will lose quorum ({votes} of {needed} required votes).',
+  resourceCannotMove: '{sid} cannot be migrated. {reason}',
+  resourcesCannotMove: '{count} HA {count:resource|resources} cannot be migrated. {reason}',
+  offlineBeforeDrained: '{node} went offline before it was drained. HA treats it as failed.',
+  outcomeUnknown: 'The outcome for {count} HA {count:resource|resources} is unknown. {reason}',
+  guestsWillStop: '{count} running {count:guest|guests} will be shut down when {node} is powered off.',
+  guestLocked: '{sid} is locked ({lock}) and cannot be migrated until the lock is released.',
+  noVotesToSpare: 'Without {node}, the cluster cannot tolerate another failure.',
+  isMaster: '{node} is the HA master. Another node will take over about two minutes after it is powered off.',
+});
