@@ -18,6 +18,7 @@ const passedOn = process.argv.slice(separator + 1);
 
 const interruption = new AbortController();
 const totals: Counts = { passed: 0, failed: 0, skipped: 0 };
+const failures: string[] = [];
 
 /** The bundle and the VSIX; a failure is reported by the suites that need them. */
 async function prepare(): Promise<string | undefined> {
@@ -82,6 +83,7 @@ async function runLanes(preparationProblem: string | undefined): Promise<void> {
           passedOn,
           listsTests: names.length === 1,
           say,
+          onFailure: (report) => failures.push(`${name}:${report.split('\n').slice(0, 8).join('\n')}`),
           signal: interruption.signal,
         });
       }
@@ -105,5 +107,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect'] as const) {
 await runLanes(await prepare());
 mkdirSync(resultsDir, { recursive: true });
 writeFileSync(path.join(resultsDir, 'summary.json'), `${JSON.stringify({ suites: names, ...totals })}\n`);
+// Repeated at the end, because a long run's output is often truncated.
+if (names.length > 1 && failures.length > 0) process.stdout.write(`Failed tests:\n${failures.join('\n')}\n`);
 process.stdout.write(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped\n`);
 process.exit(totals.failed > 0 || totals.passed === 0 ? 1 : 0);

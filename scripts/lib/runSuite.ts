@@ -75,6 +75,8 @@ export interface SuiteOptions {
   readonly listsTests: boolean;
   /** Takes whole lines. */
   readonly say: (text: string) => void;
+  /** Receives the report of each failed test. */
+  readonly onFailure: (report: string) => void;
   /** Ends the suite before its time. */
   readonly signal: AbortSignal;
 }
@@ -233,6 +235,7 @@ async function runCommand(
         case 'fail':
           counts.failed++;
           say(describeFailure(event));
+          options.onFailure(describeFailure(event));
           break;
         case 'timed': {
           const file = path.relative(rootDir, event.file);
@@ -295,6 +298,7 @@ async function runCommand(
   if (problem) {
     counts.failed++;
     say(`  ✖ ${name} ${problem}`);
+    options.onFailure(`  ✖ ${problem}`);
   }
   return counts;
 }

@@ -150,8 +150,7 @@ describe('everyday jobs from the row where the trouble shows', function () {
 
   it('adds a guest to HA', async () => {
     steps += 1;
-    await workbench.page.mouse.move(2, 2);
-    await clusters().row('251 netbox').click({ button: 'right' });
+    await clusters().openContextMenu('251 netbox');
     const entry = (label: string) =>
       workbench.page.locator('.monaco-menu .action-label', { hasText: label }).first();
     await entry('High Availability').hover();
@@ -216,7 +215,7 @@ describe('everyday jobs from the row where the trouble shows', function () {
     await clusters().expand('HA Resources');
     await shows('ct:251 netbox', 'locked (backup)');
     assert.ok((await offered('ct:251 netbox')).includes('Unlock…'));
-    await clusters().row('ct:251 netbox').click({ button: 'right' });
+    await clusters().openContextMenu('ct:251 netbox');
     const off = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
     await off.first().waitFor({ timeout: waitMs });
     await workbench.screenshot('operate-locked');
@@ -266,12 +265,9 @@ describe('everyday jobs from the row where the trouble shows', function () {
 
   /** What the menu of a row offers. */
   async function offered(row: string): Promise<string[]> {
-    await workbench.page.mouse.move(2, 2);
-    await clusters().row(row).click({ button: 'right' });
-    const entries = workbench.page.locator('.monaco-menu .action-label');
-    await entries.first().waitFor({ timeout: waitMs });
-    const labels = (await entries.allInnerTexts()).map((text) => text.trim());
+    const labels = await clusters().openContextMenu(row);
     await workbench.page.keyboard.press('Escape');
+    await workbench.page.locator('.monaco-menu').first().waitFor({ state: 'hidden' });
     return labels;
   }
 });

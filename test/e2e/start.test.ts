@@ -35,10 +35,7 @@ describe('npm start', function () {
       await page.locator('.part.activitybar .action-label[aria-label^="Proxbox"]').first().click();
       const tree = new Tree(page, 'Clusters');
       await tree.waitForRow('lab', ({ description }) => description.includes('quorate'));
-      await tree.row('lab').click({ button: 'right' });
-      const entries = page.locator('.monaco-menu .action-label');
-      await entries.first().waitFor();
-      const labels = (await entries.allInnerTexts()).map((text) => text.trim());
+      const labels = await tree.openContextMenu('lab');
       assert.ok(labels.includes('Timeline'), labels.join(', '));
       assert.ok(!labels.includes('Open in Proxmox'));
       await page.keyboard.press('Escape');

@@ -197,11 +197,32 @@ export class Tree {
     await this.row(label).locator('.monaco-icon-label').click({ timeout: waitMs });
   }
 
+  /**
+   * Opens the context menu of a row and returns its labels. The editor closes a menu when the focus moves, as it does
+   * while a page loads, so the row is clicked until the menu stays open.
+   */
+  async openContextMenu(label: string): Promise<string[]> {
+    const page = this.pane.page();
+    const entries = page.locator('.monaco-menu .action-label');
+    return waitUntil(
+      `the menu of "${label}" to open`,
+      async () => {
+        if ((await entries.count()) === 0) {
+          // A tooltip left open by the pointer would intercept the click.
+          await page.mouse.move(2, 2);
+          await this.row(label).click({ button: 'right', timeout: 5_000 });
+          await entries.first().waitFor({ timeout: 5_000 });
+        }
+        const labels = (await entries.allInnerTexts()).map((text) => text.trim());
+        return labels.length > 0 ? labels : undefined;
+      },
+      waitMs,
+    );
+  }
+
   /** Opens the context menu of a row and chooses the entry with this label. */
   async chooseInContextMenu(label: string, entry: string): Promise<void> {
-    // What hovers over the rows, from wherever the pointer was left, takes clicks away.
-    await this.pane.page().mouse.move(2, 2);
-    await this.row(label).click({ button: 'right', timeout: waitMs });
+    await this.openContextMenu(label);
     const menu = this.pane.page().locator('.monaco-menu').first();
     const item = menu
       .locator('.action-label')
