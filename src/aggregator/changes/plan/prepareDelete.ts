@@ -94,17 +94,20 @@ export async function prepareDelete(
     findings.push(
       blocked('ha_unknown', 'What this does to HA was not reported. Plan again when HA can be read.'),
     );
+  // The guest list has no name for a new guest, and the old one for a renamed guest, for up to 10s.
+  const name = config.values.name ?? config.values.hostname ?? null;
+  const shownName = name ?? guest.name;
   return {
     findings,
-    changes: [{ key: 'guest', before: `${guest.name ?? vmid} on ${node}`, after: null }],
+    changes: [{ key: 'guest', before: `${shownName ?? vmid} on ${node}`, after: null }],
     ha: ha ?? [],
     calls: [],
     isNoChange: open?.action === 'destroy',
-    name: guest.name,
+    name: shownName,
     node,
     seen: JSON.stringify({
       node,
-      name: guest.name,
+      name,
       kind: guest.kind,
       // A number can be given to another guest of the same name.
       identity: identityOf(diff.kind, config.values),

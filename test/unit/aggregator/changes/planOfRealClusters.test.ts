@@ -44,6 +44,27 @@ describe('a plan', () => {
       findings.flatMap(({ code }) => (code === 'memory_tight' ? [] : [code])),
     );
 
+  it('stays valid for a deletion when the guest list reports the name of a new guest late', async () => {
+    const seen = async () => {
+      const { changes } = await makePlan(
+        [{ op: 'delete', kind: 'qemu', payload: { vmid: 105, node: 'pve1' } }],
+        {
+          cluster,
+          actor: actorNamed('mira'),
+          settings: settingsWith(),
+          openRequest: () => Promise.resolve(null),
+        },
+      );
+      return changes[0]?.prepared.seen;
+    };
+    cluster.change(105, { name: undefined });
+    const early = await seen();
+    cluster.change(105, { name: 'db-01' });
+    assert.equal(await seen(), early);
+    cluster.setConfig('pve1', 'qemu', 105, { name: 'renamed' });
+    assert.match((await seen()) ?? '', /renamed/);
+  });
+
   it('knows a number that is taken by a guest the token may not see', async () => {
     cluster.hidden.add(140);
     assert.deepEqual(await codesOf(clone({})), ['vmid_taken']);
