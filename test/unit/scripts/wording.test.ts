@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { type Catalog, loadCatalogs, snapshotDir, wordingSnapshots } from '../../../scripts/lib/userTexts.ts';
+import { parseTemplate } from '../../../src/base/messageCatalog.ts';
+
+describe('the message catalogs', () => {
+  let catalogs: Catalog[];
+  before(async () => {
+    catalogs = await loadCatalogs();
+  });
+  const messages = () => catalogs.flatMap((catalog) => catalog.messages);
+
+  it('match the wording snapshots', () => {
+    const snapshots = wordingSnapshots(catalogs);
+    const hint = 'Review the changed wording, then run: npm run texts -- --update';
+    assert.deepEqual(readdirSync(snapshotDir).sort(), [...snapshots.keys()].sort(), hint);
+    for (const [name, content] of snapshots)
+      assert.equal(content, readFileSync(path.join(snapshotDir, name), 'utf8'), hint);
+  });
+
+  it('use each code once', () => {
+    const codes = messages()
+      .map(({ code }) => code)
+      .sort();
+    assert.deepEqual(
+      codes.filter((code, index) => code === codes[index + 1]),
+      [],
+    );
+  });
+
+  it('contain no malformed placeholder', () => {
+    const malformed = messages().filter(({ template }) =>
+      parseTemplate(template).some((part) => typeof part === 'string' && /[{}]/.test(part)),
+    );
+    assert.deepEqual(
+      malformed.map(({ code }) => code),
+      [],
+    );
+  });
+});
