@@ -104,6 +104,13 @@ function movedFields(
 ): Record<string, WantedField> {
   if (found === null) return {};
   const ref = vm.fields.device?.value;
+  // Only description metadata gives a VM a site.
+  if (vm.fields.site !== undefined) {
+    const cluster = vm.fields.cluster?.value;
+    const clusterId = isRef(cluster) ? matching.idOf(cluster.ref) : cluster;
+    const isMoved = fieldOf(found, 'cluster') !== clusterId || fieldOf(found, 'device') !== ref;
+    return isMoved ? { site: fact(vm.fields.site.value) } : {};
+  }
   const node =
     isRef(ref) && ['found', 'missing'].includes(matching.of(ref.ref).state) ? wanted.get(ref.ref) : undefined;
   const changesCluster = fieldOf(found, 'cluster') !== matching.idOf(vm.parent ?? '');

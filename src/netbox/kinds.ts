@@ -39,6 +39,8 @@ export const kindFacts = {
     noun: 'custom field',
     reads: ['name', 'type', 'object_types', 'default'],
   },
+  tenantGroup: { path: '/tenancy/tenant-groups/', noun: 'tenant group', reads: ['name', 'slug'] },
+  tenant: { path: '/tenancy/tenants/', noun: 'tenant', reads: ['name', 'slug'], needs: ['group'] },
   manufacturer: { path: '/dcim/manufacturers/', noun: 'manufacturer', reads: ['name', 'slug'] },
   deviceType: {
     path: '/dcim/device-types/',

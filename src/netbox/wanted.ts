@@ -142,6 +142,14 @@ export class WantedObjects {
     if (object !== undefined) this.#objects.set(key, { ...object, fields: { ...object.fields, ...fields } });
   }
 
+  /** Removes a field from an object that was added before. */
+  removeField(key: string, name: string): void {
+    const object = this.#objects.get(key);
+    if (object === undefined) return;
+    const { [name]: _removed, ...fields } = object.fields;
+    this.#objects.set(key, { ...object, fields });
+  }
+
   has(key: string): boolean {
     return this.#objects.has(key);
   }

@@ -35,9 +35,28 @@ describe('the full update that the standalone scheduler calls', () => {
       assert.ok(lines.some((line) => line.includes('ignore_ipv6_link_local_addresses')));
   });
 
-  it('fails when NetBox refuses a part, and never writes for a dry run or another key', async () => {
+  it('counts the planned changes and lists orphaned VMs in a dry run, without writing', async () => {
+    const orphan = { netbox_id: await world.vm('web-1'), name: 'web-1', cluster: 'lab', vmid: 101 };
+    world.guests('lab').delete(101);
+    await world.netbox.change(settingsPath, 1, { delete_orphans: true });
     const before = writes();
-    assert.equal((await world.plugin.call('GET', '/full-update/stream?dry_run=true')).status, 422);
+    const preview = (await world.plugin.call('GET', '/full-update?dry_run=true')).body as Row;
+    assert.deepEqual([preview.dry_run, preview.orphans], [true, [orphan]]);
+    const events = await world.plugin.fullUpdateEvents('?dry_run=true');
+    assert.match(events, /"operation":"would_delete".*"name":"web-1"/);
+    assert.match(events, /event: complete\ndata: \{"ok":true/);
+    assert.equal(writes(), before);
+    const result = (await world.plugin.call('GET', '/full-update')).body as Row;
+    assert.ok(Number(preview.created) > 0);
+    assert.deepEqual(
+      [result.created, result.updated, result.dry_run],
+      [preview.created, preview.updated, undefined],
+    );
+    assert.notEqual(((await world.netbox.named(vmsPath, 'web-1')).status as Row).value, 'decommissioning');
+  });
+
+  it('fails when NetBox refuses a part, and never writes for a key without the permission', async () => {
+    const before = writes();
     assert.equal((await world.admin.call('GET', '/full-update')).status, 403);
     assert.equal(writes(), before);
     const standIn = world.netbox.standIn ?? assert.fail();

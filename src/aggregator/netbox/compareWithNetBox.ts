@@ -137,7 +137,14 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
         ),
   ]);
   const parsesMetadata = config.parsesMetadata === true;
-  await applyPluginRules(wanted, { client, source: await readingSource, settings, present, parsesMetadata });
+  await applyPluginRules(wanted, {
+    client,
+    source: await readingSource,
+    settings,
+    present,
+    matchOptions,
+    parsesMetadata,
+  });
   await lookUpOthers(client, wanted, present, matchOptions);
   const unread = clusters.flatMap((cluster): UnreadCluster[] => {
     const why = whyNotRead(cluster);

@@ -2,12 +2,20 @@ import * as z from 'zod';
 import { plainText } from '../../base/text.ts';
 import type { OverwriteFlags } from '../../contract/netboxConfig.ts';
 import { parseDescriptionMetadata } from '../../netbox/descriptionMetadata.ts';
+import type { MatchOptions } from '../../netbox/match.ts';
 import { fieldOf, memoryOf, type PresentObject, type PresentObjects } from '../../netbox/present.ts';
 import type { NetBoxSettings } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import type { WantedObjects } from '../../netbox/wanted.ts';
 import { ifAvailable, listRowsByIds } from './listRows.ts';
+import {
+  applyPlacement,
+  type PlacementContext,
+  placementFields,
+  readLocationSites,
+} from './metadataPlacement.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { readDevices, readRelocatedVms, tentative } from './readNetBox.ts';
 import { assignTenants, type WantedGuest } from './tenantRules.ts';
 
 export interface PluginRuleOptions {
@@ -16,6 +24,7 @@ export interface PluginRuleOptions {
   readonly settings: NetBoxSettings;
   /** What has been read of NetBox, including the clusters' devices and VMs. */
   readonly present: PresentObjects;
+  readonly matchOptions: MatchOptions;
   /** True when the plugin's request turns on description metadata, whatever its settings show. */
   readonly parsesMetadata: boolean;
 }
@@ -28,9 +37,6 @@ const metadataFields: ReadonlyMap<string, { readonly path: string; readonly flag
     ['platform', { path: '/dcim/platforms/', flag: 'vm_platform' }],
     ['virtual_machine_type', { path: '/virtualization/virtual-machine-types/', flag: 'vm_type' }],
   ]);
-
-/** The plugin embeds these as well. They always follow the node that runs the guest. */
-const placementFields: readonly string[] = ['cluster', 'device', 'site'];
 
 /** Amends the wanted VMs by the plugin's tenant rules and description metadata, and reports its unsupported settings. */
 export async function applyPluginRules(wanted: WantedObjects, options: PluginRuleOptions): Promise<void> {
@@ -46,6 +52,8 @@ export async function applyPluginRules(wanted: WantedObjects, options: PluginRul
     const id = object === undefined ? null : fieldOf(object, field);
     return typeof id === 'number' ? id : null;
   };
+  const guestsWithMetadata: WantedGuest[] = [];
+  let parsesMetadata = false;
   for (const { key } of source.records.clusters) {
     const features = settings.endpoints?.get(key)?.features;
     const guests = source.records.guests.flatMap((guest): WantedGuest[] => {
@@ -57,17 +65,22 @@ export async function applyPluginRules(wanted: WantedObjects, options: PluginRul
         guests.filter(({ vm }) => idIn(vm.key, 'tenant') === null),
         { client, wanted, features, clusterTenant: idIn(`cluster:${key}`, 'tenant') },
       );
-    if (options.parsesMetadata || features?.parsesMetadata === true)
-      await applyMetadata(guests, wanted, options, idIn);
+    if (options.parsesMetadata || features?.parsesMetadata === true) {
+      parsesMetadata = true;
+      guestsWithMetadata.push(...guests);
+    }
   }
+  if (!parsesMetadata) return;
+  await readRelocatedVms(client, present);
+  await applyMetadata(guestsWithMetadata, wanted, options);
 }
 
 async function applyMetadata(
   guests: readonly WantedGuest[],
   wanted: WantedObjects,
-  { client, source, settings }: PluginRuleOptions,
-  idIn: (key: string, field: string) => number | null,
+  options: PluginRuleOptions,
 ): Promise<void> {
+  const { client, source, settings } = options;
   const blocks = guests.map(({ guest, vm }) => {
     const parts = source.guests.get(guest.id);
     return {
@@ -83,24 +96,22 @@ async function applyMetadata(
     const rows = await ifAvailable(listRowsByIds(client, path, z.object({ id: z.number() }), 'id', ids));
     for (const { id } of rows ?? []) existing.add(`${field}:${id}`);
   }
+  const placement = await readPlacementContext(
+    blocks.map(({ ids }) => ids),
+    wanted,
+    options,
+  );
   for (const { guest, vm, ids, errors } of blocks) {
     const overwrite = {
       ...settings.overwrite,
       ...settings.endpoints?.get(guest.cluster)?.choices?.overwrite,
     };
-    const invalid = [...errors];
+    const invalid = [...errors, ...(placement === null ? [] : applyPlacement(vm, ids, placement))];
     for (const [field, id] of ids) {
       const target = metadataFields.get(field);
-      if (placementFields.includes(field)) {
-        const actual = idIn(`device:${guest.cluster}/${guest.node}`, field === 'device' ? 'id' : field);
-        if (actual !== null && actual !== id)
-          wanted.remark(
-            guest.cluster,
-            vm.label,
-            `"${field}" in its netbox-metadata block is ignored, because it follows the guest's node`,
-          );
-      } else if (target === undefined) invalid.push(`"${field.slice(0, 40)}" is not a supported key`);
-      else if (!existing.has(`${field}:${id}`)) invalid.push(`NetBox shows no ${field} with the ID ${id}`);
+      if (placementFields.includes(field)) continue;
+      if (target === undefined) invalid.push(`"${field.slice(0, 40)}" is not a supported key`);
+      else if (!existing.has(`${field}:${id}`)) invalid.push(`NetBox has no ${field} with the ID ${id}`);
       else {
         const upkeep = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
         wanted.amend(vm.key, { [field]: { value: id, upkeep, isFact: true } });
@@ -113,4 +124,31 @@ async function applyMetadata(
         `the netbox-metadata block in its notes is invalid: ${plainText(invalid.join('; '), 300)}. Correct the notes in Proxmox`,
       );
   }
+}
+
+/** Reads the devices and sites that the metadata blocks name. Returns `null` if no block has a placement key. */
+async function readPlacementContext(
+  blocks: readonly ReadonlyMap<string, number>[],
+  wanted: WantedObjects,
+  { client, present, matchOptions }: PluginRuleOptions,
+): Promise<PlacementContext | null> {
+  const idsOf = (field: string): number[] => [...new Set(blocks.flatMap((ids) => ids.get(field) ?? []))];
+  if (placementFields.every((field) => idsOf(field).length === 0)) return null;
+  await readDevices(client, present, idsOf('device'));
+  const sites = await ifAvailable(
+    listRowsByIds(client, '/dcim/sites/', z.object({ id: z.number() }), 'id', idsOf('site')),
+  );
+  const byId = (kind: 'cluster' | 'device') =>
+    new Map(present.all(kind).map((object) => [object.id, object]));
+  return {
+    wanted,
+    subjects: tentative(wanted, present, matchOptions),
+    clusters: byId('cluster'),
+    devices: byId('device'),
+    siteIds: new Set(sites?.map(({ id }) => id)),
+    locationSites: await readLocationSites(
+      client,
+      idsOf('cluster').flatMap((id) => present.get('cluster', id) ?? []),
+    ),
+  };
 }

@@ -20,7 +20,7 @@ import {
 import { type MatchOptions, newObject } from '../../netbox/match.ts';
 import { isListNeeded, takeNestedObjects } from '../../netbox/nestedObjects.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
-import { fieldOf, type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
+import { fieldOf, memoryOf, type PresentObject, PresentObjects, textOf } from '../../netbox/present.ts';
 import { isRenumbering } from '../../netbox/renumbering.ts';
 import { markSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts';
 import { SubjectMatching } from '../../netbox/subjectMatching.ts';
@@ -206,6 +206,25 @@ export async function readMembers(
   ]);
 }
 
+/** Reads the synced VMs that description metadata has placed in clusters that are not synced from Proxmox. */
+export async function readRelocatedVms(client: NetBoxClient, present: PresentObjects): Promise<void> {
+  if (!isMarkKnown(present)) return;
+  const read = new Reading(client, present);
+  const ids = present.all('cluster').flatMap((cluster) => (memoryOf(cluster) === null ? cluster.id : []));
+  await Promise.all(
+    queryChunks('cluster_id', ids).map((chunk) => read.all('vm', [['tag', markSlug], ...chunk])),
+  );
+}
+
+/** Reads the devices with these IDs, unless they were read already. */
+export function readDevices(
+  client: NetBoxClient,
+  present: PresentObjects,
+  ids: readonly number[],
+): Promise<void> {
+  return new Reading(client, present).byId('device', ids);
+}
+
 /** Whether single guests can be found in NetBox: it has the custom fields that say which ones its machines are. */
 export function knowsGuests(present: PresentObjects): boolean {
   const names = present.all('customField').map((field) => textOf(field, 'name'));
@@ -248,7 +267,11 @@ export async function readGuests(
 }
 
 /** The matches by what was read so far, with every question answered, so that a preview of adopting can be complete. */
-function tentative(wanted: WantedObjects, present: PresentObjects, options: MatchOptions): SubjectMatching {
+export function tentative(
+  wanted: WantedObjects,
+  present: PresentObjects,
+  options: MatchOptions,
+): SubjectMatching {
   return new SubjectMatching(wanted, present, { ...options, adopts: () => true });
 }
 

@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { PluginFeatures } from '../../netbox/pluginFeatures.ts';
 import { slugOf } from '../../netbox/slug.ts';
-import { type WantedObject, type WantedObjects, whereEmpty } from '../../netbox/wanted.ts';
+import { atFirst, type Ref, type WantedObject, type WantedObjects, whereEmpty } from '../../netbox/wanted.ts';
 import { ifAvailable, listRows } from './listRows.ts';
 import { compilePythonPattern, testNames } from './namePatterns.ts';
 import type { NetBoxClient } from './netboxClient.ts';
@@ -25,6 +25,7 @@ export interface TenantRuleOptions {
 
 const customerTag = 'cloud-customer';
 const tenantTagPrefix = 'tenant-';
+const customerGroup = { name: 'Cloud Customers', slug: 'cloud-customers' };
 const tenantSchema = z.object({ id: z.number(), slug: z.string() });
 
 /**
@@ -37,6 +38,7 @@ export async function assignTenants(
 ): Promise<void> {
   const { client, wanted, features, clusterTenant } = options;
   const slugs = new Map<WantedObject, string>();
+  const taggedVms = new Set<WantedObject>();
   const report = ({ cluster, label }: WantedObject, why: string): void =>
     wanted.problem(cluster, label, `no tenant was assigned by rule: ${why}`);
   let open = guests;
@@ -62,8 +64,10 @@ export async function assignTenants(
   for (const { guest, vm } of open) {
     const [slug, other] = features.assignsTenantByTag ? taggedTenants(guest) : [];
     if (other !== undefined) report(vm, `the guest has several ${tenantTagPrefix} tags. Keep one`);
-    else if (slug !== undefined) slugs.set(vm, slug);
-    else if (features.assignsTenantOfCluster && clusterTenant !== null)
+    else if (slug !== undefined) {
+      slugs.set(vm, slug);
+      taggedVms.add(vm);
+    } else if (features.assignsTenantOfCluster && clusterTenant !== null)
       wanted.amend(vm.key, { tenant: whereEmpty(clusterTenant) });
   }
   const lists = await ifAvailable(
@@ -74,12 +78,52 @@ export async function assignTenants(
     ),
   );
   const ids = new Map(lists?.flat().map(({ slug, id }) => [slug, id]));
+  let group: number | Ref | undefined;
   for (const [vm, slug] of slugs) {
     const id = ids.get(slug);
     if (id !== undefined) wanted.amend(vm.key, { tenant: whereEmpty(id) });
     else if (lists === null) report(vm, 'the NetBox token may not view tenants. Give it that permission');
-    else report(vm, `NetBox has no tenant with the slug "${plainText(slug, 100)}". Create it`);
+    else if (taggedVms.has(vm)) {
+      group ??= await findCustomerGroup(client, wanted);
+      if (group === undefined)
+        report(vm, 'the NetBox token may not view tenant groups. Give it that permission');
+      else wanted.amend(vm.key, { tenant: whereEmpty(addTenant(slug, group, wanted)) });
+    } else report(vm, `NetBox has no tenant with the slug "${plainText(slug, 100)}". Create it`);
   }
+}
+
+/** Returns the group of the tenants that are created for tags, or `undefined` if the token may not view tenant groups. */
+async function findCustomerGroup(
+  client: NetBoxClient,
+  wanted: WantedObjects,
+): Promise<number | Ref | undefined> {
+  const { name, slug } = customerGroup;
+  const groups = await ifAvailable(
+    listRows(client, '/tenancy/tenant-groups/', tenantSchema, [['slug', slug]]),
+  );
+  if (groups === null) return undefined;
+  return (
+    groups.find((group) => group.slug === slug)?.id ??
+    wanted.add({
+      kind: 'tenantGroup',
+      key: `tenantGroup:${slug}`,
+      label: name,
+      isSupport: true,
+      fields: { name: atFirst(name), slug: atFirst(slug) },
+    })
+  );
+}
+
+/** Adds a tenant with the name that the plugin would give it: `acme-corp` becomes `Acme-Corp`. */
+function addTenant(slug: string, group: number | Ref, wanted: WantedObjects): Ref {
+  const name = slug.replace(/(?<![a-z])[a-z]/g, (letter) => letter.toUpperCase());
+  return wanted.add({
+    kind: 'tenant',
+    key: `tenant:${slug}`,
+    label: name,
+    isSupport: true,
+    fields: { name: atFirst(name), slug: atFirst(slug), group: atFirst(group) },
+  });
 }
 
 function compiledOrNull(pattern: string): RegExp | null {

@@ -9,7 +9,17 @@ import { settled } from './settled.ts';
  */
 const steps: readonly (readonly NetBoxKind[])[] = [
   ['tag', 'customField'],
-  ['manufacturer', 'deviceType', 'role', 'site', 'platform', 'clusterType', 'vmType'],
+  [
+    'tenantGroup',
+    'tenant',
+    'manufacturer',
+    'deviceType',
+    'role',
+    'site',
+    'platform',
+    'clusterType',
+    'vmType',
+  ],
   ['cluster'],
   ['device'],
   ['vlanGroup', 'vlan', 'deviceInterface', 'vm'],

@@ -121,7 +121,13 @@ export const vmStageRoutes = (Object.keys(partsOfVm) as (keyof typeof partsOfVm)
 
 const fullUpdateQuerySchema = stageQuerySchema
   .omit({ netbox_vm_ids: true, run_id: true })
-  .extend({ dry_run: z.string().max(8).optional().describe('Refused unless false.') });
+  .extend({
+    dry_run: z
+      .string()
+      .max(8)
+      .optional()
+      .describe('If true, nothing is written, and the reply lists the planned changes and the orphaned VMs.'),
+  });
 export type FullUpdateQuery = z.infer<typeof fullUpdateQuerySchema>;
 
 /** All stages in one request. The plugin's standalone scheduler calls the stream. */
@@ -140,6 +146,11 @@ export const fullUpdateRoutes = {
       updated: z.number(),
       deleted: z.number(),
       warnings: z.array(z.string()),
+      dry_run: z.literal(true).optional(),
+      orphans: z
+        .array(z.object({ netbox_id: z.number(), name: z.string(), cluster: z.string(), vmid: z.number() }))
+        .optional()
+        .describe('In a dry run: the VMs whose guests no longer exist in Proxmox.'),
     }),
   }),
   fullUpdateStream: route({

@@ -73,7 +73,8 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     ui_editable: choice('yes', 'no', 'hidden'),
     filter_logic: choice('disabled', 'loose', 'exact'),
   },
-  '/tenancy/tenants/': named,
+  '/tenancy/tenant-groups/': named,
+  '/tenancy/tenants/': { ...named, group: relation('/tenancy/tenant-groups/') },
   '/dcim/manufacturers/': named,
   '/dcim/device-types/': {
     manufacturer: relation('/dcim/manufacturers/', true),

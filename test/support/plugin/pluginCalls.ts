@@ -133,10 +133,17 @@ export class PluginCalls {
 
   /** Runs a full update as the standalone scheduler does, for which the first terminal event decides. */
   async schedulerResult(): Promise<string | undefined> {
-    const response = await fetch(`${this.#url}/full-update/stream`, {
+    return /^event: (completed?|done|finished|error|failed|cancell?ed)$/m.exec(
+      await this.fullUpdateEvents(),
+    )?.[1];
+  }
+
+  /** Returns the whole event stream of a full update. */
+  async fullUpdateEvents(query = ''): Promise<string> {
+    const response = await fetch(`${this.#url}/full-update/stream${query}`, {
       headers: { 'X-Proxbox-API-Key': this.key },
     });
-    return /^event: (completed?|done|finished|error|failed|cancell?ed)$/m.exec(await response.text())?.[1];
+    return response.text();
   }
 
   /** What happens when somebody saves the backend with a key, and at the start of every job. */

@@ -1,34 +1,41 @@
 import { randomUUID } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type FullUpdateQuery, fullUpdateRoutes } from '../../../contract/plugin/stageRoutes.ts';
+import type { Change, GoneGuest } from '../../../netbox/plan.ts';
 import { identityOf } from '../../serve/identityRoutes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { StageRoutesOptions } from './registerStageRoutes.ts';
 import { ClusterFailure, type StageRequest } from './stageRequest.ts';
-import { sumOf } from './stageResult.ts';
+import { sumOf, warningsOf } from './stageResult.ts';
 import { stageOrder } from './stageScope.ts';
 import { stageTargets } from './stageTargets.ts';
 
 /** What a full update wrote, and one sentence for each cluster or object that it could not write. */
 interface FullUpdateResult extends StageResult {
   readonly errors: readonly string[];
+  /** Only in a dry run: the VMs whose guests no longer exist. */
+  readonly orphans?: readonly GoneGuest[];
 }
 
 /** All stages of all clusters in one request, as the plugin's standalone scheduler asks for them. */
 export function registerFullUpdate(registrar: RouteRegistrar, options: StageRoutesOptions): void {
   registrar.route(fullUpdateRoutes.fullUpdate, async ({ query }, request, reply) => {
     const requests = await stageRequests(options, query, request);
-    const { created, updated, deleted, warnings, errors } = await runAll(
-      options,
-      requests,
-      reply,
-      () => undefined,
-    );
+    const { created, updated, deleted, warnings, errors, orphans } = await (isDryRun(query)
+      ? previewAll
+      : runAll)(options, requests, reply, () => undefined);
     if (errors.length > 0)
       throw ReplyError.application(502, 'The update of NetBox is incomplete', summaryOf(errors));
-    return { status: 'completed', created, updated, deleted, warnings };
+    return {
+      status: 'completed',
+      created,
+      updated,
+      deleted,
+      warnings,
+      ...(orphans === undefined ? {} : { dry_run: true as const, orphans: orphans.map(orphanRow) }),
+    };
   });
 
   registrar.route(fullUpdateRoutes.fullUpdateStream, async ({ query }, request, reply) => {
@@ -37,9 +44,17 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
     // The scheduler takes the first `error` event for a failure and closes the connection, which would end the update.
     const stream = new StageStream(reply.raw, 'full-update', options.clock, 'step');
     stream.step('started', 'Comparing all clusters with NetBox');
-    const result = await runAll(options, requests, reply, ({ cluster, stage }) =>
-      stream.step('progress', `${cluster}: ${stage}`),
+    const result = await (isDryRun(query) ? previewAll : runAll)(
+      options,
+      requests,
+      reply,
+      ({ cluster, stage }) => stream.step('progress', `${cluster}: ${stage}`),
     );
+    for (const orphan of result.orphans ?? [])
+      stream.reportOrphan(
+        orphanRow(orphan),
+        `${orphan.label} (${orphan.cluster}/${orphan.vmid}) no longer exists in Proxmox`,
+      );
     if (result.errors.length > 0) stream.fail(summaryOf(result.errors));
     else stream.complete(result, []);
   });
@@ -51,11 +66,6 @@ async function stageRequests(
   query: FullUpdateQuery,
   request: FastifyRequest,
 ): Promise<StageRequest[]> {
-  if (query.dry_run !== undefined && !/^(false|0|no|off)$/i.test(query.dry_run))
-    throw ReplyError.application(
-      422,
-      'dry_run is not supported here. Run: proxbox-aggregator sync --dry-run',
-    );
   const targets = await stageTargets(plugin, query);
   // The scheduler sends no flags, and the plugin's settings apply then.
   const usesSettings = !Object.keys(query).some((name) => /^(overwrite|sync_mode)_/.test(name));
@@ -100,6 +110,55 @@ async function runAll(
   for (const message of [...errors, ...warnings].slice(0, 100))
     logger.warn('full update of NetBox', { message });
   return { ...total, warnings, errors };
+}
+
+/** Counts the changes that a full update would write, and lists the orphaned VMs. */
+async function previewAll(
+  { runner }: StageRoutesOptions,
+  requests: readonly StageRequest[],
+  reply: FastifyReply,
+  onStage: (request: StageRequest) => void,
+): Promise<FullUpdateResult> {
+  const abort = new AbortController();
+  reply.raw.once('close', () => abort.abort());
+  // Keyed, because the plans of several clusters can create the same tag or platform.
+  const actions = new Map<string, Change['action']>();
+  const warnings = new Set(['Dry run: nothing was written to NetBox.']);
+  const orphans: GoneGuest[] = [];
+  const errors: string[] = [];
+  runner.noteNewJob();
+  for (const request of requests.filter(({ stage }) => stage === stageOrder[0])) {
+    onStage(request);
+    try {
+      abort.signal.throwIfAborted();
+      const preview = await runner.preview(request, abort.signal);
+      for (const { key, action } of preview.plan.changes) actions.set(key, action);
+      for (const warning of warningsOf(preview.plan)) warnings.add(warning);
+      orphans.push(...preview.orphans);
+    } catch (error) {
+      errors.push(error instanceof Error ? error.message : 'unexpected failure');
+      if (!(error instanceof ClusterFailure)) break;
+    }
+  }
+  const count = (action: Change['action']): number =>
+    [...actions.values()].filter((other) => other === action).length;
+  return {
+    ...sumOf([]),
+    created: count('create'),
+    updated: count('update'),
+    deleted: count('remove'),
+    warnings: [...warnings],
+    errors,
+    orphans,
+  };
+}
+
+function isDryRun({ dry_run: value }: FullUpdateQuery): boolean {
+  return value !== undefined && !/^(false|f|0|no|n|off)$/i.test(value);
+}
+
+function orphanRow({ id, label, cluster, vmid }: GoneGuest) {
+  return { netbox_id: id, name: label, cluster, vmid };
 }
 
 function summaryOf(errors: readonly string[]): string {

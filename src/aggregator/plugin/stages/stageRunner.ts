@@ -4,7 +4,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { sweepPlan } from '../../../netbox/gone.ts';
-import type { NetBoxPlan } from '../../../netbox/plan.ts';
+import type { GoneGuest, NetBoxPlan } from '../../../netbox/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
 import { withoutSwitchedOff } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
@@ -30,6 +30,12 @@ export interface StageRunnerOptions {
   /** These clusters alone. */
   readonly openFleet: (clusters: readonly string[], onProgress: (progress: SyncProgress) => void) => RunFleet;
   readonly clock: Clock;
+}
+
+/** The changes that a full update would write for one cluster, and the cluster's orphaned VMs. */
+export interface ClusterPreview {
+  readonly plan: NetBoxPlan;
+  readonly orphans: readonly GoneGuest[];
 }
 
 interface Comparison {
@@ -137,6 +143,27 @@ export class StageRunner implements Disposable {
     } finally {
       signal.removeEventListener('abort', stop);
       this.#hold.leave(mayGoOn && !signal.aborted);
+    }
+  }
+
+  /**
+   * Compares the request's cluster with NetBox and writes nothing.
+   *
+   * @throws ClusterFailure when the cluster cannot be read
+   */
+  async preview(request: StageRequest, signal: AbortSignal): Promise<ClusterPreview> {
+    const held = await this.#hold.take(request.netbox, request.branch, () => undefined, signal);
+    const stop = (): void => held.client.dispose();
+    signal.addEventListener('abort', stop, { once: true });
+    try {
+      const { staged } = await this.#compare({ ...held, request, onProgress: () => undefined });
+      return {
+        plan: staged.take((change) => stageOf(change) !== null),
+        orphans: held.memory.gone.get(request.cluster)?.gone ?? [],
+      };
+    } finally {
+      signal.removeEventListener('abort', stop);
+      this.#hold.leave(false);
     }
   }
 

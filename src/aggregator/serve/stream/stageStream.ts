@@ -105,6 +105,18 @@ export class StageStream implements Disposable {
     this.dispose();
   }
 
+  /** Reports an orphaned VM in a dry run, with the event that proxbox-api uses for it. */
+  reportOrphan(item: object, message: string): void {
+    this.#send('item_progress', {
+      event: 'item_progress',
+      phase: 'sweep_orphans',
+      operation: 'would_delete',
+      status: 'completed',
+      message,
+      item,
+    });
+  }
+
   fail(message: string): void {
     this.#send('error', { step: this.#stage, status: 'failed', error: message, detail: message });
     this.#send('complete', { ok: false, message, errors: [{ detail: message }] });

@@ -24,7 +24,7 @@ describe('what the stand-in knows of NetBox', () => {
   it('covers every kind that is kept', () => {
     assert.deepEqual(
       Object.keys(netboxFields)
-        .filter((path) => !/\/(endpoints|tenants|regions|settings|services|journal-entries)\//.test(path))
+        .filter((path) => !/\/(endpoints|regions|settings|services|journal-entries)\//.test(path))
         // Hardware discovery writes these outside the sync's plan.
         .filter((path) => !path.endsWith('/sync-state/interfaces/'))
         .sort(),
@@ -38,8 +38,8 @@ describe('what the stand-in knows of NetBox', () => {
   itWith(file)('agrees with the OpenAPI schema of NetBox', () => {
     const { paths, components } = JSON.parse(gunzipSync(readFileSync(file)).toString()) as Document;
     for (const [path, fields] of Object.entries(netboxFields)) {
-      // Only tests make tenants, and the schema at hand leaves them out.
-      if (path === '/tenancy/tenants/') continue;
+      // The recorded schema omits tenancy. The tests against a real NetBox cover it.
+      if (path.startsWith('/tenancy/')) continue;
       const operation = paths[`/api${path}`]?.post ?? paths[`/api${path}{id}/`]?.patch;
       const body = operation?.requestBody.content['application/json']?.schema;
       const name = (body?.oneOf?.[0] ?? body)?.$ref?.split('/').at(-1) ?? '';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { settingsPath } from '../../../support/netbox/netboxFields.ts';
-import { update } from '../../../support/netbox/netboxFleet.ts';
+import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import type { Row } from '../../../support/netbox/netboxRow.ts';
 import { type NetBoxUnderTest, placesWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
 
@@ -116,6 +116,142 @@ for (const [place, start] of placesWithPlugin())
       await update(netbox, fleetWith(other));
       assert.deepEqual(await column('tenant'), ['other', null, 'entered']);
       assert.equal((await update(netbox, fleetWith(other))).sent.writes, 0);
+    });
+
+    it('create the missing tenant of a tenant tag in the group Cloud Customers', async () => {
+      const tags = ['cloud-customer', 'tenant-new-corp'];
+      const guests = {
+        101: { name: 'a', tags },
+        102: { name: 'b', tags },
+        103: { name: 'c', tags: ['tenant-unmarked'] },
+      };
+      const tenants = async (): Promise<unknown[]> =>
+        (await netbox.all('/tenancy/tenants/'))
+          .slice(2)
+          .map(({ name, slug, group }) => [name, slug, (group as Row).name]);
+      await set({ enable_tenant_tag_assignment: true });
+      await update(netbox, registeredFleet(guests), { isDryRun: true });
+      assert.deepEqual(await tenants(), []);
+      assert.deepEqual((await update(netbox, registeredFleet(guests))).outcome?.failed, []);
+      const fleet = registeredFleet({
+        ...guests,
+        104: { name: 'd', tags: ['cloud-customer', 'tenant-b2b'] },
+      });
+      await update(netbox, fleet);
+      assert.deepEqual(await tenants(), [
+        ['New-Corp', 'new-corp', 'Cloud Customers'],
+        ['B2B', 'b2b', 'Cloud Customers'],
+      ]);
+      assert.deepEqual(await column('tenant'), ['New-Corp', 'New-Corp', null, 'B2B']);
+      assert.equal((await update(netbox, fleet)).sent.writes, 0);
+    });
+
+    describe('placement keys', () => {
+      const clusters = '/virtualization/clusters/';
+      const names = ['moved', 'hosted', 'pinned', 'sited'];
+      let ids: Readonly<Record<'site' | 'cluster' | 'unscoped' | 'host' | 'pve2', number>>;
+
+      const fleetWith = (blocks: Readonly<Record<string, object>>, guestNames = names) =>
+        registeredFleet(
+          Object.fromEntries(
+            guestNames.map((name, index) => {
+              const nics = partsOf(101 + index).nics.map((nic) => ({ ...nic, vlan: 20 }));
+              const notes = name in blocks ? block(JSON.stringify(blocks[name])) : null;
+              return [101 + index, { name, node: 'pve1', parts: { nics, notes } }];
+            }),
+          ),
+          { nodes: [{ name: 'pve1' }, { name: 'pve2', ip: '10.0.0.2' }] },
+        );
+      const placements = async (): Promise<unknown[]> =>
+        (await netbox.all(vms)).map((vm) =>
+          ['cluster', 'device', 'site'].map((field) => (vm[field] as Row | null)?.name ?? null),
+        );
+      const home = ['prod', 'pve1', 'Proxmox Default Site - prod'];
+
+      beforeEach(async () => {
+        await set({ parse_description_metadata: true });
+        await update(netbox, fleetWith({}));
+        const node = await netbox.named('/dcim/devices/', 'pve2');
+        const type = ((await netbox.named(clusters, 'prod')).type as Row).id;
+        const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
+        const cluster = await netbox.put(clusters, {
+          name: 'billing',
+          type,
+          scope_type: 'dcim.site',
+          scope_id: site,
+        });
+        const unscoped = await netbox.put(clusters, { name: 'global', type });
+        const host = await netbox.put('/dcim/devices/', {
+          name: 'host',
+          site,
+          cluster,
+          role: (node.role as Row).id,
+          device_type: (node.device_type as Row).id,
+        });
+        ids = { site, cluster, unscoped, host, pve2: Number(node.id) };
+      });
+
+      it('place new and existing VMs, and return them to their node when the keys are removed', async () => {
+        const blocks = {
+          moved: { cluster: ids.cluster },
+          hosted: { cluster: ids.cluster, device: ids.host, site: ids.site },
+          pinned: { device: ids.pve2 },
+          sited: { cluster: ids.unscoped, site: ids.site },
+          added: { cluster: ids.cluster },
+        };
+        const all = [...names, 'added'];
+        const { plan, outcome } = await update(netbox, fleetWith(blocks, all));
+        assert.deepEqual(
+          [plan.problems, outcome?.failed, plan.remarks.map(({ label }) => label)],
+          [[], [], ['pinned']],
+        );
+        assert.deepEqual(await placements(), [
+          ['billing', null, 'Berlin'],
+          ['billing', 'host', 'Berlin'],
+          ['prod', 'pve2', home[2]],
+          ['global', null, 'Berlin'],
+          ['billing', null, 'Berlin'],
+        ]);
+        assert.equal((await update(netbox, fleetWith(blocks, all))).sent.writes, 0);
+        assert.equal(
+          (await update(netbox, fleetWith(blocks, all), { changed: ['vm:prod/101'] })).sent.writes,
+          0,
+        );
+        const withoutAdded = await update(netbox, fleetWith(blocks), { isDryRun: true });
+        assert.deepEqual(
+          withoutAdded.plan.gone.map(({ label }) => label),
+          ['added'],
+        );
+
+        assert.deepEqual((await update(netbox, fleetWith({}, all))).outcome?.failed, []);
+        assert.deepEqual(
+          await placements(),
+          all.map(() => home),
+        );
+        assert.equal((await update(netbox, fleetWith({}, all))).sent.writes, 0);
+      });
+
+      it('skip an unknown ID, a device outside the cluster, a conflicting site and a synced cluster, and name the guest', async () => {
+        await update(
+          netbox,
+          fleetOf({ key: 'edge', cluster: { name: 'edge' }, nodes: [{ name: 'edge1', ip: '10.9.0.1' }] }),
+        );
+        const fleet = fleetWith(
+          {
+            moved: { cluster: 999999, device: 999999, site: 999999, tenant: acme },
+            hosted: { device: ids.host },
+            pinned: { cluster: (await netbox.named(clusters, 'edge')).id },
+            sited: { site: ids.site },
+            valid: { cluster: ids.cluster },
+          },
+          [...names, 'valid'],
+        );
+        const { plan, outcome } = await update(netbox, fleet);
+        assert.deepEqual([plan.problems.map(({ label }) => label), outcome?.failed], [names, []]);
+        assert.deepEqual(await placements(), [...names.map(() => home), ['billing', null, 'Berlin']]);
+        assert.equal((await column('tenant'))[0], 'acme');
+        assert.equal((await update(netbox, fleet)).sent.writes, 0);
+      });
     });
 
     it('report unsupported settings only once they are changed', async () => {

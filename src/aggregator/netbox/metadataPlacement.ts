@@ -1,0 +1,148 @@
+import * as z from 'zod';
+import { nameOfKey } from '../../netbox/match.ts';
+import { fieldOf, memoryOf, type PresentObject, textOf } from '../../netbox/present.ts';
+import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
+import { atFirst, fact, isRef, type WantedObject, type WantedObjects } from '../../netbox/wanted.ts';
+import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
+import type { NetBoxClient } from './netboxClient.ts';
+
+/** The metadata keys that say where a VM is. NetBox checks their values against each other. */
+export const placementFields: readonly string[] = ['cluster', 'device', 'site'];
+
+/** The NetBox data that placement metadata is checked against. */
+export interface PlacementContext {
+  readonly wanted: WantedObjects;
+  readonly subjects: SubjectMatching;
+  readonly clusters: ReadonlyMap<number, PresentObject>;
+  readonly devices: ReadonlyMap<number, PresentObject>;
+  readonly siteIds: ReadonlySet<number>;
+  /** Site IDs by location ID. */
+  readonly locationSites: ReadonlyMap<number, number | null>;
+}
+
+/** Returns the site of each location that one of the clusters is scoped to. */
+export async function readLocationSites(
+  client: NetBoxClient,
+  clusters: readonly PresentObject[],
+): Promise<Map<number, number | null>> {
+  const ids = clusters
+    .filter((cluster) => fieldOf(cluster, 'scope_type') === 'dcim.location')
+    .map((cluster) => Number(fieldOf(cluster, 'scope_id')));
+  const schema = z.object({ id: z.number(), site: relationId });
+  const rows = await ifAvailable(listRowsByIds(client, '/dcim/locations/', schema, 'id', ids));
+  return new Map(rows?.map(({ id, site }) => [id, site]));
+}
+
+/**
+ * Applies the `cluster`, `device` and `site` of a guest's metadata to its VM. Returns the reason for each key that was skipped because
+ * NetBox would reject the whole VM with it.
+ */
+export function applyPlacement(
+  vm: WantedObject,
+  ids: ReadonlyMap<string, number>,
+  context: PlacementContext,
+): string[] {
+  const { wanted } = context;
+  const errors: string[] = [];
+  const ownCluster = matchedObject(vm.parent, context);
+  const nodeRef = vm.fields.device?.value;
+  const nodeKey = isRef(nodeRef) ? nodeRef.ref : null;
+  const otherCluster = requestedCluster(ids.get('cluster'), ownCluster, context, errors);
+  const cluster = otherCluster ?? ownCluster;
+  const device = requestedDevice(ids.get('device'), vm, { cluster, otherCluster }, context, errors);
+  // The node's device cannot host a VM of another cluster.
+  const host = device ?? (otherCluster === null ? matchedObject(nodeKey, context) : null);
+  const impliedSite = host === null ? siteOfCluster(cluster, context) : Number(fieldOf(host, 'site'));
+  const site = requestedSite(ids.get('site'), impliedSite, context, errors);
+  const isOtherDevice = device !== null && device !== matchedObject(nodeKey, context);
+  if (otherCluster === null && !isOtherDevice) return errors;
+
+  wanted.amend(vm.key, {
+    ...(otherCluster === null ? {} : { cluster: fact(otherCluster.id) }),
+    device: fact(device?.id ?? null),
+    site: site === null ? atFirst(impliedSite) : fact(site),
+  });
+  if (otherCluster !== null)
+    // The VLANs belong to the site of the Proxmox cluster, and NetBox rejects them in another site.
+    for (const { key, parent } of wanted.ofKind('vmInterface'))
+      if (parent === vm.key) wanted.removeField(key, 'untagged_vlan');
+  if (otherCluster === null && device !== null && nodeKey !== null)
+    wanted.remark(
+      vm.cluster,
+      vm.label,
+      `runs on ${nameOfKey(nodeKey)}, but its netbox-metadata block assigns it to the device ${textOf(device, 'name')}`,
+    );
+  return errors;
+}
+
+/** Returns the requested cluster if it is usable and differs from the guest's own. */
+function requestedCluster(
+  id: number | undefined,
+  ownCluster: PresentObject | null,
+  context: PlacementContext,
+  errors: string[],
+): PresentObject | null {
+  if (id === undefined || id === ownCluster?.id) return null;
+  const cluster = context.clusters.get(id);
+  if (cluster === undefined) errors.push(`NetBox has no cluster with the ID ${id}`);
+  // The sync of that cluster would treat the VM as one of its own guests, or as a deleted one.
+  else if (memoryOf(cluster) !== null || isMatched(cluster, context))
+    errors.push(`the cluster ${textOf(cluster, 'name')} is synced from another Proxmox cluster`);
+  else return cluster;
+  return null;
+}
+
+function requestedDevice(
+  id: number | undefined,
+  vm: WantedObject,
+  { cluster, otherCluster }: Readonly<Record<'cluster' | 'otherCluster', PresentObject | null>>,
+  context: PlacementContext,
+  errors: string[],
+): PresentObject | null {
+  if (id === undefined) return null;
+  const device = context.devices.get(id);
+  if (device === undefined) {
+    errors.push(`NetBox has no device with the ID ${id}`);
+    return null;
+  }
+  // The same run adds a newly adopted node to its cluster.
+  const isNode =
+    otherCluster === null &&
+    context.wanted
+      .ofKind('device')
+      .some(({ key, parent }) => parent === vm.parent && matchedObject(key, context) === device);
+  if (isNode || (cluster !== null && fieldOf(device, 'cluster') === cluster.id)) return device;
+  errors.push(`the device ${textOf(device, 'name')} is not in the VM's cluster`);
+  return null;
+}
+
+function requestedSite(
+  id: number | undefined,
+  impliedSite: number | null,
+  { siteIds }: PlacementContext,
+  errors: string[],
+): number | null {
+  if (id === undefined) return null;
+  if (!siteIds.has(id)) errors.push(`NetBox has no site with the ID ${id}`);
+  else if (impliedSite !== null && impliedSite !== id)
+    errors.push(`the site with the ID ${id} is not the site of the VM's cluster or device`);
+  else return id;
+  return null;
+}
+
+function siteOfCluster(cluster: PresentObject | null, { locationSites }: PlacementContext): number | null {
+  if (cluster === null) return null;
+  const scopeType = fieldOf(cluster, 'scope_type');
+  const scopeId = Number(fieldOf(cluster, 'scope_id'));
+  if (scopeType === 'dcim.location') return locationSites.get(scopeId) ?? null;
+  return scopeType === 'dcim.site' ? scopeId : null;
+}
+
+function matchedObject(key: string | null, { subjects }: PlacementContext): PresentObject | null {
+  const match = subjects.of(key);
+  return match.state === 'found' ? match.object : null;
+}
+
+function isMatched(cluster: PresentObject, context: PlacementContext): boolean {
+  return context.wanted.ofKind('cluster').some(({ key }) => matchedObject(key, context) === cluster);
+}
