@@ -9,6 +9,8 @@ import type { DeletionExecutor } from './approvals/deletionExecutor.ts';
 import type { DeletionService } from './approvals/deletionService.ts';
 import { endOfForgotten, forgottenAfterMs } from './forgottenEntries.ts';
 
+/** Schedules the background cleanup of approval requests, runs and audit log entries. */
+
 export interface CleanupSchedulerOptions {
   readonly store: IntentStore;
   readonly journal: AuditJournal;
@@ -18,7 +20,7 @@ export interface CleanupSchedulerOptions {
   readonly executor: DeletionExecutor;
   readonly recovery: RecoverRunOptions;
   readonly renewClock: () => Promise<void>;
-  /** Pause between rounds, milliseconds. */
+  /** Delay between rounds. */
   readonly everyMs: number;
 }
 
@@ -29,7 +31,7 @@ export interface CleanupSchedulerOptions {
  */
 export class CleanupScheduler implements Disposable {
   readonly #options: CleanupSchedulerOptions;
-  /** Work that was begun and has not ended, by what it is about. */
+  /** Work in progress, keyed by its subject. */
   readonly #underWay = new Map<string, Promise<void>>();
   #timer: Disposable | null = null;
   #isDisposed = false;
@@ -42,14 +44,14 @@ export class CleanupScheduler implements Disposable {
     void this.round().finally(() => this.#schedule());
   }
 
-  /** Begins what is due; never rejects. */
+  /** Starts all work that is due. Never rejects. */
   async round(): Promise<void> {
     const { store, journal, clock, requests, executor, recovery, renewClock, logger } = this.#options;
     try {
       await renewClock();
     } catch (error) {
-      // Whoever does not know the time calls nobody dead.
-      return logger.error('the store did not tell its time', { error });
+      // Without a reliable clock, no lease may be treated as expired.
+      return logger.error('could not read the time from the store', { error });
     }
     await this.#each(
       'expired deletion requests',
@@ -58,7 +60,7 @@ export class CleanupScheduler implements Disposable {
       (record) => requests.expire(record),
     );
     await this.#each(
-      'marks of requests that are over',
+      'tags of closed requests',
       () => store.deletions.marked(),
       ({ id }) => `mark ${id}`,
       (record) => requests.marks.retry(record),
@@ -70,7 +72,7 @@ export class CleanupScheduler implements Disposable {
       (record) => executor.recover(record),
     );
     await this.#each(
-      'orders of a stopped server',
+      'interrupted executions',
       () => store.deletions.ordered(),
       ({ id }) => `request ${id}`,
       (record) => executor.goOn(record),
@@ -82,7 +84,7 @@ export class CleanupScheduler implements Disposable {
       (uuid) => recoverRun(uuid, recovery),
     );
     await this.#each(
-      'journal entries without an end',
+      'incomplete audit log entries',
       () => journal.forgotten(clock.now() - forgottenAfterMs),
       ({ entry_id: id }) => `entry ${id}`,
       (entry) => this.#endForgotten(entry),
@@ -95,7 +97,7 @@ export class CleanupScheduler implements Disposable {
     if (end !== null) await journal.complete(entry.entry_id, { ...end, outcome: { message: end.message } });
   }
 
-  /** Resolves once the work under way has come to its end. */
+  /** Resolves when all work in progress has finished. */
   async settled(): Promise<void> {
     await Promise.all(this.#underWay.values());
   }
@@ -110,7 +112,7 @@ export class CleanupScheduler implements Disposable {
     this.#timer = this.#options.clock.setTimeout(() => this.start(), this.#options.everyMs);
   }
 
-  /** One piece that fails is tried again in the next round and does not hold up the others. */
+  /** Starts work for each item found. An item that fails is retried in the next round and does not block the others. */
   async #each<T>(
     what: string,
     find: () => Promise<T[]>,
@@ -125,13 +127,13 @@ export class CleanupScheduler implements Disposable {
         if (this.#underWay.has(name)) continue;
         const work = handle(found)
           .catch((error: unknown) =>
-            logger.error(`one of the ${what} could not be dealt with`, { which: name, error }),
+            logger.error(`could not process one of the ${what}`, { which: name, error }),
           )
           .finally(() => this.#underWay.delete(name));
         this.#underWay.set(name, work);
       }
     } catch (error) {
-      logger.error(`the ${what} could not be looked up`, { error });
+      logger.error(`could not look up the ${what}`, { error });
     }
   }
 }

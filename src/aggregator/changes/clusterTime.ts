@@ -4,14 +4,16 @@ import { pveNodeRow } from '../../pve/clusterResources.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import type { ClusterApi } from './intentCluster.ts';
 
+/** Reads the clocks of Proxmox nodes. */
+
 type Reader = Pick<ClusterApi, 'get'>;
 
 const nodeTime = z.object({ time: z.number() });
 
-/** Nodes that are asked before the time counts as unknown. */
+/** Maximum number of nodes to query before the time counts as unknown. */
 const maxAsked = 3;
 
-/** What time a node has, milliseconds since the epoch; `null` when it cannot be known. */
+/** Returns a node's time in milliseconds since the epoch, or `null` when it cannot be read. */
 async function timeOfNode(api: Reader, node: string): Promise<number | null> {
   const parsed = nodeTime.safeParse(await answerOf(api, `/nodes/${encodeURIComponent(node)}/time`));
   return parsed.success ? parsed.data.time * 1000 : null;
@@ -24,8 +26,8 @@ export async function nodeTimeBefore(api: Reader, node: string, ageS: number): P
 }
 
 /**
- * What time a cluster has, to confirm that of this machine: it may have started with a clock that is wrong by days. `null`
- * when no node reports.
+ * Returns a cluster's time, or `null` when no node reports it. It serves to confirm the aggregator's clock, which may
+ * be off by days after a boot.
  */
 export async function timeOfCluster(api: Reader): Promise<number | null> {
   const nodes = await answerOf(api, '/nodes');

@@ -3,10 +3,13 @@ import type { AuditResult } from '../audit/auditJournal.ts';
 import type { AuditRow } from '../database/schema.ts';
 import type { IntentStore } from '../store/intentStore.ts';
 import type { RunItemRecord } from '../store/runRepository.ts';
+import { changeServiceMessages } from './changeServiceMessages.ts';
+
+/** Determines the result of audit log entries that were started but never completed. */
 
 /**
- * How long after its announcement an action that is at work nowhere counts as given up, milliseconds. Whoever writes its
- * end after that comes too late, so this is well above what any of them takes.
+ * Age at which an open entry that no process is working on counts as orphaned. A later completion is ignored, so this
+ * is well above the duration of any action.
  */
 export const forgottenAfterMs = 10 * 60_000;
 
@@ -15,18 +18,20 @@ export interface KnownEnd {
   readonly message: string;
 }
 
-/** The run that an entry belongs to; `null` for none. */
+/** Extracts the run that an entry belongs to, or `null`. */
 const runSchema = z.object({ run_uuid: z.string().nullable().catch(null) }).catch({ run_uuid: null });
 
-const died = 'Whoever announced this did not write how it ended.';
-const notDone: KnownEnd = { result: 'failed', message: `${died} Nothing was done.` };
-const done: KnownEnd = { result: 'succeeded', message: `${died} It was done.` };
-const unknown: KnownEnd = { result: 'outcome_unknown', message: `${died} Look at what it was about.` };
+const notDone: KnownEnd = { result: 'failed', message: changeServiceMessages.orphanedEntryNotDone() };
+const done: KnownEnd = { result: 'succeeded', message: changeServiceMessages.orphanedEntryDone() };
+const unknown: KnownEnd = {
+  result: 'outcome_unknown',
+  message: changeServiceMessages.orphanedEntryUnknown(),
+};
 
 /**
- * How an action ended that was announced long ago and never completed, as far as the store tells; `null` while it is at
- * work, so that its end will be written by whoever has it. What changes only the store is done once the store says so, and
- * Proxmox is asked for nothing whose record does not name its entry, but for marks on guests.
+ * Derives the result of an orphaned entry from the store. Returns `null` while the action is in progress, because its
+ * owner will complete the entry. For actions that change only the store, the store is conclusive. Apart from guest
+ * tags, nothing is sent to Proxmox until its record references the entry.
  */
 export async function endOfForgotten(entry: AuditRow, store: IntentStore): Promise<KnownEnd | null> {
   const { entry_id: id, action, details_json: details } = entry;
@@ -41,13 +46,13 @@ export async function endOfForgotten(entry: AuditRow, store: IntentStore): Promi
   if (step === undefined) return notDone;
   if (step.to_state !== 'executing') return done;
   const request = await store.deletions.find(step.request_id);
-  // An order that did not come to Proxmox is taken back together with the name of its entry.
+  // An execution that did not reach Proxmox is reset together with its entry ID.
   if (request !== null && request.audit_entry_id !== id) return notDone;
   const state = request?.state;
   return state === 'executing' ? null : state === 'succeeded' ? done : unknown;
 }
 
-/** Of a run, or of one of its changes. */
+/** Derives the result of the entry for a run or one of its items. */
 async function endOfChange(
   id: string,
   runUuid: string | null,
@@ -65,5 +70,7 @@ async function endOfChange(
 
 function endOfItem({ status, message }: RunItemRecord): KnownEnd {
   if (status === 'succeeded') return done;
-  return status === 'failed' ? { result: 'failed', message: `${died} ${message ?? ''}`.trim() } : unknown;
+  return status === 'failed'
+    ? { result: 'failed', message: `${changeServiceMessages.orphanedEntry()} ${message ?? ''}`.trim() }
+    : unknown;
 }

@@ -1,27 +1,30 @@
-/** Who asks, as reported by the credential and by nothing else. */
+/** The actor behind a request, identified only by its API key. */
 export interface IntentActor {
   /** Name of the person or service the key belongs to. */
   readonly actor: string;
   readonly keyId: string;
-  /** Who made that key or rotated it last, and could act with it as well; `null` when that is nobody with a key. */
+  /** The actor who created or last rotated the key, and could therefore use it; `null` when no other key was involved. */
   readonly keyMadeBy: string | null;
-  /** Everybody who could have the key, however many keys lie between. */
+  /** All actors who could know the key, through any chain of issued keys. */
   readonly keyMakers: readonly string[];
   has(permission: string): boolean;
-  /** Who the same key stands for now; `null` once it is revoked, rotated or over. For work that outlives its request. */
+  /**
+   * Looks the key up again, for work that outlives its request. Returns `null` once it is revoked, rotated or
+   * expired.
+   */
   renewed(): Promise<IntentActor | null>;
 }
 
 /** Ends the name under which the `keys` command records the operating system's user as the issuer of a key. */
 export const serverActorSuffix = ' on the machine';
 
-/** Whether somebody has a key now that has one of these permissions. */
+/** Returns whether an actor currently has a key with one of these permissions. */
 export type MayAct = (actor: string, permissions: readonly string[]) => Promise<boolean>;
 
-/** Returns who acts with a key now; `null` when the key is no longer valid or belongs to another person. */
+/** Returns the current actor of a key; `null` when the key is no longer valid or belongs to another person. */
 export type ActorOfKey = (keyId: string, actor: string) => Promise<IntentActor | null>;
 
-/** Permission for a change (contract, permissions): `intent_create_vm`, `intent_delete_lxc`, … */
+/** Returns the permission that a change requires, such as `intent_create_vm` or `intent_delete_lxc`. */
 export function permissionFor(op: 'create' | 'update' | 'delete', kind: 'qemu' | 'lxc'): string {
   return `intent_${op}_${kind === 'qemu' ? 'vm' : 'lxc'}`;
 }

@@ -1,25 +1,27 @@
 import type { PveDestroyer, PveParams } from '../../pve/pveClient.ts';
 
-/** Reads and changes one cluster, over whichever of its endpoints answers. Rejects with `HttpFailure`. */
+/** The access to a cluster that plans, operations and approval requests use. */
+
+/** Reads and changes one cluster through any reachable endpoint. Methods reject with `HttpFailure`. */
 export interface ClusterApi {
   get(path: string): Promise<unknown>;
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;
 }
 
-/** A cluster as the intent path sees it. */
+/** A configured cluster with its API access. */
 export interface IntentCluster {
   /** Name in the configuration. */
   readonly key: string;
-  /** Numbers of its endpoints (contract, endpoint selectors). */
+  /** IDs of the cluster's endpoints, which requests can use as `endpoint_id`. */
   readonly endpointIds: readonly number[];
   /** The Proxmox users and tokens of its endpoints, as they appear in task ids. */
   readonly users: readonly string[];
   readonly api: ClusterApi;
-  /** Only handed on to what destroys guests (`intent/destroy`) and removes settings (`operate/sendRemoval.ts`). */
+  /** Sends DELETE requests. Only `irreversible/` and `operations/sendRemoval.ts` may use it. */
   readonly destroyer: PveDestroyer;
 }
 
-/** Path of a guest below `/nodes`. */
+/** Returns the API path of a guest. */
 export function guestPath(node: string, kind: 'qemu' | 'lxc', vmid: number): string {
   return `/nodes/${encodeURIComponent(node)}/${kind}/${vmid}`;
 }

@@ -1,12 +1,12 @@
 /**
- * A request that is refused before anything was done, with the body `{reason, detail}` of the contract's write gate.
- * `detail` names the cluster, what happened and what to do next.
+ * Rejects a request before anything was changed. It becomes an HTTP error with the body `{reason, detail}`, where
+ * `detail` says what happened and what to do.
  */
 export class IntentRefusal extends Error {
   readonly status: 400 | 403 | 404 | 409 | 422 | 502 | 503 | 504;
   readonly reason: string;
   readonly detail: string;
-  /** Additive fields of the body, such as the changes that moved. */
+  /** Additional fields of the body, such as the changes whose state differs from the plan. */
   readonly extra: Readonly<Record<string, unknown>>;
 
   constructor(

@@ -9,6 +9,7 @@ import type { IntentStore } from '../store/intentStore.ts';
 import { ApplyService } from './apply/applyService.ts';
 import { DeletionExecutor } from './approvals/deletionExecutor.ts';
 import { DeletionService } from './approvals/deletionService.ts';
+import { changeServiceMessages } from './changeServiceMessages.ts';
 import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { ActorOfKey, IntentActor, MayAct } from './intentActor.ts';
 import type { IntentCluster } from './intentCluster.ts';
@@ -20,27 +21,29 @@ import { readTaskLog } from './readTaskLog.ts';
 import { RunEngine } from './runs/runEngine.ts';
 import { TaskRunner } from './tasks/taskRunner.ts';
 
+/** Wires together the services that change Proxmox. */
+
 export interface IntentServiceOptions {
   readonly clusters: readonly IntentCluster[];
   readonly store: IntentStore;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
-  /** Whether somebody has a key by now that has one of these permissions, for orders that outlive a process. */
+  /** Checks an actor's current permissions, for executions that outlive a process. */
   readonly mayAct: MayAct;
   /** Finds the key under which an interrupted run continues. Default: no key is valid. */
   readonly actorOfKey?: ActorOfKey;
-  /** The time of everybody who shares the store. */
+  /** The clock shared by all processes that use the store. */
   readonly clock: Clock;
-  /** Sets that clock by the store again, before anybody's lease is judged. */
+  /** Synchronizes that clock with the store. It is called before any lease is checked. */
   readonly renewClock?: () => Promise<void>;
   readonly logger: Logger;
-  /** Names this process among those that share the store. */
+  /** Identifies this process among those that share the store. */
   readonly owner: string;
-  /** Whether something failed because the store's server did not answer. Default: never. */
+  /** Whether an error means that the database server did not respond. Default: never. */
   readonly isStoreAway?: (error: unknown) => boolean;
-  /** Pause between looks at a task, milliseconds. Default 1 000. */
+  /** Interval between polls of a task. Default: one second. */
   readonly taskPauseMs?: number;
-  /** How long the task of a change may be out of sight, milliseconds. Default two minutes. */
+  /** How long a task may be unreachable. Default: two minutes. */
   readonly taskPatienceMs?: number;
 }
 
@@ -50,7 +53,7 @@ export const planLifeMs = 5 * 60_000;
 const deletionLeaseMs = 30_000;
 const keeperEveryMs = 15_000;
 
-/** The intent path of one aggregator: plan, apply, deletion requests, and the keeper that tidies up behind them. */
+/** The entry point for all changes: plans, applies, operations, approval requests and their background cleanup. */
 export class IntentService {
   readonly runs: RunEngine;
   readonly apply: ApplyService;
@@ -129,12 +132,12 @@ export class IntentService {
     });
   }
 
-  /** Uuid of a run that changed in this process. */
+  /** Fires with the ID of a run that changed in this process. */
   get onDidChangeRun(): Event<string> {
     return this.#runChanged.event;
   }
 
-  /** The one that everything in the store is dated by. */
+  /** The clock used for all timestamps in the store. */
   get clock(): Clock {
     return this.#options.clock;
   }
@@ -147,36 +150,31 @@ export class IntentService {
     return this.#options.clusters.find((cluster) => cluster.key === key) ?? null;
   }
 
-  /**
-   * The cluster that a request means (contract, write gate): by key, or by the number of one of its endpoints. 403 as
-   * published, not 404.
-   */
+  /** Selects a cluster by key or by endpoint ID. An unknown cluster is a 403 rather than a 404, as in proxbox-api. */
   chooseCluster(choice: {
     readonly cluster?: string | undefined;
     readonly endpoint_id?: number | undefined;
   }): IntentCluster {
     const { clusters } = this.#options;
     if (choice.cluster === undefined && choice.endpoint_id === undefined)
-      throw new IntentRefusal(
-        403,
-        'endpoint_id_required',
-        'Say which cluster is meant: cluster or endpoint_id.',
-      );
+      throw new IntentRefusal(403, 'endpoint_id_required', changeServiceMessages.clusterRequired());
     const found = clusters.find(
       ({ key, endpointIds }) =>
         (choice.cluster === undefined || key === choice.cluster) &&
         (choice.endpoint_id === undefined || endpointIds.includes(choice.endpoint_id)),
     );
     if (found !== undefined) return found;
-    const named = choice.cluster ?? `endpoint ${choice.endpoint_id}`;
+    const available = clusters.map(({ key }) => key).join(', ');
     throw new IntentRefusal(
       403,
       'endpoint_not_found',
-      `This server has no cluster ${named}. It has ${clusters.map(({ key }) => key).join(', ')}.`,
+      choice.cluster === undefined
+        ? changeServiceMessages.endpointUnknown({ id: String(choice.endpoint_id), available })
+        : changeServiceMessages.clusterUnknown({ cluster: choice.cluster, available }),
     );
   }
 
-  /** Probes the live cluster and keeps the plan, so that an apply can be bound to it. */
+  /** Creates a plan against the live cluster and stores it, so that an apply can be bound to it. */
   async plan(cluster: IntentCluster, actor: IntentActor, diffs: readonly IntentDiff[]): Promise<PlanReply> {
     const { store, clock } = this.#options;
     const settings = await this.settings();
@@ -211,12 +209,12 @@ export class IntentService {
     };
   }
 
-  /** What a task of Proxmox wrote so far. */
+  /** Returns the current log of a Proxmox task. */
   taskLog(cluster: IntentCluster, upid: string): Promise<TaskLog> {
     return readTaskLog(cluster, upid, this.#options.clock);
   }
 
-  /** Stops beginning anything; resolves when the work under way has come to a stop. */
+  /** Stops starting new work, and resolves when the work in progress has stopped. */
   async dispose(): Promise<void> {
     this.keeper.dispose();
     await Promise.all([this.runs.dispose(), this.executor.dispose()]);

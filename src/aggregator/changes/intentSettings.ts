@@ -1,11 +1,12 @@
+import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './intentCluster.ts';
 import { IntentRefusal } from './intentRefusal.ts';
 
-/** Switches of the intent path as they stand now. Everything that writes is off until it is switched on. */
+/** The settings that control write access and approvals. All writes are disabled by default. */
 export interface IntentSettings {
-  /** The master switch; on only after the typed phrase. */
+  /** Global write access. Enabling it requires the confirmation phrase. */
   readonly writesEnabled: boolean;
-  /** Whether somebody may approve what they asked for themselves. */
+  /** Whether users may approve their own requests. */
   readonly selfApprovalAllowed: boolean;
   /** `approvals.strict` of the configuration. Default: off. */
   readonly hasStrictApprovals?: boolean;
@@ -14,14 +15,14 @@ export interface IntentSettings {
   readonly warnPlaintextPassword: boolean;
   /** Days after which a pending deletion request is rejected. */
   readonly deletionTtlDays: number;
-  /** Keys of the clusters that may be written to. */
+  /** Returns whether write access is enabled for a cluster. */
   allowsWrites(cluster: IntentCluster): boolean;
 }
 
-/** Reads the switches anew, so that one turned off counts from the next call on. */
+/** Reads the current settings, so that disabling write access takes effect at the next call. */
 export type ReadIntentSettings = () => Promise<IntentSettings>;
 
-/** Why a cluster may not be written to; `null` when it may. */
+/** Returns why a cluster is read-only, or `null` when it is writable. */
 export function writeBlocker(
   settings: IntentSettings,
   cluster: IntentCluster,
@@ -29,17 +30,17 @@ export function writeBlocker(
   if (!settings.writesEnabled)
     return {
       code: 'writes_disabled',
-      message: 'Writing to Proxmox is switched off on this server. Turning it on takes the permission admin.',
+      message: changeServiceMessages.writesDisabled(),
     };
   if (!settings.allowsWrites(cluster))
     return {
       code: 'endpoint_writes_disabled',
-      message: `Writing to ${cluster.key} is switched off on this server. Turning it on takes the permission admin.`,
+      message: changeServiceMessages.clusterReadOnly({ cluster: cluster.key }),
     };
   return null;
 }
 
-/** The write gate that every changing route and every destroy passes (contract, the write gate and its bodies). */
+/** Throws a 403 when a cluster is read-only. Every route that changes Proxmox, and every deletion, must call it. */
 export function requireWrites(settings: IntentSettings, cluster: IntentCluster): void {
   const blocker = writeBlocker(settings, cluster);
   if (blocker !== null)

@@ -1,15 +1,17 @@
 import type { Outcome } from '../../contract/intent/outcome.ts';
 
+/** Derives the outcome of a change from the observed state and from what Proxmox reported. */
+
 /**
- * What is there of what was wanted, as Proxmox shows it now. `waiting`: all of it, some only after the next start. `unclear`: it
- * cannot be read, or may be somebody else's.
+ * How much of the desired state is visible in Proxmox. `waiting`: all of it, but some only after the next start.
+ * `unclear`: it cannot be read, or may be another user's change.
  */
 export type Seen = 'all' | 'waiting' | 'part' | 'none' | 'unclear';
 
-/** What Proxmox said of the work. `nothing`: its answer was lost, and it has no task for it. */
+/** What Proxmox reported about the call. `nothing`: the response was lost, and there is no task for it. */
 export type Said = 'well' | 'warnings' | 'error' | 'nothing';
 
-/** Decides what is true after anything that changes Proxmox. Nothing else makes an outcome. */
+/** Determines the outcome of a change in Proxmox. All outcomes are derived here. */
 export function judgeOutcome(seen: Seen, said: Said): Outcome {
   switch (seen) {
     case 'all':
@@ -19,14 +21,14 @@ export function judgeOutcome(seen: Seen, said: Said): Outcome {
     case 'part':
       return 'partly_done';
     case 'none':
-      // What Proxmox calls done and does not show may still come, or was undone by somebody.
+      // A change that Proxmox reported as done but does not show may still appear, or may have been reverted.
       return said === 'error' || said === 'nothing' ? 'refused' : 'unknown';
     case 'unclear':
       return 'unknown';
   }
 }
 
-/** How a change ended: its outcome, and what the published statuses make of it. */
+/** The result of a change: its outcome, and the corresponding published status. */
 export interface ChangeEnd {
   /** `null` if the step was skipped. */
   readonly outcome: Outcome | null;
@@ -44,7 +46,11 @@ const published: Readonly<Record<Outcome, Pick<ChangeEnd, 'status' | 'reason'>>>
   unknown: { status: 'outcome_unknown', reason: 'outcome_unknown' },
 };
 
-/** The end of a change. @param reason where it is another than that of the outcome */
+/**
+ * Builds the result of a change.
+ *
+ * @param reason overrides the outcome's default reason
+ */
 export function endWith(
   seen: Seen,
   said: Said,

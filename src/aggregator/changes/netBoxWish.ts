@@ -1,16 +1,18 @@
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { isOwnTag } from '../../netbox/sharedObjects.ts';
 
-/** Below this a sum of disks is one of NetBox before 4.1, which counted in GB. */
+/** Translates the diffs that the NetBox plugin sends into the aggregator's own payload fields. */
+
+/** A smaller total disk size comes from NetBox before 4.1, which used GB. */
 const leastMb = 1_000;
 
-/** Says how a guest was made. NetBox's plugin repeats it with every change, long after it had its effect. */
+/** Fields that apply only to a creation. The NetBox plugin repeats them with every later change. */
 const ofCreation = ['iso', 'ostemplate', 'rootfs', 'storage', 'template_vmid'];
 
 /**
- * A change as NetBox's plugin means it. Its `disk_gb` is the sum of the guest's virtual disks in the unit of NetBox, which is MB,
- * and its tags have the names that people gave them there. With every change it repeats what the sync wrote into NetBox: the
- * name there, the processors of all sockets, the first line of the notes, and tags of its own.
+ * Normalizes a diff from the NetBox plugin. Its `disk_gb` is the total size of the guest's virtual disks in MB, and
+ * its tags are free-form NetBox names. With every change, the plugin also repeats what the sync wrote to NetBox: the
+ * NetBox name, the total vCPU count, the first line of the notes, and the sync's own tags.
  */
 export function asNetBoxMeans(diff: IntentDiff): IntentDiff {
   const { disk_gb: total, tags, ...rest } = diff.payload ?? {};
@@ -28,7 +30,7 @@ export function asNetBoxMeans(diff: IntentDiff): IntentDiff {
   }
   if (diff.op === 'create') return { ...diff, payload };
   const { name, hostname, ...unnamed } = payload;
-  // A guest that goes is known by its number.
+  // A deletion identifies its guest by VMID alone.
   if (diff.op === 'delete') return { ...diff, name: null, payload: unnamed };
   const called = name ?? hostname ?? diff.name ?? null;
   if (called !== null) unnamed.netbox_name = called;
@@ -51,12 +53,12 @@ export function asNetBoxMeans(diff: IntentDiff): IntentDiff {
   };
 }
 
-/** Whole GiB that people mean by MB: 32,000 and 32,768 are both 32. */
+/** Converts MB to the whole GiB that the user most likely meant: both 32,000 and 32,768 give 32. */
 export function gibOfMb(totalMb: number): number {
   return totalMb % 1000 === 0 && totalMb % 1024 !== 0 ? totalMb / 1000 : Math.ceil(totalMb / 1024);
 }
 
-/** NetBox takes blanks and any letter in the name of a tag, Proxmox takes neither. */
+/** Converts a NetBox tag name, which may contain spaces and any letter, to a valid Proxmox tag. */
 function proxmoxTag(name: string): string {
   return name
     .normalize('NFKD')

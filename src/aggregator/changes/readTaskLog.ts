@@ -6,41 +6,44 @@ import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { pveTaskLogLine, pveTaskStatus } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
+import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './intentCluster.ts';
 import { IntentRefusal } from './intentRefusal.ts';
+import { clusterProbeMessages } from './probe/clusterProbeMessages.ts';
 import { taskPath } from './tasks/upid.ts';
 
+/** Reads the log of a Proxmox task for display. */
+
 const linesPerCall = 1_000;
-/** Of a longer log the end is reported: that is where a task says why it failed. */
+/** A longer log is cut at the beginning, because a task reports its failure at the end. */
 const linesKept = 2_000;
 const lineLength = 1_000;
-/** Of a log that grows faster than it can be read, milliseconds; each call has a deadline of its own beside. */
+/** Total time limit, for a log that grows faster than it can be read. Each call also has its own timeout. */
 const readAtMostMs = 10_000;
 
 /**
- * Reads what a task wrote, from the node that runs it. What a task prints may hold anything, so secrets are taken out by
- * their form before a line leaves this server.
+ * Reads a task's log from the node that runs it. A log can contain anything, so secrets are redacted by pattern.
  *
- * Rejects with {@link IntentRefusal} 502 when the node does not report, 504 when it takes too long.
+ * Rejects with {@link IntentRefusal}: 502 when the node does not respond, 504 when reading takes too long.
  */
 export async function readTaskLog(cluster: IntentCluster, upid: string, clock: Clock): Promise<TaskLog> {
   const refused = (status: 502 | 504, reason: string, why: string): IntentRefusal =>
     new IntentRefusal(
       status,
       reason,
-      `${cluster.key}: the log of the task cannot be read: ${why}. The task itself is not affected. Open it again later, or in Proxmox.`,
+      changeServiceMessages.taskLogUnreadable({ cluster: cluster.key, error: why }),
     );
   let timer: Disposable | null = null;
   const late = new Promise<never>((_resolve, reject) => {
     const seconds = readAtMostMs / 1000;
     timer = clock.setTimeout(
-      () => reject(refused(504, 'task_log_late', `no answer within ${seconds} s`)),
+      () => reject(refused(504, 'task_log_late', changeServiceMessages.taskLogTimeout({ seconds }))),
       readAtMostMs,
     );
   });
   const path = taskPath(upid);
   try {
-    // The state is read first: what is reported as ended has its whole log reported as well.
+    // The status is read first, so that a task reported as stopped always has its complete log.
     return await Promise.race([late, read(cluster, upid, path, clock)]);
   } catch (error) {
     if (error instanceof HttpFailure) throw refused(502, 'task_log_unreadable', error.message);
@@ -53,7 +56,7 @@ export async function readTaskLog(cluster: IntentCluster, upid: string, clock: C
 async function read(cluster: IntentCluster, upid: string, path: string, clock: Clock): Promise<TaskLog> {
   const state = await stateOf(cluster, path);
   const { lines, isWhole } = await linesOf(cluster, path, clock);
-  // A secret such as a private key spans lines, so it is looked for in the whole text.
+  // A secret such as a private key spans lines, so the whole text is redacted at once.
   const reported = redactText(lines.join('\n')).split('\n');
   const kept = reported.slice(-linesKept);
   return {
@@ -89,7 +92,7 @@ async function linesOf(
   for (let start = 0; ; start += linesPerCall) {
     const rows = await api.get(`${path}/log?start=${start}&limit=${linesPerCall}`);
     if (!Array.isArray(rows))
-      throw new HttpFailure('unexpectedShape', 'the node', 'the log has another form than expected');
+      throw new HttpFailure('unexpectedShape', 'the node', clusterProbeMessages.invalidTaskLog());
     lines.push(...parsePveRows(pveTaskLogLine, rows).rows.map(({ t }) => t ?? ''));
     if (rows.length < linesPerCall) return { lines, isWhole: true };
     if (clock.monotonicMs() >= untilMs) return { lines, isWhole: false };

@@ -1,4 +1,6 @@
-/** Another process has the run now. Whoever notices stops at once and writes nothing more about it. */
+/** Errors that make a process stop working on a run. */
+
+/** Another process has taken over the run. This process must stop immediately and write nothing more about it. */
 export class RunLost extends Error {
   constructor(uuid: string) {
     super(`run ${uuid} was taken over by another process`);
@@ -6,10 +8,10 @@ export class RunLost extends Error {
   }
 }
 
-/** This process is ending while Proxmox is at work. The run is taken up again after the next start. */
+/** This process is shutting down while Proxmox is still working. The run is recovered after the next start. */
 export class RunInterrupted extends Error {
   constructor(what: string) {
-    super(`this server stopped following ${what}`);
+    super(`the aggregator stopped following ${what}`);
     this.name = 'RunInterrupted';
   }
 }

@@ -4,7 +4,7 @@ import { requirePermission } from './approvals/requestGuards.ts';
 import { type IntentActor, permissionFor } from './intentActor.ts';
 import { verbOf } from './operations/verbTable.ts';
 
-/** Throws a 403 refusal unless the actor started the run, is an administrator, or has the permissions of all its steps. */
+/** Throws a 403 unless the actor started the run, is an administrator, or has the permissions of all its steps. */
 export function requireRunPermissions(actor: IntentActor, { run, items }: RunWithItems): void {
   if (run.actor === actor.actor || actor.has('admin')) return;
   for (const permission of items.length === 0 ? ['admin'] : items.map(permissionOf))

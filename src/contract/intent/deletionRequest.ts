@@ -146,7 +146,7 @@ export const deletionListQuerySchema = z.strictObject({
 const snapshotName = z
   .string()
   .max(40)
-  .regex(intentValidationMessages.invalidSnapshotName(), 'not a name of a snapshot');
+  .regex(/^[A-Za-z][A-Za-z0-9_-]+$/, intentValidationMessages.invalidSnapshotName());
 
 /** Body of `POST /intent/deletion-requests`, which requests a rollback, or a deletion outside a run. */
 export const deletionCreateSchema = z

@@ -56,6 +56,12 @@ export const haConsequenceSchema = z.object({
   id: z.string(),
   effect: openEnum(['removed', 'changed', 'unchanged']),
   message: z.string(),
+  /** Additive: the code and parameters of `message`. They are absent in requests stored by earlier releases. */
+  code: z.string().optional().catch(undefined),
+  params: z
+    .record(z.string(), z.union([z.string(), z.number()]))
+    .optional()
+    .catch(undefined),
 });
 export type HaConsequence = z.infer<typeof haConsequenceSchema>;
 

@@ -7,6 +7,8 @@ import type { RunItemRecord } from '../../store/runRepository.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
 import { type PreparedCall, settingsOf } from '../guest/preparedChange.ts';
 
+/** Stores what a change is about to do, so that another process can verify it after a crash. */
+
 const schema = z.object({
   payload: guestPayloadSchema,
   path: z.string().nullable(),
@@ -14,18 +16,18 @@ const schema = z.object({
   hidden: z.array(z.string()),
 });
 
-/** What a change was about to do, as it was written down before Proxmox was asked. */
+/** A change as it was recorded before it was sent to Proxmox. */
 export interface AnnouncedChange {
   readonly diff: ReadDiff;
-  /** Of the call that makes the guest; `null` for a change of one that exists. */
+  /** Path of the call that creates the guest; `null` for an update. */
   readonly path: string | null;
-  /** Settings that the change sends, after the guest is made where it is new. */
+  /** Settings that the change sends. For a new guest, they are sent after its creation. */
   readonly keys: readonly string[];
-  /** Settings that it sends as well, and whose values hold a secret. */
+  /** Further settings that the change sends, whose values contain a secret. */
   readonly hidden: readonly string[];
 }
 
-/** Writes down what calls are to do, without secrets, so that whoever finds the item can compare the guest. */
+/** Serializes the planned calls without secrets. */
 export function toAnnouncedText(diff: ReadDiff, calls: readonly PreparedCall[]): string {
   const fields = Object.entries(diff.payload).filter(([key, value]) => {
     const field = { [key]: value };
@@ -49,7 +51,7 @@ export function toAnnouncedText(diff: ReadDiff, calls: readonly PreparedCall[]):
   });
 }
 
-/** Reads what {@link toAnnouncedText} wrote; `null` where an earlier version wrote nothing. */
+/** Parses the output of {@link toAnnouncedText}; `null` for an item of an earlier release, which stored none. */
 export function readAnnounced(item: RunItemRecord): AnnouncedChange | null {
   const { op, kind, options_json: text } = item;
   if (text === null || kind === null || (op !== 'create' && op !== 'update')) return null;

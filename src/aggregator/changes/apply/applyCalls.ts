@@ -4,9 +4,10 @@ import { ForbiddenChange, sendChange } from '../guest/sendChange.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { applyResultMessages } from './applyResultMessages.ts';
 import { creationJob, resizeJob, settingsJob } from './changeJobs.ts';
 
-/** Makes the calls of one change in order, and stops at the first that does not succeed. */
+/** Sends the calls of one change in order, and stops at the first that does not succeed. */
 export async function makeCalls(
   diff: ReadDiff,
   calls: readonly PreparedCall[],
@@ -38,18 +39,18 @@ export async function makeCalls(
     }
   }
   if (made !== null) return changed === null ? made : afterCreation(made, changed);
-  if (changed === null) throw new Error('a change has at least one call');
+  if (changed === null) throw new Error('A change must have at least one call');
   return changed;
 }
 
-/** The end of a guest that got its settings, and then a larger disk. */
+/** Combines the results of a settings change and a subsequent disk resize. */
 function afterChange(changed: ChangeEnd, next: ChangeEnd): ChangeEnd {
   const message = `${changed.message} ${next.message}`;
   if (next.outcome === 'refused') return endWith('part', 'error', message, next.reason);
   return next.outcome === 'done' ? { ...changed, message } : { ...next, message };
 }
 
-/** The end of a guest that was made and then given its settings. */
+/** Combines the results of creating a guest and applying its settings. */
 export function afterCreation(made: ChangeEnd, settings: ChangeEnd): ChangeEnd {
   if (settings.outcome === 'done') return made;
   if (settings.outcome === 'waits_for_restart' || settings.outcome === 'done_with_warnings')
@@ -58,8 +59,8 @@ export function afterCreation(made: ChangeEnd, settings: ChangeEnd): ChangeEnd {
     ? endWith(
         'part',
         'error',
-        `${settings.message} The guest was made; its settings were not.`,
+        `${settings.message} ${applyResultMessages.createdWithoutSettings()}`,
         settings.reason,
       )
-    : { ...settings, message: `The guest was made. ${settings.message}` };
+    : { ...settings, message: `${applyResultMessages.guestCreated()} ${settings.message}` };
 }

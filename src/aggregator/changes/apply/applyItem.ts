@@ -3,6 +3,7 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
 import type { DeletionService } from '../approvals/deletionService.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
@@ -14,6 +15,9 @@ import { filedText } from '../runs/runView.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { toAnnouncedText } from './announcedChange.ts';
 import { makeCalls } from './applyCalls.ts';
+import { applyResultMessages } from './applyResultMessages.ts';
+
+/** Executes one change of an apply run. */
 
 export interface ApplyItemOptions extends RunControl {
   readonly cluster: IntentCluster;
@@ -25,13 +29,13 @@ export interface ApplyItemOptions extends RunControl {
   readonly deletions: DeletionService;
   readonly clock: Clock;
   readonly taskRunner: TaskRunner;
-  /** What the plan saw of this change; `null` for a run that is not bound to one. */
+  /** Fingerprint of the live state at planning time; `null` for a run that is not bound to a plan. */
   readonly seen: string | null;
 }
 
 /**
- * Applies one change and answers with its end; never rejects for what Proxmox answers. Everything is looked at once more
- * right before the change, because the run's earlier items took their time.
+ * Applies one change and returns the finished item. Proxmox errors become results, not rejections. The change is
+ * planned again right before it is sent, because earlier items may have taken a long time.
  */
 export async function applyItem(
   queued: RunItemRecord,
@@ -48,27 +52,23 @@ export async function applyItem(
       ? end('not_implemented', diff.problem.code, diff.problem.message)
       : end('failed', diff.problem.code, diff.problem.message);
   if (planned.verdict.verdict === 'blocked')
-    return end('failed', planned.verdict.reason, planned.verdict.message ?? 'Blocked.');
+    return end('failed', planned.verdict.reason, planned.verdict.message ?? applyResultMessages.blocked());
   await options.save(item);
   const now = await options.patiently(() => lookAgain(planned, options));
   if (now instanceof IntentRefusal) return end('failed', now.reason, now.detail);
   if (now.verdict.verdict === 'blocked')
-    return end('failed', now.verdict.reason, now.verdict.message ?? 'Blocked.');
+    return end('failed', now.verdict.reason, now.verdict.message ?? applyResultMessages.blocked());
   if (options.seen !== null && seenOf(now) !== options.seen)
-    return end(
-      'failed',
-      'plan_state_moved',
-      'The guest has changed since the plan was made. Nothing was changed. Plan again.',
-    );
+    return end('failed', 'plan_state_moved', applyResultMessages.guestChangedSincePlan());
   if (now.prepared.isNoChange && diff.op === 'delete') {
     const { vmid } = diff.payload;
     const open = await options.patiently(() => options.store.deletions.findOpen(options.cluster.key, vmid));
     item = { ...item, deletion_request_id: open?.id ?? null };
   }
   if (now.prepared.isNoChange)
-    return end('skipped', now.verdict.reason, now.verdict.message ?? 'Nothing to do.');
+    return end('skipped', now.verdict.reason, now.verdict.message ?? changeServiceMessages.nothingToDo());
 
-  // Looking may have taken longer than the lease.
+  // Planning may have taken longer than the lease.
   await options.stillOwn();
   if (diff.op === 'delete') {
     try {
@@ -107,7 +107,7 @@ export async function applyItem(
   );
 }
 
-/** The same change planned alone, now, with the switches as they are now. */
+/** Plans a single change again, with the current settings and key. */
 async function lookAgain(
   planned: PlannedChange,
   options: ApplyItemOptions,
@@ -118,7 +118,7 @@ async function lookAgain(
     return new IntentRefusal(
       403,
       'key_revoked',
-      `The key of ${options.actor.actor} that began this run is no longer valid. Nothing was changed.`,
+      applyResultMessages.keyRevoked({ actor: options.actor.actor }),
     );
   const settings = await options.settings();
   const plan = await makePlan([planned.wire], {
@@ -129,8 +129,12 @@ async function lookAgain(
   });
   const [blocker] = plan.blockers;
   if (blocker !== undefined)
-    return new IntentRefusal(409, blocker.code, `${blocker.message} Nothing was changed.`);
+    return new IntentRefusal(
+      409,
+      blocker.code,
+      `${blocker.message} ${changeServiceMessages.nothingChanged()}`,
+    );
   const [change] = plan.changes;
-  if (change === undefined) throw new Error('a plan has a change for each diff');
+  if (change === undefined) throw new Error('A plan must have one change per diff');
   return change;
 }

@@ -8,6 +8,7 @@ import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunWithItems } from '../../store/runRepository.ts';
 import type { DeletionService } from '../approvals/deletionService.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { timeOfCluster } from '../clusterTime.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
@@ -19,6 +20,7 @@ import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyItem } from './applyItem.ts';
+import { applyResultMessages } from './applyResultMessages.ts';
 
 export interface ApplyServiceOptions {
   readonly store: IntentStore;
@@ -48,8 +50,9 @@ export class ApplyService {
   }
 
   /**
-   * Begins a run, or finds the one that this request began before. Rejects with {@link IntentRefusal} before anything
-   * is done: 403 when writing is off, 409 when the name was used for something else or the plan no longer holds.
+   * Starts a run, or returns the run that the same request started earlier. Rejects with {@link IntentRefusal} before
+   * any change: 403 when write access is disabled, 409 when the run ID was used for another request or the plan is no
+   * longer valid.
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): Promise<RunWithItems> {
     const { store, runs } = this.#options;
@@ -77,7 +80,7 @@ export class ApplyService {
       throw new IntentRefusal(
         blocker.code === 'cluster_unreachable' ? 502 : 409,
         blocker.code,
-        `${blocker.message} Nothing was changed.`,
+        `${blocker.message} ${changeServiceMessages.nothingChanged()}`,
       );
     return runs.begin(
       {
@@ -98,7 +101,7 @@ export class ApplyService {
       {
         doItem: async (item, control) => {
           const planned = plan.changes[item.item_index];
-          if (planned === undefined) throw new Error('an item has its change');
+          if (planned === undefined) throw new Error('A run item must have a planned change');
           return applyItem(item, planned, {
             ...this.#options,
             ...control,
@@ -124,32 +127,32 @@ export class ApplyService {
       throw new IntentRefusal(
         409,
         'plan_unknown',
-        `Plan ${short} for ${cluster.key} is not known here. Nothing was changed. Plan again.`,
+        applyResultMessages.planUnknown({ plan: short, cluster: cluster.key }),
       );
     if (!isSameActor(plan.actor, actor.actor))
       throw new IntentRefusal(
         409,
         'plan_mismatch',
-        `Plan ${short} for ${cluster.key} was made by ${plan.actor}. Nothing was changed. Make a plan of your own.`,
+        applyResultMessages.planOfOtherActor({ plan: short, cluster: cluster.key, actor: plan.actor }),
       );
     const late = this.#options.clock.now() - plan.expires_at_ms;
     if (late >= 0 && !(await isInTimeFor(cluster, plan)))
       throw new IntentRefusal(
         409,
         'plan_expired',
-        `Plan ${short} for ${cluster.key}: not applied, it ended ${Math.ceil(late / 1000)} s ago. Nothing was changed. Plan again.`,
+        applyResultMessages.planExpired({
+          plan: short,
+          cluster: cluster.key,
+          seconds: Math.ceil(late / 1000),
+        }),
       );
     if (plan.cluster !== cluster.key || plan.diffs_hash !== diffsHash(cluster.key, command.diffs))
-      throw new IntentRefusal(
-        409,
-        'plan_mismatch',
-        `Plan ${short} was made from other changes. Nothing was changed. Plan again.`,
-      );
+      throw new IntentRefusal(409, 'plan_mismatch', applyResultMessages.planMismatch({ plan: short }));
     return plan;
   }
 }
 
-/** Whether a plan that is over by the clock of this machine, which may be ahead, lasts by that of its cluster. */
+/** Returns whether a plan is still valid by the cluster's clock. The aggregator's own clock may be ahead. */
 async function isInTimeFor(cluster: IntentCluster, plan: IntentPlanRow): Promise<boolean> {
   const timeMs = await timeOfCluster(cluster.api);
   // Nodes report whole seconds.
@@ -162,7 +165,7 @@ function hashOf(cluster: IntentCluster, actor: IntentActor, command: ApplyComman
     .digest('hex');
 }
 
-/** 409 with the changes whose live state is no longer what the plan saw. */
+/** Throws a 409 that lists the changes whose live state differs from the plan. */
 function requireSameState(cluster: IntentCluster, bound: IntentPlanRow, plan: Plan): void {
   if (plan.hash === bound.plan_hash) return;
   const seen = JSON.parse(bound.seen_json) as readonly string[];
@@ -170,7 +173,7 @@ function requireSameState(cluster: IntentCluster, bound: IntentPlanRow, plan: Pl
   throw new IntentRefusal(
     409,
     'plan_state_moved',
-    `${cluster.key} has changed since plan ${bound.plan_hash.slice(0, 6)} was made. Nothing was changed. Plan again.`,
+    applyResultMessages.clusterChangedSincePlan({ cluster: cluster.key, plan: bound.plan_hash.slice(0, 6) }),
     {
       moved: moved.map(({ verdict }) => ({
         index: verdict.index,

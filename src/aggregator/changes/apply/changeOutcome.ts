@@ -1,12 +1,16 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { type GuestChanges, guestChanges } from '../guest/guestChanges.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
 import type { GuestState } from '../probe/guestState.ts';
+import { applyResultMessages } from './applyResultMessages.ts';
 
-/** What became of the settings that a change sent. */
+/** Derives the result of a settings change from the guest's configuration. */
+
+/** The settings of a change, grouped by whether they were applied. */
 export interface SettingsEnd {
   readonly inForce: readonly string[];
-  /** Saved, and in force after the next start. */
+  /** Saved, and effective after the next start. */
   readonly waiting: readonly string[];
   readonly missing: readonly string[];
 }
@@ -15,9 +19,9 @@ export interface SettingsEnd {
 export type ChangedPart = 'settings' | 'sizes';
 
 /**
- * Sorts the settings of a change by what the guest has of them now.
+ * Groups the settings of a change by their current state in the guest.
  *
- * @param part what is compared; `null` for all of it
+ * @param part the part to compare; `null` for everything
  */
 export function settingsEnd(
   diff: ReadDiff,
@@ -43,17 +47,16 @@ function keysOf({ params, cleared, grown }: GuestChanges, part: ChangedPart | nu
 }
 
 /**
- * The end of a change of settings, from what the guest has of them and from what Proxmox said.
+ * Returns the result of a settings change.
  *
- * @param refusal Proxmox's error; `null` when it took the change
+ * @param refusal Proxmox's error; `null` when it accepted the change
  */
 export function changeEnd({ inForce, waiting, missing }: SettingsEnd, refusal: string | null): ChangeEnd {
-  const error = refusal === null ? '' : ` Proxmox: ${refusal}.`;
-  const waits =
-    waiting.length === 0
-      ? ''
-      : `${sentence(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} for the next start of the guest.`;
-  const parts = [inForce.length === 0 ? '' : `Changed ${inForce.join(', ')}.`, waits];
+  const error = refusal === null ? '' : ` ${changeServiceMessages.proxmoxError({ error: refusal })}`;
+  const parts = [
+    inForce.length === 0 ? '' : applyResultMessages.changed({ keys: inForce.join(', ') }),
+    waiting.length === 0 ? '' : applyResultMessages.pendingRestart({ keys: waiting.join(', ') }),
+  ];
   const said = refusal === null ? 'well' : 'error';
   if (missing.length === 0) {
     const message = parts.filter((part) => part !== '').join(' ') + error;
@@ -64,13 +67,11 @@ export function changeEnd({ inForce, waiting, missing }: SettingsEnd, refusal: s
       'none',
       said,
       refusal === null
-        ? `Proxmox took the change, but the guest does not have it: ${missing.join(', ')}. Somebody may have changed it back. Plan again.`
-        : `Proxmox: ${refusal}. Nothing was changed.`,
+        ? applyResultMessages.changeNotVisible({ keys: missing.join(', ') })
+        : applyResultMessages.updateFailed({ error: refusal }),
     );
-  const message = [...parts, `Not changed: ${missing.join(', ')}.`].filter((part) => part !== '').join(' ');
+  const message = [...parts, applyResultMessages.notChanged({ keys: missing.join(', ') })]
+    .filter((part) => part !== '')
+    .join(' ');
   return endWith('part', said, message + error);
-}
-
-function sentence(keys: readonly string[]): string {
-  return keys.join(', ');
 }

@@ -1,18 +1,19 @@
 import type { RunItemRecord } from '../../store/runRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import type { AnnouncedChange } from './announcedChange.ts';
 import { afterCreation } from './applyCalls.ts';
+import { applyResultMessages } from './applyResultMessages.ts';
 import { creationJob, readSettings } from './changeJobs.ts';
 import { changeEnd } from './changeOutcome.ts';
 
-const stopped = 'The server stopped while this was under way';
-
 /**
- * Determines the result of a change whose process died after recording it, from its task and the guest's current state. Sends
- * nothing, so a new guest whose settings were to follow stays without them.
+ * Determines the result of a change whose process died after recording it, from its task and the guest's current
+ * state. It sends nothing, so a new guest does not get settings that were still to be sent.
  */
 export async function endOfInterrupted(
   announced: AnnouncedChange,
@@ -24,12 +25,12 @@ export async function endOfInterrupted(
   const { api } = context.cluster;
   const interrupted = {
     state: 'interrupted',
-    reason: 'the server stopped',
+    reason: taskRunnerMessages.aggregatorStopped(),
     sent: { sentMs: startedMs ?? 0, earlierTasks: null },
   } as const;
   const settings = async (mayBeSent: boolean): Promise<ChangeEnd> => {
     if (keys.length === 0)
-      return interruptedUnknown(`${hidden.join(', ')} cannot be compared: it may hold a secret`);
+      return interruptedUnknown(applyResultMessages.secretNotComparable({ keys: hidden.join(', ') }));
     const job: TaskJob<ChangeEnd> = {
       task: null,
       searchMs: mayBeSent ? undefined : 0,
@@ -39,10 +40,12 @@ export async function endOfInterrupted(
       async verify() {
         const end = await readSettings(api, diff, keys, null);
         return end.missing.length === keys.length
-          ? notDone(`guest ${diff.payload.vmid} has none of it (${keys.join(', ')}). Nothing was changed`)
+          ? notDone(
+              applyResultMessages.interruptedNotApplied({ vmid: diff.payload.vmid, keys: keys.join(', ') }),
+            )
           : changeEnd(end, null);
       },
-      unverified: () => interruptedUnknown(`guest ${diff.payload.vmid} cannot be read`),
+      unverified: () => interruptedUnknown(applyResultMessages.guestUnreadable({ vmid: diff.payload.vmid })),
     };
     // The settings may have been sent long after the step began, so the search starts now.
     const sent = { sentMs: Number.POSITIVE_INFINITY, earlierTasks: null };
@@ -60,13 +63,11 @@ export async function endOfInterrupted(
       async verify(call, waiting) {
         if (hasTask) return creation.verify(call, waiting);
         return (await isNumberFree(api, vmid))
-          ? notDone(`nobody has VMID ${vmid}. No guest was made`)
-          : interruptedUnknown(
-              `there is a guest ${vmid}, and no task can be identified as the one that made it`,
-            );
+          ? notDone(applyResultMessages.interruptedNotCreated({ vmid }))
+          : interruptedUnknown(applyResultMessages.creatorUnknown({ vmid }));
       },
       unverified: (_call, reason) =>
-        interruptedUnknown(`whether there is a guest ${vmid} cannot be read: ${reason}`),
+        interruptedUnknown(applyResultMessages.existenceUnreadable({ vmid, error: reason })),
     },
     upid === null ? interrupted : { state: 'accepted', upid, isAdopted: false },
     {
@@ -83,12 +84,12 @@ export async function endOfInterrupted(
   return afterCreation(made, await settings(!wasRunning));
 }
 
-function notDone(what: string): ChangeEnd {
-  return endWith('none', 'nothing', `${stopped}, and ${what}. Plan again.`, 'interrupted');
+function notDone(detail: string): ChangeEnd {
+  return endWith('none', 'nothing', `${applyResultMessages.interrupted()} ${detail}`, 'interrupted');
 }
 
-/** The end of a change whose process died, and of which nobody can tell. */
-export function interruptedUnknown(why: string): ChangeEnd {
-  const next = 'Look at the guest and its tasks before you try again.';
-  return endWith('unclear', 'nothing', `${stopped}, and ${why}. ${next}`, 'interrupted');
+/** Returns the result of an interrupted change whose effect cannot be determined. `detail` is a whole sentence. */
+export function interruptedUnknown(detail: string): ChangeEnd {
+  const message = [applyResultMessages.interrupted(), detail, changeServiceMessages.checkGuest()].join(' ');
+  return endWith('unclear', 'nothing', message, 'interrupted');
 }

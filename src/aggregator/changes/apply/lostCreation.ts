@@ -1,5 +1,6 @@
 import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { wantedName } from '../guest/guestParams.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { type ChangeEnd, endWith } from '../judgeOutcome.ts';
@@ -7,11 +8,12 @@ import { readGuestConfig } from '../probe/clusterProbe.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
 import { identifyCloneTask } from '../tasks/cloneTask.ts';
 import type { TaskQuery } from '../tasks/listTasks.ts';
+import { applyResultMessages } from './applyResultMessages.ts';
 
 /*
- * Whose a guest is when the answer to its creation was lost. The task of a clone bears the number of the template, so
- * another's clone of the same moment looks like ours; the task of a creation bears the number that another may have
- * taken a moment before. A guest that is not surely ours is never called ours, and nothing is ever written to it.
+ * Determines whether a guest is ours when the response to its creation was lost. A clone task carries the template's
+ * VMID, so another user's concurrent clone looks like ours. A create task carries a VMID that another user may have
+ * just taken. A guest that is not certainly ours is never reported as ours and never modified.
  */
 
 /** Returns the task that a creation call starts. The task of a clone carries the VMID of the template. */
@@ -40,7 +42,7 @@ export async function identifyCreationTask(
   return identifyCloneTask(api, { ...diff.payload, kind: diff.kind }, upids);
 }
 
-/** What stands in the way of taking the guest that was made for ours; `null` when it is ours. */
+/** Returns a sentence that explains why the new guest may not be ours, or `null` when it is. */
 export async function foreignGuest(api: ClusterApi, diff: ReadDiff): Promise<string | null> {
   const { vmid, node } = diff.payload;
   const wanted = wantedName(diff);
@@ -48,16 +50,20 @@ export async function foreignGuest(api: ClusterApi, diff: ReadDiff): Promise<str
   try {
     ({ values } = await readGuestConfig(api, node, diff.kind, vmid));
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : 'unexpected failure';
-    return `whose guest ${vmid} is could not be read: ${why}`;
+    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    return applyResultMessages.ownerUnreadable({ vmid, error: why });
   }
   const name = values.name ?? values.hostname ?? null;
   if (name !== wanted)
-    return `guest ${vmid} is called ${name ?? 'nothing'} and not ${wanted ?? 'as wanted'}, so somebody else may have made it`;
-  return values.lock === undefined ? null : `guest ${vmid} is still locked (${values.lock})`;
+    return applyResultMessages.nameMismatch({
+      vmid,
+      actual: name ?? applyResultMessages.unnamed(),
+      expected: wanted ?? applyResultMessages.unnamed(),
+    });
+  return values.lock === undefined ? null : applyResultMessages.stillLocked({ vmid, lock: values.lock });
 }
 
-/** A guest that was to be made. */
+/** The guest that a change was meant to create. */
 export interface MadeGuest {
   readonly vmid: number;
   readonly node: string;
@@ -65,28 +71,33 @@ export interface MadeGuest {
   readonly name: string | null;
 }
 
-/** What a creation whose task ended badly left behind. */
+/** Checks what a failed creation left behind, and returns the result of the change. */
 export async function leftOfCreation(
   api: ClusterApi,
   { vmid, node, kind, name: wanted }: MadeGuest,
   why: string,
 ): Promise<ChangeEnd> {
   try {
-    if (await isNumberFree(api, vmid)) return endWith('none', 'error', `Proxmox: ${why}. No guest was made.`);
+    if (await isNumberFree(api, vmid))
+      return endWith('none', 'error', applyResultMessages.creationFailed({ error: why }));
     const { values } = await readGuestConfig(api, node, kind, vmid);
     const name = values.name ?? values.hostname ?? null;
     if (values.lock === undefined && name !== wanted)
       return endWith(
         'none',
         'error',
-        `Proxmox: ${why}. VMID ${vmid} belongs to another guest (${name ?? 'without a name'}).`,
+        applyResultMessages.vmidTakenByOther({
+          error: why,
+          vmid,
+          name: name ?? applyResultMessages.unnamed(),
+        }),
       );
     return endWith(
       'part',
       'error',
       values.lock === undefined
-        ? `Proxmox: ${why}. There is a guest ${vmid} on ${node} now. It may be half made, or somebody else's: look at it and its tasks before you try again.`
-        : `Proxmox: ${why}. Guest ${vmid} is there on ${node}, locked (${values.lock}) and half made. Remove it once none of its tasks runs, then try again.`,
+        ? applyResultMessages.leftoverGuest({ error: why, vmid, node })
+        : applyResultMessages.leftoverLockedGuest({ error: why, vmid, node, lock: values.lock }),
       'proxmox_error',
     );
   } catch (error) {
@@ -94,7 +105,7 @@ export async function leftOfCreation(
     return endWith(
       'unclear',
       'error',
-      `Proxmox: ${why}. Whether something is left of guest ${vmid} could not be read: ${error.message}. Look at it on ${node} before you try again.`,
+      applyResultMessages.leftoverUnknown({ error: why, vmid, node, readError: error.message }),
     );
   }
 }

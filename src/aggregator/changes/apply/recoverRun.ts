@@ -4,6 +4,7 @@ import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { IntentStore } from '../../store/intentStore.ts';
 import type { RunItemRecord, RunRecord } from '../../store/runRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
 import { completionOf, endItem } from '../runs/journaledItem.ts';
@@ -15,7 +16,10 @@ import type { DoItem, RunControl, RunWork } from '../runs/runWorker.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { readAnnounced } from './announcedChange.ts';
+import { applyResultMessages } from './applyResultMessages.ts';
 import { endOfInterrupted, interruptedUnknown } from './interruptedChange.ts';
+
+/** Recovers runs whose aggregator process stopped. */
 
 export interface RecoverRunOptions {
   readonly store: IntentStore;
@@ -24,7 +28,7 @@ export interface RecoverRunOptions {
   readonly clock: Clock;
   readonly runs: RunEngine;
   readonly taskRunner: TaskRunner;
-  /** How a verb ended that was announced; `null` for what is none. */
+  /** Determines the result of an interrupted operation; `null` for an item that is not an operation. */
   readonly endOfVerb: (
     item: RunItemRecord,
     cluster: IntentCluster,
@@ -35,8 +39,8 @@ export interface RecoverRunOptions {
 }
 
 /**
- * Takes over a run whose process stopped. A step that may have been sent is looked up and never sent again. A drain or bulk run then
- * continues with the steps that Proxmox never received; any other run leaves them out.
+ * Takes over a run whose process stopped. A step that may have been sent is looked up and never sent again. A drain
+ * or bulk run then continues with the steps that Proxmox never received; any other run cancels them.
  */
 export async function recoverRun(uuid: string, options: RecoverRunOptions): Promise<void> {
   const run = (await options.store.runs.find(uuid))?.run;
@@ -64,7 +68,7 @@ function endOrRequeue(run: RunRecord, options: RecoverRunOptions): DoItem {
   };
 }
 
-/** Finds out how an item ended, and completes its journal entry. */
+/** Determines the result of an interrupted item and completes its audit log entry. */
 async function endInterrupted(
   item: RunItemRecord,
   run: RunRecord,
@@ -77,7 +81,6 @@ async function endInterrupted(
   return end;
 }
 
-/** How an item ended. */
 async function endOf(
   item: RunItemRecord,
   { run_uuid: uuid, cluster: clusterKey, key_id: keyId }: RunRecord,
@@ -91,7 +94,7 @@ async function endOf(
       clock,
       'cancelled',
       'interrupted',
-      `The run was interrupted before this began. Nothing was done for it. ${isVerb(item.op) ? 'Try' : 'Plan'} again.`,
+      isVerb(item.op) ? applyResultMessages.stepNotStarted() : applyResultMessages.changeNotStarted(),
     );
   if (item.status === 'queued') return leftOut();
   if (item.op === 'delete') {
@@ -101,11 +104,11 @@ async function endOf(
     const reason = 'delete_routed_to_deletion_request';
     return endItem(filed, clock, 'delete-pending-approval', reason, filedText(request.id));
   }
-  // Proxmox is asked only after the item names its entry in the journal.
+  // Nothing is sent to Proxmox until the item has recorded its audit log entry.
   if (item.audit_entry_id === null) return leftOut();
   let now: RunItemRecord = {
     ...item,
-    message: 'The run was interrupted while this was under way. What became of it is being looked up.',
+    message: applyResultMessages.recovering(),
   };
   await save(now);
   const endedWith = ({ status, reason, message, outcome }: ChangeEnd): RunItemRecord => ({
@@ -114,7 +117,7 @@ async function endOf(
   });
   const unknown = (why: string): RunItemRecord => endedWith(interruptedUnknown(why));
   const cluster = options.clusterOf(clusterKey);
-  if (cluster === null) return unknown(`it no longer has the cluster ${clusterKey}`);
+  if (cluster === null) return unknown(changeServiceMessages.clusterRemoved({ cluster: clusterKey }));
   const onTask = async (upid: string, progress: number | null): Promise<void> => {
     if (now.upid === upid && now.progress === progress) return;
     now = { ...now, upid, progress };
@@ -128,11 +131,11 @@ async function endOf(
     announced === null
       ? await options.endOfVerb(item, cluster, { isStopped, onTask, ...cancellation })
       : await endOfInterrupted(announced, item, taskRunner, { cluster, isStopped, onTask });
-  if (end === null) return unknown('what it was to do was not written down');
+  if (end === null) return unknown(applyResultMessages.changeNotRecorded());
   return endedWith(end);
 }
 
-/** The deletion request that an item filed before its process died. */
+/** Finds the deletion request that an item created before its process died. */
 async function requestOf(
   { vmid }: RunItemRecord,
   uuid: string,

@@ -4,24 +4,27 @@ import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { actionOf } from './actions/guardedActions.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { sharedKeyRefusal } from './keyTrust.ts';
+
+/** The rules for who may approve, reject and execute a request. */
 
 const allowed: Allowance = { allowed: true, code: null, message: null };
 const no = (code: string, message: string): Allowance => ({ allowed: false, code, message });
 
-/** Permission to decide; held apart from the permissions to ask (safety model, invariant 4). */
+/** The permission to approve and reject. It is separate from the permissions to request (safety model, invariant 4). */
 export const decidePermission = 'authorize_deletion_request';
 
 /**
- * Whether somebody may decide on a request as far as who they are goes. The requester may not, unless the administrator
- * allowed that; who somebody is comes from their key.
+ * Returns whether an actor may decide a request, regardless of its state. The requester may not, unless self-approval
+ * is enabled. The actor's identity comes from their key.
  */
 export function mayDecide(record: DeletionRecord, actor: IntentActor, settings: IntentSettings): Allowance {
   if (!actor.has(decidePermission))
-    return no('permission_missing', `Your key may not decide (${decidePermission}).`);
+    return no('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
   if (!settings.selfApprovalAllowed && isSameActor(actor.actor, record.requested_by))
-    return no('self_approval_not_allowed', 'You asked for this, so somebody else decides.');
-  // Whoever made a key has seen it and could be both, also by way of another key that they made.
+    return no('self_approval_not_allowed', approvalRequestMessages.ownRequest());
+  // The issuer of a key has seen its secret and could act as both people, even through a chain of keys.
   if (
     !settings.selfApprovalAllowed &&
     actor.keyMakers.some((maker) => isSameActor(maker, record.requested_by))
@@ -29,49 +32,47 @@ export function mayDecide(record: DeletionRecord, actor: IntentActor, settings: 
     return no(
       'key_made_by_requester',
       actor.keyMadeBy !== null && isSameActor(actor.keyMadeBy, record.requested_by)
-        ? 'Your key was made by the person who asked for this. Have another administrator rotate it, or decide with another key.'
-        : `Your key was made by ${actor.keyMadeBy}, whose own key comes from the person who asked for this. Who runs the server can rotate it there (keys rotate), or decide with another key.`,
+        ? approvalRequestMessages.keyIssuedByRequester()
+        : approvalRequestMessages.keyIndirectlyIssuedByRequester({ issuer: String(actor.keyMadeBy) }),
     );
   const shared = sharedKeyRefusal(actor, settings);
   return shared === null ? allowed : no(shared.reason, shared.detail);
 }
 
+/** Returns whether an actor may approve a request in its current state. */
 export function mayApprove(record: DeletionRecord, actor: IntentActor, settings: IntentSettings): Allowance {
   const decide = mayDecide(record, actor, settings);
   if (!decide.allowed) return decide;
   if (record.state === 'pending' || record.state === 'approved') return allowed;
-  return no('wrong_state', `This request is ${record.state}; only a pending one can be approved.`);
+  return no('wrong_state', approvalRequestMessages.notPending({ state: record.state }));
 }
 
-/** Whoever may decide can reject; the requester can take their own request back. Neither changes a guest. */
+/** Returns whether an actor may reject a request. Approvers can reject any request, and requesters their own. */
 export function mayReject(record: DeletionRecord, actor: IntentActor): Allowance {
   if (!actor.has(decidePermission) && !isSameActor(actor.actor, record.requested_by))
-    return no('permission_missing', `Your key may not decide (${decidePermission}).`);
+    return no('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
   if (record.state === 'executing' || record.state === 'succeeded')
-    return no('wrong_state', `This request is ${record.state} and can no longer be rejected.`);
+    return no('wrong_state', approvalRequestMessages.notRejectable({ state: record.state }));
   return allowed;
 }
 
-/** Executing needs an approval by somebody who is not the requester, checked again here. */
+/** Returns whether an actor may execute a request. It checks again that the approver is not the requester. */
 export function mayExecute(record: DeletionRecord, actor: IntentActor, settings: IntentSettings): Allowance {
   const permission = actionOf(record).permission(record.kind);
   if (!actor.has(permission) && !actor.has(decidePermission))
-    return no('permission_missing', `Your key may not execute this (${permission} or ${decidePermission}).`);
+    return no('permission_missing', approvalRequestMessages.cannotExecute({ permission, decidePermission }));
   if (record.state !== 'approved')
-    return no('wrong_state', `This request is ${record.state}; only an approved one can be executed.`);
+    return no('wrong_state', approvalRequestMessages.notExecutable({ state: record.state }));
   return hasApproval(record, settings);
 }
 
-/** Whether an approval still counts under the rules as they are now. */
+/** Returns whether an approval is still valid under the current settings. */
 export function hasApproval(
   record: Pick<DeletionRecord, 'authorizer' | 'requested_by'>,
   settings: IntentSettings,
 ): Allowance {
-  if (record.authorizer === null) return no('not_authorized', 'Nobody is on record as having approved this.');
+  if (record.authorizer === null) return no('not_authorized', approvalRequestMessages.approverMissing());
   if (!settings.selfApprovalAllowed && isSameActor(record.authorizer, record.requested_by))
-    return no(
-      'self_approval_not_allowed',
-      'It was approved by the person who asked for it, which no longer counts.',
-    );
+    return no('self_approval_not_allowed', approvalRequestMessages.selfApprovalRevoked());
   return allowed;
 }

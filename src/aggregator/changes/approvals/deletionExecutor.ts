@@ -10,8 +10,10 @@ import { IntentRefusal } from '../intentRefusal.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { Dispatch } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { decidePermission, hasApproval, mayExecute } from './allowances.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { DeletionService, JournalActor } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { lookBeforeOrder, passesByItself } from './lastLook.ts';
@@ -19,6 +21,8 @@ import { orderTakenBack } from './orderTakenBack.ts';
 import { requireTarget } from './requestGuards.ts';
 import { RequestTakenOver, RequestTask } from './requestTask.ts';
 import { byItself, takenBy } from './stepTaker.ts';
+
+/** Executes approved deletions and rollbacks, and recovers them after a crash. */
 
 export interface DeletionExecutorOptions {
   readonly store: DeletionStore;
@@ -28,13 +32,13 @@ export interface DeletionExecutorOptions {
   readonly mayAct: MayAct;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Names this process among those that share the store. */
+  /** Identifies this process among those that share the store. */
   readonly owner: string;
   readonly leaseMs: number;
   readonly taskRunner: TaskRunner;
 }
 
-/** A request about to be sent, and its guest at the last look. */
+/** A request that is about to be sent, and its guest at the final check. */
 interface Announced {
   readonly record: DeletionRecord;
   readonly live: LiveGuest;
@@ -42,25 +46,28 @@ interface Announced {
 
 interface Order extends JournalActor {
   readonly orderedMs: number;
-  /** Whether it may wait for what passes by itself. Who gives an order now is told instead, and gives it again. */
+  /**
+   * Whether the execution may wait for a temporary blocker. An interactive caller gets the error instead and can
+   * retry.
+   */
   readonly mayWait: boolean;
 }
 
-/** Lease of a request whose order is being sent, milliseconds: longer than any call's deadline. */
+/** Lease of a request while its call is being sent. It is longer than the timeout of any call. */
 const sendLeaseMs = 120_000;
 
-/** How long an order stands that a stopped server did not give, milliseconds. */
+/** How long an execution that a stopped aggregator did not send may still be resumed. */
 const orderStandsMs = 15 * 60_000;
 
 /**
- * Carries out approved requests, each once. The order holds whatever dies in between: the request is claimed in
- * the store, the journal entry is written, the moment of sending is written, and only then is Proxmox asked. Whoever finds
- * a request whose worker died therefore knows whether Proxmox may have been asked, and never asks it a second time.
+ * Executes each approved request at most once. The sequence is crash-safe: claim the request in the store, write the
+ * audit log entry, record the time of sending, and only then call Proxmox. A process that recovers a request
+ * therefore knows whether Proxmox may have received the call, and never sends it twice.
  */
 export class DeletionExecutor {
   readonly #options: DeletionExecutorOptions;
   readonly #running = new Map<number, Promise<void>>();
-  /** Requests between their claim and Proxmox's answer. */
+  /** Requests that are claimed and still waiting for Proxmox's response. */
   readonly #sending = new Set<number>();
   #isDisposed = false;
 
@@ -68,7 +75,7 @@ export class DeletionExecutor {
     this.#options = options;
   }
 
-  /** Gives the order and answers with its job once Proxmox took it. Its end is seen in the request. */
+  /** Executes a request and returns it once Proxmox has accepted the call. The result is stored in the request later. */
   async execute(id: number, actor: IntentActor, target: DeletionTarget): Promise<DeletionRecord> {
     const { clock, journal, requests } = this.#options;
     const record = await requests.find(id);
@@ -77,7 +84,7 @@ export class DeletionExecutor {
     await requests.requireWrites(record, cluster, settings, actor, 'deletion_request_execute');
     const person = mayExecute({ ...record, state: 'approved' }, actor, settings);
     if (!person.allowed && person.code === 'permission_missing')
-      throw new IntentRefusal(403, person.code, person.message ?? 'Not allowed.');
+      throw new IntentRefusal(403, person.code, person.message ?? approvalRequestMessages.notAllowed());
     requireTarget(record, target);
     const allowance = mayExecute(record, actor, settings);
     if (!allowance.allowed) {
@@ -89,10 +96,10 @@ export class DeletionExecutor {
       throw new IntentRefusal(
         allowance.code === 'wrong_state' ? 409 : 403,
         allowance.code ?? 'wrong_state',
-        allowance.message ?? 'Not allowed.',
+        allowance.message ?? approvalRequestMessages.notAllowed(),
       );
     }
-    await requests.requireInTime(record, 'was approved and not executed in time');
+    await requests.requireInTime(record, approvalRequestMessages.expiredUnexecuted({ id }));
     await lookBeforeOrder(record, cluster, requests.guests);
 
     const orderedMs = clock.now();
@@ -101,8 +108,8 @@ export class DeletionExecutor {
   }
 
   /**
-   * Goes on with an order that a stopped server did not give, as soon as nothing stands against it that passes by itself.
-   * Whatever else stands against it ends the order and leaves the request approved, with the reason.
+   * Resumes an execution that a stopped aggregator did not send, once no temporary blocker remains. Any other blocker
+   * ends the execution and leaves the request approved, with the reason.
    */
   async goOn(waiting: DeletionRecord): Promise<void> {
     const { store, clock, requests, settings } = this.#options;
@@ -110,7 +117,7 @@ export class DeletionExecutor {
     if (actor === null || orderedMs === null || this.#sending.has(id)) return;
     const nowMs = clock.now();
     if (nowMs - orderedMs >= orderStandsMs) {
-      const late = `${reason === null ? '' : `${reason} `}The order is ${orderStandsMs / 60_000} minutes old by now. Execute it again.`;
+      const late = `${reason === null ? '' : `${reason} `}${approvalRequestMessages.executionExpired({ minutes: orderStandsMs / 60_000 })}`;
       await store.change(waiting, { ...orderTakenBack, error: late, updated_at_ms: nowMs }, byItself(late));
       return;
     }
@@ -120,13 +127,22 @@ export class DeletionExecutor {
       const rules = await settings();
       requireWrites(rules, cluster);
       const { allowed, code, message } = hasApproval(waiting, rules);
-      if (!allowed) throw new IntentRefusal(403, code ?? 'not_authorized', message ?? 'Not approved.');
+      if (!allowed)
+        throw new IntentRefusal(
+          403,
+          code ?? 'not_authorized',
+          message ?? approvalRequestMessages.notApproved(),
+        );
       const action = actionOf(waiting);
       if (!(await this.#options.mayAct(actor, [action.permission(waiting.kind), decidePermission])))
         throw new IntentRefusal(
           403,
           'key_revoked',
-          `${actor} gave the order and has no key any more that may do so. Nothing was ${action.done}. Somebody else can execute it.`,
+          [
+            approvalRequestMessages.executorKeyRevoked({ actor }),
+            action.notPerformedText,
+            approvalRequestMessages.otherUserCanExecute(),
+          ].join(' '),
         );
       await lookBeforeOrder(waiting, cluster, requests.guests);
     } catch (error) {
@@ -135,15 +151,17 @@ export class DeletionExecutor {
     }
     try {
       const order = { actor, keyId: null, orderedMs, mayWait: true };
-      await this.#carryOut(waiting, cluster, order, (entry) => byItself('goes on after the restart', entry));
+      await this.#carryOut(waiting, cluster, order, (entry) =>
+        byItself(approvalRequestMessages.resumedAfterRestart(), entry),
+      );
     } catch (error) {
-      // Its reason stands in the request.
+      // The reason is stored in the request.
       if (!(error instanceof IntentRefusal)) throw error;
     }
     await this.settled(id);
   }
 
-  /** Claims a request, writes the order down and gives it. */
+  /** Claims a request, records the execution and sends the call. */
   async #carryOut(
     record: DeletionRecord,
     cluster: IntentCluster,
@@ -153,7 +171,7 @@ export class DeletionExecutor {
     const { store, clock, requests, leaseMs } = this.#options;
     const { id } = record;
     const nowMs = clock.now();
-    // Whoever finds this request after us can complete the entry, however far we came.
+    // The ID is stored first, so that a recovering process can complete the entry after a crash at any point.
     const auditEntry = randomUUID();
     const claimed = await store.change(
       record,
@@ -163,7 +181,7 @@ export class DeletionExecutor {
         executed_at_ms: order.orderedMs,
         updated_at_ms: nowMs,
         executor_run_uuid: randomUUID(),
-        // That of an order that Proxmox refused before.
+        // Clears the task of an earlier attempt that Proxmox rejected.
         upid: null,
         audit_entry_id: auditEntry,
         lease_owner: this.#token(),
@@ -185,10 +203,10 @@ export class DeletionExecutor {
     }
   }
 
-  /** Brings a request whose worker died to its end. Never gives an order that may have been given. */
+  /** Finishes a request whose process died. It never repeats a call that may have been sent. */
   async recover(abandoned: DeletionRecord): Promise<void> {
     const { store, clock, requests } = this.#options;
-    // A lease that ended because renewing it failed does not make this process dead.
+    // This process may still be working on a request whose lease it failed to renew.
     if (this.#sending.has(abandoned.id) || this.#running.has(abandoned.id)) return;
     const nowMs = clock.now();
     const record = await store.change(abandoned, {
@@ -202,28 +220,28 @@ export class DeletionExecutor {
       record,
       task.finish(
         record.upid === null
-          ? task.unconfirmed('the server stopped before it got the answer')
+          ? task.unconfirmed(taskRunnerMessages.aggregatorStopped())
           : { state: 'accepted', upid: record.upid, isAdopted: false },
       ),
     );
     await this.settled(record.id);
   }
 
-  /** Resolves once a request that this process works on has ended; at once for any other. */
+  /** Resolves when this process has finished a request, or immediately if it is not working on it. */
   async settled(id: number): Promise<void> {
     await this.#running.get(id);
   }
 
-  /** Stops following; what Proxmox was asked goes on there and is taken up again after the next start. */
+  /** Stops following tasks. They continue in Proxmox and are recovered after the next start. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
     await Promise.all(this.#running.values());
   }
 
-  /** A request whose worker died before it asked Proxmox for anything stays approved, and its order stands: see {@link goOn}. */
+  /** Returns a request whose process died before sending to `approved`, and resumes it with {@link goOn}. */
   async #takeUp(abandoned: DeletionRecord): Promise<void> {
     const { store, clock, journal } = this.#options;
-    const note = 'the server stopped before Proxmox got the order; the request stays approved';
+    const note = approvalRequestMessages.stoppedBeforeSending();
     if (abandoned.audit_entry_id !== null)
       await journal.complete(abandoned.audit_entry_id, { result: 'skipped', outcome: { note } });
     const { executed_by, executed_at_ms } = abandoned;
@@ -235,10 +253,10 @@ export class DeletionExecutor {
     if (approved !== null) await this.goOn(approved);
   }
 
-  /** Leaves a request approved, with the reason, whose order did not come to Proxmox. */
+  /** Returns a request whose call was not sent to `approved`, and stores the reason. */
   async #leaveApproved(seen: DeletionRecord, refusal: IntentRefusal, mayWait: boolean): Promise<void> {
     const { store, clock, journal, requests } = this.#options;
-    // The look notes where a guest has moved.
+    // Reload it, because the final check updates the node of a guest that has moved.
     const record = await requests.find(seen.id);
     if (record.state !== seen.state || record.lease_owner !== seen.lease_owner) return;
     const { detail: error, reason } = refusal;
@@ -259,7 +277,10 @@ export class DeletionExecutor {
     );
   }
 
-  /** Everything between the claim and the call: the journal, the last look, the moment of sending. */
+  /**
+   * Performs the steps between the claim and the call: the audit log entry, the final check, and recording the time
+   * of sending.
+   */
   async #announce(claimed: DeletionRecord, actor: JournalActor, cluster: IntentCluster): Promise<Announced> {
     const { clock, journal, requests } = this.#options;
     const { id, audit_entry_id: auditEntry } = claimed;
@@ -272,17 +293,17 @@ export class DeletionExecutor {
         ...(auditEntry === null ? {} : { entryId: auditEntry }),
       });
     } catch (error) {
-      this.#options.logger.error('the audit journal could not be written; nothing was done', {
+      this.#options.logger.error('could not write the audit log; nothing was changed', {
         request: id,
         error,
       });
       throw new IntentRefusal(
         503,
         'journal_unavailable',
-        `Request ${id}: the audit journal could not be written, so nothing was ${actionOf(claimed).done}.`,
+        `${approvalRequestMessages.auditLogUnavailable({ id })} ${actionOf(claimed).notPerformedText}`,
       );
     }
-    // The last look comes after the claim, when nobody else works on this request any more.
+    // The final check comes after the claim, when no other process can work on this request.
     const live = await lookBeforeOrder(claimed, cluster, requests.guests);
     requireWrites(await this.#options.settings(), cluster);
     const nowMs = clock.now();
@@ -306,11 +327,18 @@ export class DeletionExecutor {
     }
     if (dispatch.state === 'refused') {
       const reason = dispatch.failure.message;
-      await task.leaveApproved(`Proxmox refused: ${reason}. Nothing was ${action.done}.`);
+      await task.leaveApproved(
+        `${approvalRequestMessages.rejectedByProxmox({ error: reason })} ${action.notPerformedText}`,
+      );
       throw new IntentRefusal(
         502,
         'proxmox_error',
-        `${record.cluster}: guest ${record.vmid} was not ${action.done}. Proxmox: ${reason}. The request stays approved.`,
+        approvalRequestMessages.executionFailed({
+          action: action.label,
+          vmid: record.vmid,
+          cluster: record.cluster,
+          error: reason,
+        }),
       );
     }
     const sent = task.record;
@@ -322,7 +350,7 @@ export class DeletionExecutor {
     return new RequestTask(record, cluster, { ...this.#options, isStopped: () => this.#isDisposed });
   }
 
-  /** Names this piece of work, so that it is told from an earlier one of the same process. */
+  /** Returns a unique lease owner, which distinguishes this attempt from earlier ones in the same process. */
   #token(): string {
     return `${this.#options.owner}/${randomUUID()}`;
   }
@@ -330,7 +358,7 @@ export class DeletionExecutor {
   #keep(record: DeletionRecord, work: Promise<void>): void {
     const kept = work
       .catch((error: unknown) =>
-        this.#options.logger.error('an approved request could not be followed; it is taken up again later', {
+        this.#options.logger.error('could not follow an approved request; it will be recovered later', {
           request: record.id,
           error,
         }),

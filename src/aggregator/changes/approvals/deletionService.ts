@@ -9,6 +9,7 @@ import type {
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditAction, AuditJournal } from '../../audit/auditJournal.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { timeOfCluster } from '../clusterTime.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
@@ -19,6 +20,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { ActionWish, Obstacle } from './actions/guardedAction.ts';
 import { actionOf, guardedActions, needOf } from './actions/guardedActions.ts';
 import { mayApprove, mayReject } from './allowances.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { materialOf } from './guestSnapshot.ts';
 import { sharedKeyRefusal } from './keyTrust.ts';
 import { guestUnreadable, LiveGuests } from './liveGuests.ts';
@@ -26,6 +28,8 @@ import { PendingMarks } from './pendingMarks.ts';
 import { requirePermission, requireTarget } from './requestGuards.ts';
 import { type GuardedStep, neededSnapshotBlocker } from './snapshotGuard.ts';
 import { byItself, takenBy } from './stepTaker.ts';
+
+/** Creates, approves, rejects and expires approval requests. */
 
 export interface DeletionServiceOptions {
   readonly store: DeletionStore;
@@ -43,17 +47,17 @@ export interface DeletionWish extends ActionWish {
   readonly action?: RequestAction;
 }
 
-/** Who is on record for an entry of the journal. */
+/** The actor of an audit log entry. */
 export type JournalActor = Pick<AuditAction, 'actor' | 'keyId'>;
 
 const dayMs = 24 * 3600_000;
 
-/** By how much the clocks of this server and of a cluster may differ, milliseconds. */
+/** Tolerated difference between the clocks of the aggregator and a cluster. */
 const clockSlackMs = 5 * 60_000;
 
 /**
- * Deletion requests up to the decision: asked for by one, decided by another (safety model, invariants 3 and 4). Nothing
- * here changes a guest; that is the executor's.
+ * Manages approval requests up to the decision: one person requests and another decides (safety model, invariants 3
+ * and 4). It never deletes or rolls back a guest; the executor does that.
  */
 export class DeletionService {
   readonly #options: DeletionServiceOptions;
@@ -67,7 +71,7 @@ export class DeletionService {
     this.marks = new PendingMarks({ ...options, guests: this.guests });
   }
 
-  /** Files a request with a snapshot of the guest, and marks the guest in Proxmox as far as that works. */
+  /** Creates a request that records the guest's current state, and tries to tag the guest in Proxmox. */
   async request(cluster: IntentCluster, actor: IntentActor, wish: DeletionWish): Promise<DeletionRecord> {
     const { store, clock, journal, logger } = this.#options;
     const settings = await this.#options.settings();
@@ -81,13 +85,23 @@ export class DeletionService {
       throw new IntentRefusal(
         409,
         'guest_missing',
-        `${cluster.key} has no guest ${wish.vmid}. Nothing was asked for.`,
+        `${approvalRequestMessages.guestMissing({ vmid: wish.vmid, cluster: cluster.key })} ${approvalRequestMessages.notCreated()}`,
       );
     if (live.snapshot.kind !== wish.kind || live.node !== wish.node)
       throw new IntentRefusal(
         409,
         'target_mismatch',
-        `Guest ${wish.vmid} of ${cluster.key} is ${live.snapshot.kind} on ${live.node}, not ${wish.kind} on ${wish.node}. Nothing was asked for.`,
+        [
+          approvalRequestMessages.guestMismatch({
+            vmid: wish.vmid,
+            cluster: cluster.key,
+            actualKind: live.snapshot.kind,
+            actualNode: live.node,
+            kind: wish.kind,
+            node: wish.node,
+          }),
+          approvalRequestMessages.notCreated(),
+        ].join(' '),
       );
     let target: RequestTarget | null;
     let obstacle: Obstacle | null;
@@ -105,7 +119,11 @@ export class DeletionService {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, wish.vmid, error) : error;
     }
     if (obstacle !== null)
-      throw new IntentRefusal(409, obstacle.code, `${obstacle.message} Nothing was asked for.`);
+      throw new IntentRefusal(
+        409,
+        obstacle.code,
+        `${obstacle.message} ${approvalRequestMessages.notCreated()}`,
+      );
     const entry = await this.#mustBegin({
       actor: actor.actor,
       keyId: actor.keyId,
@@ -145,29 +163,37 @@ export class DeletionService {
     );
     if (created === null) {
       const open = await store.findOpen(cluster.key, wish.vmid);
-      // The answer to an earlier try of the same run was lost with the connection to the store.
+      // An earlier attempt of the same run created the request, but lost the connection to the store.
       if (open !== null && wish.runUuid !== null && open.run_uuid === wish.runUuid) {
         await journal.complete(entry, { result: 'skipped', outcome: { deletion_request_id: open.id } });
         return this.marks.put(open, cluster, actor);
       }
       await journal.complete(entry, { result: 'blocked', outcome: { reason: 'already_requested' } });
+      const guest = { vmid: wish.vmid, cluster: cluster.key };
+      const conflict =
+        open === null
+          ? approvalRequestMessages.otherRequestOpen(guest)
+          : approvalRequestMessages.alreadyRequested({ ...guest, action: actionOf(open).label, id: open.id });
       throw new IntentRefusal(
         409,
         'already_requested',
-        `Request ${open?.id ?? ''} is open for guest ${wish.vmid} of ${cluster.key}: it shall be ${open === null ? 'changed' : actionOf(open).done}. Nothing was asked for.`,
+        `${conflict} ${approvalRequestMessages.notCreated()}`,
         { deletion_request_id: open?.id ?? null },
       );
     }
-    // The request is filed; an entry that stays open says no less about it.
+    // The request exists, so an audit log entry that stays open must not fail the call.
     await journal
       .complete(entry, { result: 'succeeded', outcome: { deletion_request_id: created.id } })
       .catch((error: unknown) =>
-        logger.error('a filed deletion request could not be journaled', { request: created.id, error }),
+        logger.error('could not record a new approval request in the audit log', {
+          request: created.id,
+          error,
+        }),
       );
     return this.marks.put(created, cluster, actor);
   }
 
-  /** The second person agrees. Nothing is done by it; a mark that is missing is put on the guest. */
+  /** Approves a request without executing it, and tags the guest if the tag is missing. */
   async approve(id: number, actor: IntentActor, target: DeletionTarget): Promise<DeletionRecord> {
     const { store, clock, journal } = this.#options;
     const record = await this.find(id);
@@ -178,17 +204,25 @@ export class DeletionService {
     const permission = mayApprove({ ...record, state: 'pending' }, actor, settings);
     if (!permission.allowed) {
       await journal.complete(await begin(), { result: 'blocked', outcome: { reason: permission.code } });
-      throw new IntentRefusal(403, permission.code ?? 'forbidden', permission.message ?? 'Not allowed.');
+      throw new IntentRefusal(
+        403,
+        permission.code ?? 'forbidden',
+        permission.message ?? approvalRequestMessages.notAllowed(),
+      );
     }
     requireTarget(record, target);
     const state = mayApprove(record, actor, settings);
     if (!state.allowed)
-      throw new IntentRefusal(409, state.code ?? 'wrong_state', state.message ?? 'Wrong state.');
-    // The same decision again is no second one.
+      throw new IntentRefusal(
+        409,
+        state.code ?? 'wrong_state',
+        state.message ?? approvalRequestMessages.invalidState(),
+      );
+    // Approving again has no effect.
     if (record.state === 'approved') return record;
-    await this.requireInTime(record, 'was not decided in time');
+    await this.requireInTime(record, approvalRequestMessages.expiredUndecided({ id }));
     const live = await this.guests.requireSame(record, cluster);
-    // What is approved is what was asked for; another wish is another request.
+    // An approval applies only to the guest as it was requested.
     const changed = this.guests.materialChanges(record, live);
     if (changed.length > 0) {
       await journal.complete(await begin(), {
@@ -198,7 +232,11 @@ export class DeletionService {
       throw new IntentRefusal(
         409,
         'guest_changed',
-        `Guest ${record.vmid} of ${record.cluster} has changed since this was asked for (${changed.join(', ')}). Nothing was approved. Compare, reject this request and ask again.`,
+        approvalRequestMessages.changedSinceRequest({
+          vmid: record.vmid,
+          cluster: record.cluster,
+          keys: changed.join(', '),
+        }),
         { changed },
       );
     }
@@ -211,7 +249,7 @@ export class DeletionService {
         authorizer: actor.actor,
         approved_at_ms: nowMs,
         updated_at_ms: nowMs,
-        // Who approves looks at the guest now; to act on it there is as much time again as there was to decide.
+        // The approver has just reviewed the guest, so the expiry period starts again.
         expires_at_ms: nowMs + settings.deletionTtlDays * dayMs,
         approved_material: materialOf(live.snapshot),
       },
@@ -219,20 +257,28 @@ export class DeletionService {
     );
     await journal.complete(entry, { result: approved === null ? 'blocked' : 'succeeded' });
     if (approved === null) return this.raced(id);
-    // The mark may have failed when it was asked for. It is what tells a container from another under its number.
+    // Tagging may have failed earlier. The tag distinguishes a container from a later one with the same VMID.
     return this.marks.put(approved, cluster, actor);
   }
 
-  /** Refuses a request, or takes one's own back. Needs no write switch: it keeps the guest. */
+  /** Rejects or withdraws a request. This works without write access, because it preserves the guest. */
   async reject(id: number, actor: IntentActor, reason: string): Promise<DeletionRecord> {
     const { store, clock, journal } = this.#options;
     const record = await this.find(id);
     const permission = mayReject({ ...record, state: 'pending' }, actor);
     if (!permission.allowed)
-      throw new IntentRefusal(403, permission.code ?? 'forbidden', permission.message ?? 'Not allowed.');
+      throw new IntentRefusal(
+        403,
+        permission.code ?? 'forbidden',
+        permission.message ?? approvalRequestMessages.notAllowed(),
+      );
     const state = mayReject(record, actor);
     if (!state.allowed)
-      throw new IntentRefusal(409, state.code ?? 'wrong_state', state.message ?? 'Wrong state.');
+      throw new IntentRefusal(
+        409,
+        state.code ?? 'wrong_state',
+        state.message ?? approvalRequestMessages.invalidState(),
+      );
     if (record.state === 'rejected') return record;
     const entry = await journal.begin(
       this.journalAction(record, actor, 'deletion_request_reject', { reason }),
@@ -248,15 +294,15 @@ export class DeletionService {
   }
 
   /**
-   * Rejects what nobody decided or executed in time, with the reason `TTL`. The cluster has to confirm the time: a machine that
-   * starts with a wrong clock must not end what people wait for.
+   * Rejects an expired request with the reason `TTL`. The cluster must confirm the time, so that an aggregator that
+   * starts with a wrong clock does not reject valid requests.
    */
   async expire(record: DeletionRecord): Promise<void> {
     if ((await this.#isOver(record)) === true) await this.#rejectByTime(record);
   }
 
-  /** 409 when the time of a request is over, which rejects it. @param what happened to it, in words. */
-  async requireInTime(record: DeletionRecord, what: string): Promise<void> {
+  /** Rejects an expired request and throws a 409 that starts with `expiredText`. Does nothing for a valid request. */
+  async requireInTime(record: DeletionRecord, expiredText: string): Promise<void> {
     if (this.#options.clock.now() < record.expires_at_ms) return;
     const isOver = await this.#isOver(record);
     if (isOver === false) return;
@@ -264,11 +310,19 @@ export class DeletionService {
     throw new IntentRefusal(
       409,
       'expired',
-      `Request ${record.id} ${what}${isOver === true ? ' and is rejected (TTL)' : ''}. Nothing was ${actionOf(record).done}. Ask again.`,
+      [
+        expiredText,
+        ...(isOver === true ? [approvalRequestMessages.rejectedOnExpiry()] : []),
+        actionOf(record).notPerformedText,
+        approvalRequestMessages.createNewRequest(),
+      ].join(' '),
     );
   }
 
-  /** Whether the time of a request is over for its cluster as well; `null` when that does not report its time. */
+  /**
+   * Returns whether a request has also expired by the cluster's clock; `null` when the cluster does not report its
+   * time.
+   */
   async #isOver(record: DeletionRecord): Promise<boolean | null> {
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null) return true;
@@ -301,7 +355,7 @@ export class DeletionService {
     return neededSnapshotBlocker(this.#options.store, cluster, step);
   }
 
-  /** How the guest differs from when it was asked for. */
+  /** Compares the guest with its state at the time of the request. */
   async compare(id: number): Promise<DeletionComparison> {
     const record = await this.find(id);
     return this.guests.compare(record, this.clusterOf(record));
@@ -310,7 +364,11 @@ export class DeletionService {
   async find(id: number): Promise<DeletionRecord> {
     const record = await this.#options.store.find(id);
     if (record === null)
-      throw new IntentRefusal(404, 'deletion_request_unknown', `There is no deletion request ${id}.`);
+      throw new IntentRefusal(
+        404,
+        'deletion_request_unknown',
+        approvalRequestMessages.requestUnknown({ id }),
+      );
     return record;
   }
 
@@ -320,22 +378,22 @@ export class DeletionService {
       throw new IntentRefusal(
         403,
         'endpoint_not_found',
-        `This server no longer has the cluster ${record.cluster}.`,
+        changeServiceMessages.clusterRemoved({ cluster: record.cluster }),
       );
     return cluster;
   }
 
-  /** What to say when somebody else changed the request in the same moment. */
+  /** Throws the 409 for a request that was changed concurrently. */
   async raced(id: number): Promise<never> {
     const now = await this.find(id);
     throw new IntentRefusal(
       409,
       'wrong_state',
-      `Request ${id} was changed in the same moment and is ${now.state} now.`,
+      approvalRequestMessages.concurrentChange({ id, state: now.state }),
     );
   }
 
-  /** The write gate for a step of a request; who was held up by it is on record. */
+  /** Requires write access for a step of a request, and records a blocked attempt in the audit log. */
   async requireWrites(
     record: DeletionRecord,
     cluster: IntentCluster,
@@ -354,20 +412,16 @@ export class DeletionService {
     }
   }
 
-  /** Announces what is about to be done; 503 when the journal cannot be written, which stops it. */
+  /** Starts an audit log entry. Throws a 503, which prevents the action, when the log cannot be written. */
   async #mustBegin(action: AuditAction): Promise<string> {
     try {
       return await this.#options.journal.begin(action);
     } catch (error) {
-      this.#options.logger.error('the audit journal could not be written; nothing was done', {
+      this.#options.logger.error('could not write the audit log; nothing was changed', {
         action: action.action,
         error,
       });
-      throw new IntentRefusal(
-        503,
-        'journal_unavailable',
-        'The audit journal could not be written, so nothing was changed. Ask the administrator of this server.',
-      );
+      throw new IntentRefusal(503, 'journal_unavailable', changeServiceMessages.auditLogUnavailable());
     }
   }
 

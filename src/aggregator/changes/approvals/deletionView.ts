@@ -3,12 +3,13 @@ import { redactAnswer } from '../../../pve/redactAnswer.ts';
 import { pick, seconds } from '../../database/rowOnWire.ts';
 import type { DeletionStepRow } from '../../database/schema.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
 import { mayApprove, mayExecute, mayReject } from './allowances.ts';
 
-/** A request in the wire's form, with what this actor may do now. */
+/** Converts an approval request to its API representation, including what the viewer may do with it now. */
 export function toWireDeletion(
   record: DeletionRecord,
   history: readonly DeletionStepRow[],
@@ -21,7 +22,10 @@ export function toWireDeletion(
   const { actor, settings, cluster } = viewer;
   const gate =
     cluster === null
-      ? { code: 'cluster_unknown', message: `This server no longer has the cluster ${record.cluster}.` }
+      ? {
+          code: 'cluster_unknown',
+          message: changeServiceMessages.clusterRemoved({ cluster: record.cluster }),
+        }
       : writeBlocker(settings, cluster);
   const gated = (allowance: ReturnType<typeof mayApprove>): ReturnType<typeof mayApprove> =>
     allowance.allowed && gate !== null ? { allowed: false, ...gate } : allowance;

@@ -4,18 +4,22 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readableConfig } from '../../../pve/guestDetail.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { ClusterApi } from '../intentCluster.ts';
-import { haConsequencesOfDeletion } from '../preflight/haConsequences.ts';
+import { haConsequencesOfDeletion, haMessageFields } from '../preflight/haConsequences.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
-/** A guest as it is now. */
+/** Records the state of a guest for an approval request, and compares recorded states. */
+
+/** The current state of a guest. */
 export interface LiveGuest {
   readonly snapshot: GuestSnapshot;
   readonly node: string;
   readonly status: string | null;
   readonly lock: string | null;
-  /** Unredacted tags, for the pending mark. */
+  /** Unredacted tags, used to check for the pending-deletion tag. */
   readonly tags: string;
   readonly digest: string | null;
   readonly quorate: boolean | null;
@@ -23,8 +27,9 @@ export interface LiveGuest {
 }
 
 /**
- * Reads a guest for a deletion request. `gone` only when Proxmox says that nobody has the number. Rejects with
- * `HttpFailure` when the cluster or the guest cannot be read, which includes a guest that is there and is not shown.
+ * Reads a guest for an approval request. The result is `gone` only when Proxmox confirms that the VMID is free.
+ * Rejects with `HttpFailure` when the cluster or the guest cannot be read, including a guest that the token cannot
+ * see.
  */
 export async function readLiveGuest(
   api: ClusterApi,
@@ -37,13 +42,9 @@ export async function readLiveGuest(
   const guest = facts.guests.get(vmid);
   if (guest === undefined || guest.node === null) {
     if (guest === undefined && (await isNumberFree(api, vmid))) return { gone: true, facts };
-    throw new HttpFailure(
-      'unexpectedShape',
-      'the cluster',
-      `it has a guest ${vmid} that it does not show; the token may lack VM.Audit on it`,
-    );
+    throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.guestHidden({ vmid }));
   }
-  // The list of guests is up to 10 s old; whether this one runs is asked of itself.
+  // The resource list can be 10s old, so read the status from the guest itself.
   const [{ values, digest }, { status }] = await Promise.all([
     probe.guestConfig(guest.node, guest.kind, vmid),
     probe.guestStatus(guest.node, guest.kind, vmid),
@@ -76,13 +77,13 @@ function unknownHa(kind: 'qemu' | 'lxc', vmid: number): HaConsequence {
     subject: 'resource',
     id: `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`,
     effect: 'unknown',
-    message: 'What this does to HA was not reported.',
+    ...haMessageFields(approvalRequestMessages.haEffectUnknown.message()),
   };
 }
 
 /**
- * What tells a guest from another that got its number later. Proxmox gives every new virtual machine a generation id, a
- * SMBIOS id and a creation time; a container has only its cards. `null` when there is nothing to tell it by.
+ * Returns a value that distinguishes a guest from a later one with the same VMID; `null` when there is none. Proxmox
+ * gives every new VM a generation ID, an SMBIOS UUID and a creation time. A container has only its MAC addresses.
  */
 export function identityOf(kind: 'qemu' | 'lxc', config: Readonly<Record<string, string>>): string | null {
   const parts: string[] = [];
@@ -102,10 +103,10 @@ export function identityOf(kind: 'qemu' | 'lxc', config: Readonly<Record<string,
   return parts.length === 0 ? null : parts.join(' ');
 }
 
-/** Keys that change by themselves or by filing the request, and say nothing about what would be lost. */
+/** Keys that change automatically or through the request itself, and do not affect what would be lost. */
 const immaterial = new Set(['tags', 'digest', 'lock', 'vmgenid', 'meta', 'smbios1', 'parent', 'description']);
 
-/** What must not change between asking, deciding and destroying: parts by name, each as a comparable text. */
+/** Returns the properties that must not change between request, approval and execution, as comparable strings. */
 export function materialParts(snapshot: GuestSnapshot): ReadonlyMap<string, string> {
   const ha = snapshot.ha
     .map(({ subject, id, effect }) => [subject, id, effect].join(' '))
@@ -122,12 +123,12 @@ export function materialParts(snapshot: GuestSnapshot): ReadonlyMap<string, stri
   ]);
 }
 
-/** {@link materialParts} as one comparable text. */
+/** Serializes {@link materialParts} to one comparable string. */
 export function materialOf(snapshot: GuestSnapshot): string {
   return JSON.stringify([...materialParts(snapshot)].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** One line per key that differs. */
+/** Returns one row per key that differs between two recorded states. */
 export function snapshotChanges(
   asked: GuestSnapshot,
   now: GuestSnapshot,
@@ -148,6 +149,15 @@ export function snapshotChanges(
       .map(({ message }) => message)
       .sort()
       .join(' ');
-  add('HA', ha(asked) || null, ha(now) || null);
+  // Requests from earlier releases have no message codes, and their texts are worded differently.
+  const hasCodes = asked.ha.every(({ code }) => code !== undefined);
+  const fingerprint = (snapshot: GuestSnapshot): string =>
+    snapshot.ha
+      .map(({ subject, id, effect, code, params }) =>
+        JSON.stringify([subject, id, effect, ...(hasCodes ? [code, params] : [])]),
+      )
+      .sort()
+      .join();
+  if (fingerprint(asked) !== fingerprint(now)) add('HA', ha(asked) || null, ha(now) || null);
   return rows;
 }

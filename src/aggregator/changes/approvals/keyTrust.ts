@@ -3,6 +3,9 @@ import { isSameActor, personOf } from '../../actorNames.ts';
 import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import type { IntentSettings } from '../intentSettings.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+
+/** Determines how far a key is trusted under the two-person rule. */
 
 /** Permissions that mark a key as a person's, whatever its name. */
 const personalPermissions: readonly Permission[] = ['operate_nodes', 'manage_ha', 'open_console', 'admin'];
@@ -29,6 +32,6 @@ export function sharedKeyRefusal(actor: IntentActor, settings: IntentSettings): 
   return new IntentRefusal(
     403,
     'key_not_issued_on_server',
-    `This aggregator accepts requests and approvals only from keys that were issued on the server, and ${issuer} may know yours. Ask for "keys rotate --id ${actor.keyId}" to be run on the server.`,
+    approvalRequestMessages.keyNotIssuedOnServer({ issuer, keyId: actor.keyId }),
   );
 }

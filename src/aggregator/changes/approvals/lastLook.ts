@@ -4,10 +4,13 @@ import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import type { Obstacle } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { type LiveGuest, materialOf } from './guestSnapshot.ts';
 import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
 
-/** Refusals whose cause passes without anybody touching the guest. */
+/** The final check of a guest before an approved request is sent to Proxmox. */
+
+/** Rejection reasons that resolve without any change to the guest. */
 const passing: ReadonlySet<string> = new Set([
   'cluster_unreachable',
   'not_quorate',
@@ -15,12 +18,15 @@ const passing: ReadonlySet<string> = new Set([
   'journal_unavailable',
 ]);
 
-/** Whether an order may wait for what stands against it. Somebody who started or changed the guest may need it. */
+/** Returns whether an execution may wait for this blocker. It must not wait if a user started or changed the guest. */
 export function passesByItself({ reason }: IntentRefusal): boolean {
   return passing.has(reason);
 }
 
-/** The guest of a request right before the order; 409 when it is not what was approved, or what stands against it as it is. */
+/**
+ * Reads the guest right before execution. Throws a 409 when it differs from what was approved, or its state blocks
+ * the action.
+ */
 export async function lookBeforeOrder(
   record: DeletionRecord,
   cluster: IntentCluster,
@@ -28,21 +34,33 @@ export async function lookBeforeOrder(
 ): Promise<LiveGuest> {
   const live = await guests.requireSame(record, cluster);
   const action = actionOf(record);
-  const nothing = `Nothing was ${action.done}.`;
-  const where = `Guest ${record.vmid} of ${record.cluster}`;
+  const nothing = action.notPerformedText;
+  const guest = { vmid: record.vmid, cluster: record.cluster };
   if (live.quorate !== true)
-    throw new IntentRefusal(409, 'not_quorate', `${record.cluster} is not known to be quorate. ${nothing}`);
+    throw new IntentRefusal(
+      409,
+      'not_quorate',
+      `${approvalRequestMessages.quorumUnconfirmed({ cluster: record.cluster })} ${nothing}`,
+    );
   if (record.approved_material !== materialOf(live.snapshot))
     throw new IntentRefusal(
       409,
       'guest_changed',
-      `${where} has changed since it was approved. ${nothing} Compare, reject this request and ask again.`,
+      [
+        approvalRequestMessages.changedSinceApproval(guest),
+        nothing,
+        approvalRequestMessages.reviewAndRecreate(),
+      ].join(' '),
     );
   if (live.lock !== null)
     throw new IntentRefusal(
       409,
       'guest_locked',
-      `${where} is locked (${live.lock}). ${nothing} Wait for what holds it.`,
+      [
+        approvalRequestMessages.guestLocked({ ...guest, lock: live.lock }),
+        nothing,
+        approvalRequestMessages.waitForLock(),
+      ].join(' '),
     );
   let obstacle: Obstacle | null;
   try {

@@ -2,24 +2,28 @@ import type { Clock } from '../../../base/clock.ts';
 import type { DeletionComparison } from '../../../contract/intent/deletionRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord, DeletionStore } from '../../store/deletionRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
 import { actionOf } from './actions/guardedActions.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { type LiveGuest, materialParts, readLiveGuest, snapshotChanges } from './guestSnapshot.ts';
 import { replacement } from './replacement.ts';
 import { byItself } from './stepTaker.ts';
 import { readLastBackup } from './takenAlong.ts';
 
-/** A cluster that does not answer about a guest. */
+/** Reads the guests of approval requests from the live cluster. */
+
+/** Returns the 502 error for a guest that cannot be read. */
 export function guestUnreadable(cluster: IntentCluster, vmid: number, error: HttpFailure): IntentRefusal {
   return new IntentRefusal(
     502,
     'cluster_unreachable',
-    `Guest ${vmid} of ${cluster.key} cannot be read: ${error.message}. Nothing was changed. Try again when it answers.`,
+    approvalRequestMessages.guestUnreadable({ vmid, cluster: cluster.key, error: error.message }),
   );
 }
 
-/** The guests of deletion requests as they are now, beside what was asked for. */
+/** Reads the current state of a request's guest and compares it with the recorded state. */
 export class LiveGuests {
   readonly #store: DeletionStore;
   readonly #clock: Clock;
@@ -29,7 +33,7 @@ export class LiveGuests {
     this.#clock = clock;
   }
 
-  /** Reads a guest now; `null` when it is gone. A cluster that does not answer is a 502 that says so. */
+  /** Reads a guest; `null` when it no longer exists. Throws a 502 when the cluster does not respond. */
   async read(
     cluster: IntentCluster,
     { kind, vmid }: Pick<DeletionRecord, 'kind' | 'vmid'>,
@@ -43,7 +47,7 @@ export class LiveGuests {
     }
   }
 
-  /** How the guest differs from when it was asked for. */
+  /** Compares the guest with its state at the time of the request. */
   async compare(record: DeletionRecord, cluster: IntentCluster): Promise<DeletionComparison> {
     const none = {
       ...{ changes: [], material: null, status: null, node: null, ha: [] },
@@ -57,7 +61,11 @@ export class LiveGuests {
       return { live: 'unknown', message: error.detail, ...none };
     }
     if (live === null)
-      return { live: 'gone', message: `${record.cluster} has no guest ${record.vmid} any more.`, ...none };
+      return {
+        live: 'gone',
+        message: changeServiceMessages.guestGone({ vmid: record.vmid, cluster: record.cluster }),
+        ...none,
+      };
     const changes = snapshotChanges(record.snapshot, live.snapshot);
     const material = this.materialChanges(record, live).length > 0;
     const [along, backup] = await Promise.all([
@@ -69,20 +77,20 @@ export class LiveGuests {
       ...{ along, last_backup: backup },
     };
     const replaced = replacement(record, live);
-    if (replaced !== null) return { live: 'replaced', message: `${replaced} Reject this request.`, ...seen };
+    if (replaced !== null)
+      return { live: 'replaced', message: `${replaced} ${approvalRequestMessages.rejectRequest()}`, ...seen };
     return changes.length === 0
       ? { live: 'same', message: null, ...seen }
       : {
           live: 'changed',
-          message: `Differs from the request: ${changes.map(({ key }) => key).join(', ')}. ${material ? 'It can only be rejected now; ask again for the guest as it is.' : 'Compare before you decide.'}`,
+          message: (material
+            ? approvalRequestMessages.materialDifferences
+            : approvalRequestMessages.minorDifferences)({ keys: changes.map(({ key }) => key).join(', ') }),
           ...seen,
         };
   }
 
-  /**
-   * Names of what differs from the request and makes it a request for something else; empty when nothing does. Notes and
-   * tags are no such difference.
-   */
+  /** Returns the names of the changed properties that invalidate the request. Notes and tags do not count. */
   materialChanges({ snapshot }: DeletionRecord, live: LiveGuest): string[] {
     const [asked, now] = [materialParts(snapshot), materialParts(live.snapshot)];
     return [...new Set([...asked.keys(), ...now.keys()])]
@@ -90,30 +98,47 @@ export class LiveGuests {
       .sort();
   }
 
-  /** The live guest of a request, or a refusal with 409 when it is not the one that was asked for. */
+  /** Returns the live guest of a request. Throws a 409 when it was deleted, replaced or moved. */
   async requireSame(record: DeletionRecord, cluster: IntentCluster): Promise<LiveGuest> {
     const live = await this.read(cluster, record);
-    const nothing = `Nothing was ${actionOf(record).done}.`;
+    const nothing = actionOf(record).notPerformedText;
     if (live === null)
       throw new IntentRefusal(
         409,
         'guest_gone',
-        `${cluster.key} has no guest ${record.vmid} any more. ${nothing} Reject this request.`,
+        [
+          changeServiceMessages.guestGone({ vmid: record.vmid, cluster: cluster.key }),
+          nothing,
+          approvalRequestMessages.rejectRequest(),
+        ].join(' '),
       );
     const replaced = replacement(record, live);
     if (replaced !== null)
-      throw new IntentRefusal(409, 'guest_replaced', `${replaced} ${nothing} Reject this request.`);
+      throw new IntentRefusal(
+        409,
+        'guest_replaced',
+        [replaced, nothing, approvalRequestMessages.rejectRequest()].join(' '),
+      );
     if (live.node !== record.node) {
       const nowMs = this.#clock.now();
       await this.#store.change(
         record,
         { node: live.node, updated_at_ms: nowMs },
-        byItself(`the guest moved from ${record.node} to ${live.node}`),
+        byItself(approvalRequestMessages.guestMovedNote({ from: record.node, to: live.node })),
       );
       throw new IntentRefusal(
         409,
         'guest_moved',
-        `Guest ${record.vmid} of ${cluster.key} moved from ${record.node} to ${live.node}. ${nothing} Look at the request again.`,
+        [
+          approvalRequestMessages.guestMoved({
+            vmid: record.vmid,
+            cluster: cluster.key,
+            from: record.node,
+            to: live.node,
+          }),
+          nothing,
+          approvalRequestMessages.reviewAgain(),
+        ].join(' '),
         { node: live.node },
       );
     }

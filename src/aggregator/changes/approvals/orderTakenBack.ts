@@ -1,6 +1,6 @@
 import type { DeletionPatch } from '../../store/deletionRepository.ts';
 
-/** A request whose order did not reach Proxmox: what was approved still is, and can be executed again. */
+/** The patch that returns a request to `approved` when its execution had no effect, so that it can be executed again. */
 export const orderTakenBack: DeletionPatch = {
   state: 'approved',
   executed_by: null,

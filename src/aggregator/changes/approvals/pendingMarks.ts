@@ -12,6 +12,8 @@ import type { LiveGuests } from './liveGuests.ts';
 import { setPendingTag } from './pendingTag.ts';
 import { replacement } from './replacement.ts';
 
+/** Keeps the pending-deletion tag of guests in step with their requests. */
+
 export interface PendingMarksOptions {
   readonly store: DeletionStore;
   readonly journal: AuditJournal;
@@ -22,34 +24,34 @@ export interface PendingMarksOptions {
   readonly logger: Logger;
 }
 
-/** Who is on record for a mark. */
+/** The actor that the audit log records for a tag change. */
 interface Marker {
   readonly actor: string;
   readonly keyId: string | null;
 }
 
-/** Pause between attempts to take a mark off, milliseconds. */
+/** Delay between attempts to remove a tag. */
 const retryMs = 5 * 60_000;
 
-/** The marks by which Proxmox itself shows that a deletion of a guest is asked for. */
+/** Sets and removes the tag that shows in Proxmox that a guest has a pending deletion request. */
 export class PendingMarks {
   readonly #options: PendingMarksOptions;
-  /** When a mark that is still owed was last tried, by request, on the monotonic clock. */
+  /** Monotonic time of the last attempt to remove a tag, by request ID. */
   readonly #triedMs = new Map<number, number>();
 
   constructor(options: PendingMarksOptions) {
     this.#options = options;
   }
 
-  /** Puts the pending mark on the guest of a request that was just filed; it stands without the mark, and says so. */
+  /** Tags the guest of a new request. If that fails, the request remains valid and records that it is untagged. */
   put(record: DeletionRecord, cluster: IntentCluster, actor: Marker): Promise<DeletionRecord> {
     if (!actionOf(record).isMarked || record.tagged === 1) return Promise.resolve(record);
     return this.#set(record, cluster, true, actor);
   }
 
   /**
-   * Takes the mark off again where writing is on. What cannot be done now stays owed: the record does not say that the
-   * mark is off, and {@link retry} finds it.
+   * Removes the tag if write access is enabled. If that fails, the record is not marked as untagged, so {@link retry}
+   * will find it.
    */
   async takeOff(record: DeletionRecord): Promise<DeletionRecord> {
     const { store, clock, guests } = this.#options;
@@ -63,7 +65,7 @@ export class PendingMarks {
         live === null ||
         replacement(record, live) !== null ||
         (await store.findOpen(record.cluster, record.vmid)) !== null;
-      // A guest that is gone, or another request's, has no mark of this request.
+      // There is nothing to remove if the guest was deleted or replaced, or the tag belongs to another request.
       const after = isOthers
         ? ((await store.change(record, { tagged: 0 })) ?? record)
         : await this.#set({ ...record, node: live.node }, cluster, false, { actor: 'proxbox', keyId: null });
@@ -75,7 +77,7 @@ export class PendingMarks {
     }
   }
 
-  /** Tries again what {@link takeOff} could not do, at most every few minutes. */
+  /** Retries a failed {@link takeOff}, at most once every few minutes. */
   async retry(record: DeletionRecord): Promise<void> {
     const triedMs = this.#triedMs.get(record.id);
     if (triedMs === undefined || this.#options.clock.monotonicMs() - triedMs >= retryMs)
@@ -107,7 +109,7 @@ export class PendingMarks {
       });
     } catch (error) {
       const isUndone = entries.length === 0 || (error instanceof HttpFailure && !mayHaveHappened(error));
-      logger.warn('the mark of a deletion request could not be set', {
+      logger.warn('could not update the pending-deletion tag', {
         cluster: record.cluster,
         vmid: record.vmid,
         isOn,
@@ -118,7 +120,7 @@ export class PendingMarks {
     }
     for (const entry of entries)
       await journal.complete(entry, { result }).catch((error: unknown) =>
-        logger.error('the mark of a deletion request could not be journaled', {
+        logger.error('could not record a change of the pending-deletion tag in the audit log', {
           request: record.id,
           error,
         }),

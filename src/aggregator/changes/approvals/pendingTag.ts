@@ -4,14 +4,16 @@ import type { ClusterApi } from '../intentCluster.ts';
 import { guestPath } from '../intentCluster.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
 
-/** How often a change by somebody else between our reading and our writing is tried again. */
+/** Writes the pending-deletion tag to a guest's configuration. */
+
+/** Maximum number of attempts when the configuration changes between reading and writing it. */
 const attempts = 3;
 
 /**
- * Puts the mark on a guest or takes it off, leaving its other tags. The digest makes Proxmox refuse when somebody else
- * changed the guest meanwhile; then it is read again. Rejects with `HttpFailure`.
+ * Adds or removes the pending-deletion tag and keeps the guest's other tags. The digest makes Proxmox reject the
+ * write after a concurrent change, in which case the configuration is read again. Rejects with `HttpFailure`.
  *
- * @param announce called once before anything is written, which its rejection prevents
+ * @param announce called once before the first write; if it rejects, nothing is written
  */
 export async function setPendingTag(
   api: ClusterApi,

@@ -1,21 +1,23 @@
 import type { GuestSnapshot } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { pendingTag, tagsIn } from '../guest/tags.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 
+/** Detects that the guest of an approval request was replaced by another with the same VMID. */
+
 /**
- * Why the guest that has the VMID now is not taken for the one of the request; `null` when it is. A container has nothing
- * that another one made or restored under its number could not have as well, down to its MAC address. What tells them apart
- * is the mark that was put on the one that was asked for.
+ * Returns why the guest that now has the VMID is not the requested one, or `null` if it is. A recreated or restored
+ * container can be identical down to its MAC address, so containers are identified by the pending-deletion tag.
  *
- * @param mayBeRolledBack whether a machine that went back to a snapshot since is still the same one
+ * @param mayBeRolledBack whether a VM that has since been rolled back counts as the same guest
  */
 export function replacement(
   record: Pick<DeletionRecord, 'cluster' | 'vmid' | 'kind' | 'snapshot' | 'tagged' | 'action'>,
   live: LiveGuest,
   { mayBeRolledBack = false } = {},
 ): string | null {
-  const other = `VMID ${record.vmid} of ${record.cluster} belongs to another guest now.`;
+  const other = approvalRequestMessages.vmidReused({ vmid: record.vmid, cluster: record.cluster });
   if (live.snapshot.kind !== record.kind) return other;
   const [was, is] = [record.snapshot.identity, live.snapshot.identity];
   if (was !== null && is !== null && was !== is) {
@@ -23,19 +25,19 @@ export function replacement(
     if (!isSameMachine) return other;
     return mayBeRolledBack
       ? null
-      : `Guest ${record.vmid} of ${record.cluster} was rolled back or restored since this was asked for.`;
+      : approvalRequestMessages.guestRestored({ vmid: record.vmid, cluster: record.cluster });
   }
   return record.kind === 'lxc' && record.tagged === 1 && !tagsIn(live.tags).includes(pendingTag)
-    ? `Container ${record.vmid} of ${record.cluster} has lost the mark of this request: it was made anew or restored, or somebody took the mark off.`
+    ? approvalRequestMessages.tagLost({ vmid: record.vmid, cluster: record.cluster })
     : null;
 }
 
-/** Whether a rollback can be recognised by the identity of a machine. */
+/** Returns whether a VM has a generation ID, by which a rollback can be detected. */
 export function hasGeneration({ identity }: Pick<GuestSnapshot, 'identity'>): boolean {
   return identity?.startsWith('vmgenid=') === true;
 }
 
-/** Proxmox gives a machine a new generation id whenever its disks go back in time. */
+/** Removes the generation ID, which Proxmox changes on every rollback or restore. */
 function withoutGeneration(identity: string): string {
   return identity.replace(/^vmgenid=\S+\s*/, '');
 }

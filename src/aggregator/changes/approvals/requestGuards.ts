@@ -1,25 +1,32 @@
-import type { DeletionTarget, RequestAction } from '../../../contract/intent/deletionRequest.ts';
+import type { DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
-/** 403 when a permission is missing. */
+/** Checks of an actor's permissions and of a request's target. */
+
+/** Throws a 403 when the actor lacks the permission. */
 export function requirePermission(actor: IntentActor, permission: string): void {
   if (!actor.has(permission))
     throw new IntentRefusal(
       403,
       'permission_missing',
-      `Your key lacks the permission ${permission}. An administrator can give it.`,
+      changeServiceMessages.permissionMissing({ permission }),
     );
 }
 
-/** 403 for a key that has none of these; one that has some is told per step what it may not do. */
+/**
+ * Throws a 403 when the actor has none of the permissions. With only some of them, the affected steps fail
+ * individually.
+ */
 export function requireOneOf(actor: IntentActor, permissions: readonly string[]): void {
   if (permissions.length > 0 && !permissions.some((permission) => actor.has(permission)))
     requirePermission(actor, [...new Set(permissions)].join(', '));
 }
 
-/** 409 when what the caller repeats is not what the request is about. */
+/** Throws a 409 when the target that the caller repeats differs from the target of the request. */
 export function requireTarget(record: DeletionRecord, target: DeletionTarget): void {
   const isSameAct = (target.action ?? 'destroy') === record.action && target.snapshot === record.target?.name;
   if (isSameAct && target.vmid === record.vmid && target.node === record.node && target.kind === record.kind)
@@ -27,10 +34,23 @@ export function requireTarget(record: DeletionRecord, target: DeletionTarget): v
   throw new IntentRefusal(
     409,
     'target_mismatch',
-    `Request ${record.id} is about ${described(record.action, record.target?.name)} ${record.kind} ${record.vmid} on ${record.node}, not ${described(target.action, target.snapshot)} ${target.kind} ${target.vmid} on ${target.node}. Nothing was changed.`,
+    approvalRequestMessages.targetMismatch({
+      id: record.id,
+      expected: described({ ...record, snapshot: record.target?.name }),
+      actual: described(target),
+    }),
   );
 }
 
-function described(action: RequestAction = 'destroy', snapshot: string | undefined = undefined): string {
-  return snapshot === undefined ? `${action} of` : `${action} to ${snapshot} of`;
+function described({ action = 'destroy', snapshot, kind, vmid, node }: DeletionTarget): string {
+  const guest = { kind, vmid, node };
+  if (snapshot === undefined)
+    return action === 'destroy'
+      ? approvalRequestMessages.deletionTarget(guest)
+      : approvalRequestMessages.rollbackTargetWithoutSnapshot(guest);
+  return (
+    action === 'destroy'
+      ? approvalRequestMessages.deletionTargetWithSnapshot
+      : approvalRequestMessages.rollbackTarget
+  )({ ...guest, snapshot });
 }

@@ -18,12 +18,15 @@ import {
   type Waiting,
 } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { approvedActionMessages } from './actions/approvedActionMessages.ts';
 import { type ActionEnd, type Evidence, unknownEnd } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import type { DeletionService } from './deletionService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { orderTakenBack } from './orderTakenBack.ts';
 import { byItself } from './stepTaker.ts';
+
+/** Follows the Proxmox task of an approved request. */
 
 export interface RequestTaskOptions {
   readonly store: DeletionStore;
@@ -37,8 +40,8 @@ export interface RequestTaskOptions {
 }
 
 /**
- * How long a node may be unreachable while the rest of its cluster answers: well above fencing and a restart. If the whole
- * cluster is unreachable, there is no limit.
+ * How long a node may be unreachable while the rest of its cluster responds. This is well above the time for fencing
+ * and a reboot. If the whole cluster is unreachable, there is no limit.
  */
 const nodeTimeoutMs = 15 * 60_000;
 
@@ -76,12 +79,12 @@ export class RequestTask {
     };
   }
 
-  /** The request as this task stored it last. */
+  /** The request as this task last stored it. */
   get record(): DeletionRecord {
     return this.#record;
   }
 
-  /** Sends the call. A refusal is returned only if neither the task list nor the guest shows a trace of the action. */
+  /** Sends the call. It counts as rejected only if neither the task list nor the guest shows a trace of the action. */
   async dispatch(call: () => Promise<unknown>): Promise<Dispatch> {
     const dispatch = await this.#options.taskRunner.dispatch(this.#job, call, this.#context);
     if (dispatch.state !== 'refused' || !mayHaveStartedTask(dispatch.failure)) return dispatch;
@@ -151,15 +154,15 @@ export class RequestTask {
       if (live !== 'unreadable') return action.judge(record, live, { kind, message }, this.#cluster);
       if (!isLate) return 'pending';
     }
-    // The node's own answer is missing. The rest of the cluster still knows whether the guest exists.
+    // The node did not respond, but the rest of the cluster still knows whether the guest exists.
     const isGone = await isNumberFree(this.#cluster.api, record.vmid).catch(() => null);
     if (isGone === null) return 'retry';
     return isGone
       ? action.judge(record, null, { kind: 'no_task', message }, this.#cluster)
-      : unknownEnd(record, action.done, `${message}; the cluster still lists the guest`);
+      : unknownEnd(record, action, message, approvedActionMessages.guestStillListed());
   }
 
-  /** `null` if the guest is gone. */
+  /** Reads the guest; `null` if it no longer exists. */
   async #readGuest(): Promise<LiveGuest | null | 'unreadable'> {
     try {
       return await this.#options.requests.guests.read(this.#cluster, this.#record);
@@ -169,7 +172,7 @@ export class RequestTask {
     }
   }
 
-  /** Completes the journal entry first. If either write fails, recovery repeats both. */
+  /** Stores the result, in the audit log first. If either write fails, recovery repeats both. */
   async #end({ outcome, message }: ActionEnd): Promise<void> {
     const { store, clock, journal, logger } = this.#options;
     const record = this.#record;
@@ -190,7 +193,7 @@ export class RequestTask {
       byItself(text),
     );
     if (ended === null)
-      logger.error('the result of a request was not stored: another process has taken it over', {
+      logger.error('could not store the result of a request, because another process has taken it over', {
         request: record.id,
       });
   }
@@ -206,7 +209,7 @@ export class RequestTask {
   }
 }
 
-/** Another process holds the request's lease now, and finds the task by itself. */
+/** Thrown when another process holds the request's lease. That process finds the task itself. */
 export class RequestTakenOver extends Error {
   constructor(id: number) {
     super(`request ${id} was taken over by another process`);

@@ -1,6 +1,9 @@
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { DeletionStore } from '../../store/deletionRepository.ts';
 import type { Obstacle } from './actions/guardedAction.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+
+/** Protects snapshots that an open rollback request needs. */
 
 /** The part of an operation that decides whether it conflicts with an approval request. */
 export interface GuardedStep {
@@ -19,10 +22,13 @@ export async function neededSnapshotBlocker(
   if (typeof options !== 'object' || options === null || !('name' in options)) return null;
   const open = await store.findOpen(cluster, vmid);
   if (open?.target == null || open.target.name !== options.name) return null;
-  const wayOut = open.state === 'executing' ? 'Wait until it has finished.' : 'Execute or reject it first.';
+  const format =
+    open.state === 'executing'
+      ? approvalRequestMessages.snapshotInUse
+      : approvalRequestMessages.snapshotNeeded;
   return {
     code: 'snapshot_needed',
-    message: `Snapshot ${open.target.name} is needed by rollback request ${open.id} from ${open.requested_by}. ${wayOut}`,
+    message: format({ snapshot: open.target.name, id: open.id, requester: open.requested_by }),
   };
 }
 
@@ -33,7 +39,7 @@ export async function withApprovalBlockers(
 ): Promise<OptionChoices> {
   const marked = choices.map(async (choice) =>
     choice.obstacle === null && (await blockerOf(choice.value)) !== null
-      ? { ...choice, obstacle: 'is needed by an open rollback request' }
+      ? { ...choice, obstacle: approvalRequestMessages.snapshotChoiceNeeded() }
       : choice,
   );
   return { obstacle, choices: await Promise.all(marked) };

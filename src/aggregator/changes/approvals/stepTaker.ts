@@ -1,12 +1,14 @@
 import type { DeletionStep } from '../../store/deletionRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 
-/** What happens without anybody doing it, such as the end of a request's time. */
+/** Builds the history entries of an approval request. */
+
+/** Returns a history entry without an actor, such as an expiry. */
 export function byItself(note: string | null, auditEntry: string | null = null): DeletionStep {
   return { actor: null, key_made_by: null, audit_entry_id: auditEntry, note };
 }
 
-/** What somebody did under an entry of the journal. */
+/** Returns a history entry for an actor's action, linked to its audit log entry. */
 export function takenBy(
   { actor, keyMadeBy }: IntentActor,
   auditEntry: string,

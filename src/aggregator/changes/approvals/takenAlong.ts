@@ -3,13 +3,17 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readBackupJobs, readBackups, readReplications } from '../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
-/** Places that are looked at for backups at the most: one call each, all at once. */
+/** Reads what an approver should know before a deletion: the affected jobs and the latest backup. */
+
+/** Maximum number of storages searched for backups. Each takes one call, and all run concurrently. */
 const maxPlaces = 16;
 
 /**
- * What Proxmox removes with a guest beside its HA entry: its replication jobs, and its place in backup jobs, of which one that
- * had only this guest goes as a whole (`purge`). `null` when it cannot be read.
+ * Lists what Proxmox removes with a guest apart from its HA resource: its replication jobs and its membership in
+ * backup jobs. With `purge`, a backup job that has only this guest is removed entirely. Returns `null` when the jobs
+ * cannot be read.
  */
 export async function readTakenAlong(api: ClusterApi, vmid: number): Promise<TakenAlong[] | null> {
   try {
@@ -27,7 +31,7 @@ export async function readTakenAlong(api: ClusterApi, vmid: number): Promise<Tak
           ({ id, target }): TakenAlong => ({
             subject: 'replication',
             id,
-            message: `Replication job ${id} to ${target} is removed.`,
+            message: approvalRequestMessages.replicationJobRemoved({ id, target: String(target) }),
           }),
         ),
       ...backupJobs.flatMap(({ id, vmid: members }): TakenAlong[] => {
@@ -39,8 +43,12 @@ export async function readTakenAlong(api: ClusterApi, vmid: number): Promise<Tak
             id,
             message:
               guests.length === 1
-                ? `Backup job ${id} had only this guest and is removed.`
-                : `Backup job ${id} keeps ${guests.length - 1} of ${guests.length} guests.`,
+                ? approvalRequestMessages.backupJobRemoved({ id })
+                : approvalRequestMessages.backupJobReduced({
+                    id,
+                    remaining: guests.length - 1,
+                    total: guests.length,
+                  }),
           },
         ];
       }),
@@ -51,7 +59,7 @@ export async function readTakenAlong(api: ClusterApi, vmid: number): Promise<Tak
   }
 }
 
-/** The newest backup of a guest that the token may see, over all storages that hold backups. */
+/** Finds the latest backup of a guest that the token can see on any backup storage. */
 export async function readLastBackup(
   api: ClusterApi,
   vmid: number,

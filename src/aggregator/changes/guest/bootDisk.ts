@@ -4,12 +4,14 @@ import { gibOfMb } from '../netBoxWish.ts';
 import { isDiskKey } from './deviceRules.ts';
 import { gib } from './devices.ts';
 
+/** Determines which disk a size without a disk name applies to. */
+
 /**
- * A change in which `disk_gb` names its disk: the first one of the boot order, or the only one. Guessing `scsi0` would add an
- * empty disk to a guest that boots from another bus. `disk_total_mb` is the sum of all disks: where it differs, the only disk is
- * meant. `null` when it is unclear which disk is.
+ * Resolves `disk_gb` to a named disk: the first in the boot order, or the only one. Guessing `scsi0` would add an
+ * empty disk to a guest that boots from another bus. `disk_total_mb` is the total of all disks; if it differs, it
+ * applies to the only disk. Returns `null` when the disk is ambiguous.
  *
- * @param live the guest, or the template that it is cloned from
+ * @param live the configuration of the guest, or of the template that it is cloned from
  */
 export function withBootDisk(diff: ReadDiff, live: Readonly<Record<string, string>>): ReadDiff | null {
   const { disk_gb: wanted, disk_total_mb: totalMb, ...payload } = diff.payload;
@@ -22,8 +24,8 @@ export function withBootDisk(diff: ReadDiff, live: Readonly<Record<string, strin
     (name) => gib(parsePropertyString(live[name] ?? '').pairs.get('size')) ?? Number.NaN,
   );
   const totalGib = sizes.reduce((sum, size) => sum + size, 0);
-  // Megabytes are of 1000 or 1024, and small disks are rounded up in NetBox, where other software counts the 528 KiB of an EFI disk as
-  // MiB. No disk grows by less than these together.
+  // An MB may be 1/1000 or 1/1024 of a GiB, NetBox rounds small disks up, and other tools count the 528 KiB of an EFI
+  // disk as MiB. No real resize is smaller than these errors combined.
   const isSum = (megabytes: number, offMb: number): boolean =>
     [1000, 1024].some((factor) => Math.abs(megabytes - totalGib * factor) <= offMb);
   const only = disks.length === 1 ? disks[0] : undefined;
@@ -31,7 +33,8 @@ export function withBootDisk(diff: ReadDiff, live: Readonly<Record<string, strin
     if (isSum(totalMb, 600)) return { ...diff, payload };
     return only === undefined ? null : sized(diff, payload, only, gibOfMb(totalMb));
   }
-  // Who changes a guest by `disk_gb` may have the sum from NetBox; for a clone, 2048 is 2 TiB and not the 2 GiB of its template.
+  // In an update, `disk_gb` may be the total in MB from NetBox. For a clone, 2048 means 2 TiB, not the template's 2
+  // GiB.
   if (wanted === undefined || (diff.op === 'update' && isSum(wanted, 1))) return { ...diff, payload };
   if (diff.kind === 'lxc') return sized(diff, payload, 'rootfs', wanted);
   const order = parsePropertyString(live.boot ?? '')
@@ -45,7 +48,7 @@ function sized(diff: ReadDiff, payload: ReadDiff['payload'], key: string, sizeGi
   return { ...diff, payload: { ...payload, disks: [{ key, size_gib: sizeGib }] } };
 }
 
-/** A drive for images or cloud-init data. */
+/** Returns whether a device is a CD/DVD or cloud-init drive. */
 function isDrive(value: string): boolean {
   return /media=cdrom|cloudinit/.test(value);
 }

@@ -2,17 +2,19 @@ import { type Document, isScalar, Lexer, parseDocument, stringify, visit } from 
 import type { CloudInitPayload } from '../../../contract/intent/guestPayload.ts';
 import { ipConfigOf } from './ipConfig.ts';
 
+/** Converts cloud-init settings to Proxmox parameters, and inspects user data. */
+
 /** Parts of `cicustom` that name a snippet. */
 const customPart = /^(user|network|vendor|meta)=/;
 
 /**
- * Proxmox parameters for cloud-init settings (contract, cloud_init field table). There is no password among them:
- * Proxmox would show it to whoever may read the guest.
+ * Returns the Proxmox parameters for cloud-init settings. They never include a password, because Proxmox would show
+ * it to any user who can view the guest.
  */
 export function cloudInitParams(settings: CloudInitPayload): Record<string, string> {
   const params: Record<string, string> = {};
   if (settings.user !== undefined) params.ciuser = settings.user;
-  // Proxmox wants the keys URL-encoded inside a form that encodes them once more.
+  // Proxmox expects the keys URL-encoded, in addition to the form encoding.
   if (settings.ssh_keys !== undefined) params.sshkeys = encodeURIComponent(settings.ssh_keys.join('\n'));
   const userData = userDataText(settings);
   if (userData !== null) params.cicustom = customPart.test(userData) ? userData : `user=${userData}`;
@@ -28,17 +30,17 @@ function userDataText({ user_data: userData }: CloudInitPayload): string | null 
   return typeof userData === 'string' ? userData : stringify(userData);
 }
 
-/** What can be known about user data without running it. */
+/** The result of statically checking user data. */
 export interface UserDataFindings {
-  /** Names a snippet (`user=local:snippets/x.yaml`) rather than holding text. */
+  /** Whether it is a snippet reference (`user=local:snippets/x.yaml`) rather than inline content. */
   readonly isSnippet: boolean;
-  /** `null` when it reads as YAML. */
+  /** `null` for valid YAML. */
   readonly yamlError: string | null;
-  /** Where a readable password lies, such as `users[0].plain_text_passwd`. */
+  /** Paths of plain-text passwords, such as `users[0].plain_text_passwd`. */
   readonly plainPasswords: readonly string[];
 }
 
-/** Reads user data. `null` when there is none. */
+/** Checks the user data; `null` when there is none. */
 export function inspectUserData(settings: CloudInitPayload): UserDataFindings | null {
   const text = userDataText(settings);
   if (text === null) return null;
@@ -46,7 +48,7 @@ export function inspectUserData(settings: CloudInitPayload): UserDataFindings | 
     return { isSnippet: true, yamlError: null, plainPasswords: [] };
   if (isTooDeep(text))
     return { isSnippet: false, yamlError: 'TOO_DEEP', plainPasswords: plainPasswordLines(text) };
-  // The parser compares each key with all before it, so that a long list of them would take minutes.
+  // The parser's own uniqueness check is quadratic and would take minutes for many keys.
   const document = parseDocument(text, { prettyErrors: false, uniqueKeys: false });
   const error = document.errors[0]?.code ?? (hasRepeatedKey(document) ? 'DUPLICATE_KEY' : null);
   if (error !== null) return { isSnippet: false, yamlError: error, plainPasswords: plainPasswordLines(text) };
@@ -59,10 +61,10 @@ export function inspectUserData(settings: CloudInitPayload): UserDataFindings | 
   return { isSnippet: false, yamlError: null, plainPasswords: passwordPaths(value, '') };
 }
 
-/** Levels of a cloud-config; real ones have a few. */
+/** Maximum nesting depth of a cloud-config. Real ones have only a few levels. */
 const deepest = 64;
 
-/** Whether lists and maps lie in each other so often that the parser would be busy with them for seconds. */
+/** Returns whether the YAML is nested so deeply that parsing it would take seconds. */
 function isTooDeep(text: string): boolean {
   let open = 0;
   let inLine = 0;
@@ -100,7 +102,7 @@ function passwordPaths(value: unknown, path: string): string[] {
   });
 }
 
-/** Text that does not parse may hold a password all the same. */
+/** Finds passwords in text that is not valid YAML. */
 function plainPasswordLines(text: string): string[] {
   return /^[ \t]*(?:-[ \t]*)?(?:password|plain_text_passwd)[ \t]*:[ \t]*\S/im.test(text) ? ['password'] : [];
 }

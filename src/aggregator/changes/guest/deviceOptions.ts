@@ -1,14 +1,16 @@
+import { deviceOptionMessages } from './deviceOptionMessages.ts';
 import { nicModels } from './mergeDevice.ts';
 
 /*
- * What Proxmox takes in the options of disks and cards (its API schema, formats of `scsi[n]`, `net[n]`, `mp[n]` …). It checks
- * them when the settings are written, which for a clone is after the copy was made: what it would refuse is found before.
+ * The valid options of disks and network interfaces, from Proxmox's API schema (`scsi[n]`, `net[n]`, `mp[n]`, …).
+ * Proxmox validates them only when the settings are written, which for a clone is after the copy, so the plan checks
+ * them first.
  */
 
-/** What the value of an option may be. */
+/** The valid values of an option. */
 export interface OptionForm {
   readonly takes: (value: string) => boolean;
-  /** "0 or 1", as the end of a sentence. */
+  /** Describes the valid values, such as "0 or 1". */
   readonly expected: string;
 }
 type Forms = Readonly<Record<string, OptionForm>>;
@@ -19,23 +21,31 @@ const pattern = (form: RegExp, expected: string): OptionForm => ({
 });
 const words = (...list: readonly string[]): OptionForm => ({
   takes: (value) => list.includes(value),
-  expected: list.length === 1 ? String(list[0]) : `one of ${list.join(', ')}`,
+  expected: list.length === 1 ? String(list[0]) : deviceOptionMessages.oneOf({ values: list.join(', ') }),
 });
-const flag = pattern(/^(?:[01]|on|off|yes|no|true|false)$/i, '0 or 1');
-const number = (form: RegExp, kind: string, least?: number, most?: number): OptionForm => ({
-  takes: (value) =>
-    form.test(value) && Number(value) >= (least ?? -Infinity) && Number(value) <= (most ?? Infinity),
-  expected:
-    least === undefined
-      ? kind
-      : most === undefined
-        ? `${kind} from ${least}`
-        : `${kind} from ${least} to ${most}`,
+const flag = pattern(/^(?:[01]|on|off|yes|no|true|false)$/i, deviceOptionMessages.flag());
+const numeric = (form: RegExp, expected: string, min = -Infinity, max = Infinity): OptionForm => ({
+  takes: (value) => form.test(value) && Number(value) >= min && Number(value) <= max,
+  expected,
 });
-const whole = (least?: number, most?: number): OptionForm =>
-  number(/^-?\d{1,15}$/, 'a whole number', least, most);
-const decimal = (least?: number): OptionForm => number(/^-?\d{1,15}(?:\.\d{1,15})?$/, 'a number', least);
-/** Judged where it is known what the disk becomes. */
+const whole = (min?: number, max?: number): OptionForm =>
+  numeric(
+    /^-?\d{1,15}$/,
+    min === undefined
+      ? deviceOptionMessages.integer()
+      : max === undefined
+        ? deviceOptionMessages.integerFrom({ min })
+        : deviceOptionMessages.integerBetween({ min, max }),
+    min,
+    max,
+  );
+const decimal = (min?: number): OptionForm =>
+  numeric(
+    /^-?\d{1,15}(?:\.\d{1,15})?$/,
+    min === undefined ? deviceOptionMessages.number() : deviceOptionMessages.numberFrom({ min }),
+    min,
+  );
+/** For options that are validated elsewhere, with more context. */
 const any: OptionForm = { takes: () => true, expected: '' };
 
 const throttle: Forms = Object.fromEntries(
@@ -58,8 +68,8 @@ const volume: Forms = {
 };
 
 /**
- * What Proxmox offers beside these reads other volumes (`import-from`), drops what the guest writes (`snapshot`) or reaches
- * through to hardware (`scsiblock`), and has no place in a declared intent.
+ * Proxmox's other drive options are deliberately unsupported. They read other volumes (`import-from`), discard the
+ * guest's writes (`snapshot`) or pass through to hardware (`scsiblock`).
  */
 const drive: Forms = {
   ...volume,
@@ -71,23 +81,23 @@ const drive: Forms = {
   media: words('cdrom', 'disk'),
   replicate: flag,
   rerror: words('ignore', 'report', 'stop'),
-  serial: pattern(/^[-%\w.!~*'()]{0,60}$/, 'at most 60 characters, URL-encoded'),
+  serial: pattern(/^[-%\w.!~*'()]{0,60}$/, deviceOptionMessages.serial()),
   shared: flag,
   werror: words('enospc', 'ignore', 'report', 'stop'),
   ...throttle,
 };
 const ssd = { ssd: flag };
-const wwn = { wwn: pattern(/^0x[0-9a-fA-F]{16}$/, '0x and 16 hexadecimal digits') };
+const wwn = { wwn: pattern(/^0x[0-9a-fA-F]{16}$/, deviceOptionMessages.wwn()) };
 const fast = { iothread: flag, ro: flag };
 
-const mountPath = pattern(/^(?!\.\.\/)(?!.*\/\.\.?(?:\/|$))./, 'a path without . and .. in it');
+const mountPath = pattern(/^(?!\.\.\/)(?!.*\/\.\.?(?:\/|$))./, deviceOptionMessages.mountPath());
 const rootfs: Forms = {
   volume: any,
   size: any,
   acl: flag,
   mountoptions: pattern(
     /^(?:discard|lazytime|noatime|nodev|noexec|nosuid)(?:;(?:discard|lazytime|noatime|nodev|noexec|nosuid))*$/,
-    'a list such as noatime;nodev',
+    deviceOptionMessages.list({ example: 'noatime;nodev' }),
   ),
   quota: flag,
   replicate: flag,
@@ -95,11 +105,8 @@ const rootfs: Forms = {
   shared: flag,
 };
 
-const mac = pattern(
-  /^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/i,
-  'a MAC address of one card, such as BC:24:11:00:00:01',
-);
-const bridge = pattern(/^[-.\w]+$/, 'the name of a bridge');
+const mac = pattern(/^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/i, deviceOptionMessages.macAddress());
+const bridge = pattern(/^[-.\w]+$/, deviceOptionMessages.bridge());
 const tag = whole(1, 4094);
 
 const byBus: Readonly<Record<string, Forms>> = {
@@ -108,9 +115,9 @@ const byBus: Readonly<Record<string, Forms>> = {
     ...fast,
     ...ssd,
     ...wwn,
-    product: pattern(/^[\w -]{1,16}$/, 'at most 16 letters and digits'),
+    product: pattern(/^[\w -]{1,16}$/, deviceOptionMessages.alphanumeric({ max: 16 })),
     queues: whole(2),
-    vendor: pattern(/^[\w -]{1,8}$/, 'at most 8 letters and digits'),
+    vendor: pattern(/^[\w -]{1,8}$/, deviceOptionMessages.alphanumeric({ max: 8 })),
   },
   virtio: { ...drive, ...fast },
   sata: { ...drive, ...ssd, ...wwn },
@@ -134,22 +141,22 @@ const cards: Readonly<Record<'qemu' | 'lxc', Forms>> = {
     bridge,
     firewall: flag,
     link_down: flag,
-    // With less than IPv4 asks for the machine does not start; 1 stands for that of the bridge.
+    // The VM does not start with an MTU below the IPv4 minimum. 1 means the bridge's MTU.
     mtu: {
       takes: (value) => value === '1' || whole(576, 65_520).takes(value),
-      expected: '1 for that of the bridge, or a whole number from 576 to 65520',
+      expected: deviceOptionMessages.vmMtu(),
     },
     queues: whole(0, 64),
     rate: decimal(0),
     tag,
-    trunks: pattern(/^\d+(?:-\d+)?(?:;\d+(?:-\d+)?)*$/, 'a list such as 2;10-20'),
+    trunks: pattern(/^\d+(?:-\d+)?(?:;\d+(?:-\d+)?)*$/, deviceOptionMessages.list({ example: '2;10-20' })),
   },
   lxc: {
-    // The kernel takes no longer name of an interface.
-    name: pattern(/^[-.\w]{1,15}$/, 'a name such as eth0, at most 15 characters'),
+    // The kernel limits interface names to 15 characters.
+    name: pattern(/^[-.\w]{1,15}$/, deviceOptionMessages.interfaceName()),
     bridge,
     firewall: flag,
-    // Judged together with their gateways.
+    // Addresses and gateways are validated together.
     gw: any,
     gw6: any,
     ip: any,
@@ -160,12 +167,12 @@ const cards: Readonly<Record<'qemu' | 'lxc', Forms>> = {
     mtu: whole(64, 65_535),
     rate: decimal(),
     tag,
-    trunks: pattern(/^\d+(?:;\d+)*$/, 'a list such as 2;10'),
+    trunks: pattern(/^\d+(?:;\d+)*$/, deviceOptionMessages.list({ example: '2;10' })),
     type: words('veth'),
   },
 };
 
-/** Options that a device may have, by its name, as `scsi0` or `net0`. */
+/** Returns the valid options of a device such as `scsi0` or `net0`. */
 export function optionForms(kind: 'qemu' | 'lxc', key: string): Forms {
   const stem = key.replace(/\d+$/, '');
   return stem === 'net' ? cards[kind] : (byBus[stem] ?? {});

@@ -3,23 +3,26 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { optionForms } from './deviceOptions.ts';
 import type { WantedDevice } from './devices.ts';
 import { wantedDisks, wantedNics, wantedRoot } from './guestParams.ts';
+import { guestSettingMessages } from './guestSettingMessages.ts';
 import { nicModels } from './mergeDevice.ts';
+
+/** Validates the names and options of the disks and network interfaces in a payload. */
 
 type Kind = 'qemu' | 'lxc';
 
-/** How many devices of a bus Proxmox has, by their names (configuration schema of QEMU guests and of containers). */
+/** Number of devices per bus, from Proxmox's configuration schemas. */
 const disks: Readonly<Record<Kind, Readonly<Record<string, number>>>> = {
   qemu: { scsi: 31, virtio: 16, ide: 4, sata: 6, efidisk: 1, tpmstate: 1 },
   lxc: { mp: 256 },
 };
 const nicCount = 32;
 
-/** Whether this is the name of a disk in Proxmox, as `scsi0` or `rootfs`. */
+/** Returns whether a configuration key is a disk, such as `scsi0` or `rootfs`. */
 export function isDiskKey(kind: Kind, key: string): boolean {
   return (kind === 'lxc' && key === 'rootfs') || isNumbered(disks[kind], key);
 }
 
-/** Whether this is the name of a network card in Proxmox, as `net0`. */
+/** Returns whether a configuration key is a network interface, such as `net0`. */
 export function isNicKey(key: string): boolean {
   return isNumbered({ net: nicCount }, key);
 }
@@ -34,9 +37,9 @@ function isNumbered(counts: Readonly<Record<string, number>>, key: string): bool
 }
 
 /**
- * What is wrong with the disks and cards of a payload. A device's name becomes the name of a Proxmox parameter, so it is
- * judged after it was settled, whichever field of the entry it came from: anything but a device would reach every setting
- * of a guest, `delete` among them.
+ * Validates the disks and network interfaces of a payload. A device's key becomes the name of a Proxmox parameter, so
+ * the resolved key is checked, whichever field it came from. Otherwise, a payload could set any parameter, including
+ * `delete`.
  */
 export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>): PlanFinding[] {
   const findings: PlanFinding[] = [];
@@ -47,50 +50,59 @@ export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'paylo
   if (payload.iso !== undefined && kind === 'qemu') seen.add('ide2');
   const judge = ({ key, value, ignored }: WantedDevice, field: 'disks' | 'nics'): void => {
     if (field === 'disks' ? !isDiskKey(kind, key) : !isNicKey(key)) {
-      blocked(
-        'device_not_offered',
-        `${shown(key)} is no ${field === 'nics' ? 'network card' : kind === 'qemu' ? 'disk of a virtual machine' : 'volume of a container'}. Name one such as ${example(kind, field)}.`,
-        field,
-      );
+      blocked('device_not_offered', invalidKeyMessage(kind, field, shown(key)), field);
       return;
     }
-    if (seen.has(key)) blocked('device_twice', `${key} is given twice. Keep one of them.`, field);
+    if (seen.has(key)) blocked('device_twice', guestSettingMessages.duplicate({ key }), field);
     seen.add(key);
     const forms = optionForms(kind, key);
     for (const name of ignored)
-      blocked(
-        'field_not_applied',
-        `${key}: ${shown(name)} has no effect beside the rest. Leave it out.`,
-        field,
-      );
+      blocked('field_not_applied', guestSettingMessages.optionIgnored({ key, option: shown(name) }), field);
     const given = new Set<string>();
     for (const [index, part] of value.split(',').entries()) {
       const equals = part.indexOf('=');
       const name = equals > 0 ? part.slice(0, equals) : part;
       const form = Object.hasOwn(forms, name) ? forms[name] : undefined;
       if (equals <= 0) {
-        // Only the first part goes without a name: the volume of a disk, the model of a virtual machine's card.
+        // Only the first part may be unnamed: the volume of a disk, or the model of a VM's network interface.
         if (index === 0 && kind === 'qemu' && field === 'nics' && part !== '' && !nicModels.includes(part))
           blocked(
             'device_option_unknown',
-            `${key}: ${shown(part)} is no model of a card. Use one of ${nicModels.join(', ')}.`,
+            guestSettingMessages.unknownModel({ key, model: shown(part), models: nicModels.join(', ') }),
             field,
           );
         else if ((index > 0 || (kind === 'lxc' && field === 'nics')) && value !== '')
-          blocked('device_option_unknown', `${key}: ${shown(part)} is no option. Write name=value.`, field);
+          blocked(
+            'device_option_unknown',
+            guestSettingMessages.notAnOption({ key, text: shown(part) }),
+            field,
+          );
       } else if (form === undefined)
-        blocked('device_option_unknown', `${key} has no option ${shown(name)} that can be set here.`, field);
+        blocked(
+          'device_option_unknown',
+          guestSettingMessages.unknownOption({ key, option: shown(name) }),
+          field,
+        );
       else if (equals === part.length - 1)
-        blocked('device_option_invalid', `${key}: ${name} is empty. Give it a value or leave it out.`, field);
+        blocked('device_option_invalid', guestSettingMessages.emptyOption({ key, option: name }), field);
       else if (!form.takes(part.slice(equals + 1)))
         blocked(
           'device_option_invalid',
-          `${key}: ${shown(part)} does not fit. ${name} is ${form.expected}.`,
+          guestSettingMessages.invalidOption({
+            key,
+            text: shown(part),
+            option: name,
+            expected: form.expected,
+          }),
           field,
         );
       for (const meant of meantBy(name, equals > 0, field)) {
         if (given.has(meant))
-          blocked('device_option_unknown', `${key}: ${meant} is given twice. Keep one of them.`, field);
+          blocked(
+            'device_option_unknown',
+            guestSettingMessages.duplicateOption({ key, option: meant }),
+            field,
+          );
         given.add(meant);
       }
     }
@@ -102,18 +114,21 @@ export function deviceFindings({ kind, payload }: Pick<ReadDiff, 'kind' | 'paylo
   return findings;
 }
 
-/** Options that a part of a value sets: `virtio=MAC` is the model and the address. */
+/** Returns the options that one part of a value sets. For example, `virtio=MAC` sets the model and the address. */
 function meantBy(name: string, isNamed: boolean, field: 'disks' | 'nics'): readonly string[] {
   if (field === 'disks') return [!isNamed || name === 'file' ? 'volume' : name];
   if (!nicModels.includes(name)) return [name];
   return isNamed ? ['model', 'macaddr'] : ['model'];
 }
 
-function example(kind: Kind, field: 'disks' | 'nics'): string {
-  return field === 'nics' ? 'net0' : kind === 'qemu' ? 'scsi0' : 'mp0';
+function invalidKeyMessage(kind: Kind, field: 'disks' | 'nics', key: string): string {
+  if (field === 'nics') return guestSettingMessages.notNetworkDevice({ key });
+  return kind === 'qemu'
+    ? guestSettingMessages.notVmDisk({ key })
+    : guestSettingMessages.notContainerVolume({ key });
 }
 
-/** What somebody wrote, short enough for a sentence. */
+/** Truncates user input for use in a message. */
 function shown(text: string): string {
   return text.length <= 40 ? text : `${text.slice(0, 39)}…`;
 }

@@ -1,47 +1,49 @@
 import type { DevicePayload } from '../../../contract/intent/guestPayload.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 
-/** What a disk is to be made of. */
+/** Parses the disk and network entries of a payload. */
+
+/** The volume that backs a disk. */
 export type VolumeSource =
-  /** A new volume; storage and size (GiB) are `null` where they were not given. */
+  /** A new volume. Storage and size are `null` when not specified. */
   | {
       readonly kind: 'new';
       readonly storage: string | null;
-      /** Whether the storage is the one for disks that name none, which says nothing of a disk that exists. */
+      /** Whether the storage is the payload's default, which does not apply to existing disks. */
       readonly isDefault: boolean;
       readonly sizeGib: number | null;
     }
   | { readonly kind: 'cloudinit'; readonly storage: string }
-  /** An image in a drive, as `local:iso/debian.iso`. */
+  /** An ISO image, such as `local:iso/debian.iso`. */
   | { readonly kind: 'image'; readonly volid: string }
   /** An empty drive. */
   | { readonly kind: 'empty' }
-  /** A volume that exists already, a path, or what cannot be read. */
+  /** An existing volume, a host path, or an unrecognized value. */
   | { readonly kind: 'existing'; readonly volid: string };
 
-/** A disk or card with its property name settled. */
+/** A desired disk or network interface, with its configuration key resolved. */
 export interface WantedDevice {
   /** `scsi0`, `net0`, `mp0`, … */
   readonly key: string;
   /** Value for a device that does not exist yet. */
   readonly value: string;
-  /** What a disk is made of; `null` where only options are given, and for cards. */
+  /** The backing volume; `null` for network interfaces and when only options are given. */
   readonly source: VolumeSource | null;
-  /** Options beside the volume. */
+  /** Options other than the volume. */
   readonly options: string;
-  /** Entries of the payload that the value above holds nothing of. */
+  /** Payload fields that have no effect on `value`. */
   readonly ignored: readonly string[];
 }
 
-/** Entries that name the device or its ready value, not one of its options (contract, disk and nic entries). */
+/** Fields that identify a device or give its value or volume, as opposed to its options. */
 const naming = new Set(['key', 'name', 'slot', 'value', 'config', 'storage', 'size', 'size_gib']);
 
 /**
- * Devices of a payload. An entry that gives `storage` and `size` becomes Proxmox's form for a new volume,
- * `storage:GiB`.
+ * Resolves the devices of a payload. An entry with `storage` and `size` becomes `storage:GiB`, Proxmox's syntax for a
+ * new volume.
  *
- * @param prefix for entries that are numbered by their place: `scsi`, `mp` or `net`
- * @param defaultStorage for disks that name no storage
+ * @param prefix the key prefix for entries that are numbered by position
+ * @param defaultStorage the storage for disks that specify none
  */
 export function wantedDevices(
   entries: readonly DevicePayload[],
@@ -59,7 +61,7 @@ export function wantedDevices(
       .filter(([name]) => isOption(name))
       .map(([name, value]) => `${name}=${typeof value === 'boolean' ? Number(value) : String(value)}`);
     const names = Object.keys(entry);
-    // The entries that settle which device it is: the first of them counts.
+    // The fields that identify the device. Only the first one is used.
     const settling = names.filter(
       (name) => name === 'key' || name === 'slot' || (name === 'name' && !isOption(name)),
     );
@@ -112,7 +114,7 @@ export function wantedDevices(
   });
 }
 
-/** What the value of a disk is made of; `null` when it names no volume. */
+/** Parses the volume from a disk's value; `null` when it has none. */
 export function sourceOf(value: string): VolumeSource | null {
   const { head, pairs } = parsePropertyString(value);
   const volid = head ?? pairs.get('file') ?? pairs.get('volume') ?? null;
@@ -135,7 +137,7 @@ function deviceName(name: string | null): string | null {
   return name !== null && /^(net|scsi|virtio|ide|sata|mp)\d+$/.test(name) ? name : null;
 }
 
-/** `32`, `"32"`, `"32G"` and `"1T"` as GiB. */
+/** Parses a size such as `32`, `"32"`, `"32G"` or `"1T"` to GiB. */
 export function gib(value: unknown): number | null {
   if (typeof value === 'number') return Number.isFinite(value) && value > 0 ? value : null;
   const match = /^(\d+(?:\.\d+)?)\s*([KMGT]?)(?:i?B)?$/i.exec(typeof value === 'string' ? value : '');

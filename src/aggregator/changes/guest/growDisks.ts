@@ -2,9 +2,10 @@ import { guestPath } from '../intentCluster.ts';
 import type { PreparedCall } from './preparedChange.ts';
 
 /**
- * Calls that make disks larger. Proxmox has a call of its own for it: a size among a disk's options has no effect.
+ * Returns the calls that enlarge disks. Proxmox needs a separate resize call, and ignores a size among a disk's
+ * options.
  *
- * @param config that of the guest, where it exists already
+ * @param config the guest's configuration, if it already exists
  */
 export function growCalls(
   { node, kind, vmid }: { readonly node: string; readonly kind: 'qemu' | 'lxc'; readonly vmid: number },
@@ -14,7 +15,7 @@ export function growCalls(
   return [...grown].map(([disk, sizeGib]) => ({
     method: 'PUT',
     path: `${guestPath(node, kind, vmid)}/resize`,
-    // Sizes below a GiB have no short form.
+    // Fractional sizes are sent in MiB.
     params: { disk, size: Number.isInteger(sizeGib) ? `${sizeGib}G` : `${Math.ceil(sizeGib * 1024)}M` },
     standing: { [disk]: config[disk] ?? '' },
   }));

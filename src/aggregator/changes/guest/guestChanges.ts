@@ -4,27 +4,30 @@ import type { ReadDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { settingParams, wantedDisks, wantedName, wantedNics } from './guestParams.ts';
+import { guestSettingMessages } from './guestSettingMessages.ts';
 import { changingOptions, liveDiskWish } from './liveDisk.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
 import { onceFindings } from './onlyOnce.ts';
 import { tagsIn, withMarkOf } from './tags.ts';
 
-/** What an update does to a configuration. */
+/** Computes the difference between the desired and the actual configuration of a guest. */
+
+/** The effect of an update on a configuration. */
 export interface GuestChanges {
   readonly changes: readonly PlanChange[];
   /** Parameters of the configuration PUT, without digest. */
   readonly params: PveParams;
-  /** Disks that become larger, with their new size, GiB. */
+  /** Disks to enlarge, with their new size in GiB. */
   readonly grown: ReadonlyMap<string, number>;
-  /** Settings that go away. */
+  /** Settings to remove. */
   readonly cleared: readonly string[];
-  /** What was asked for and cannot be done by a configuration change. */
+  /** Requested changes that a configuration update cannot make. */
   readonly findings: readonly PlanFinding[];
 }
 
 /**
- * Compares a wish with a live configuration. Only fields that the wish names are looked at; numbers are equal by value,
- * tags as sets, devices by the options that the wish names (contract, dispatcher behaviour: update considers, equality).
+ * Compares a payload with a live configuration. Only fields in the payload are considered. Numbers are compared by
+ * value, tags as sets, and devices by the options that the payload specifies.
  */
 export function guestChanges(
   diff: Pick<ReadDiff, 'kind' | 'payload'>,
@@ -78,7 +81,7 @@ export function guestChanges(
   return { changes, findings, params, grown, cleared };
 }
 
-/** What Proxmox takes for a setting that is not there. A container without `cores` has all of its node. */
+/** Proxmox's defaults for unset settings. A container without `cores` can use all cores of its node. */
 const defaults: Readonly<Record<ReadDiff['kind'], Readonly<Record<string, string>>>> = {
   qemu: { cores: '1', memory: '512', onboot: '0' },
   lxc: { memory: '512', swap: '512', onboot: '0' },
@@ -86,7 +89,7 @@ const defaults: Readonly<Record<ReadDiff['kind'], Readonly<Record<string, string
 
 const numbers = new Set(['cores', 'swap', 'onboot']);
 
-/** Memory of a configuration in MiB: `4096`, or `current=4096` as newer versions may write it. */
+/** Parses a memory setting in MiB: `4096`, or `current=4096` in newer versions. */
 export function memoryOf(text: string): number {
   return Number(text.replace(/^current=/, ''));
 }
@@ -96,7 +99,7 @@ function isEqual(key: string, before: string | null, after: string): boolean {
   if (key === 'memory') return memoryOf(before) === memoryOf(after);
   if (numbers.has(key)) return Number(before) === Number(after);
   if (key === 'tags') return tagSet(before) === tagSet(after);
-  // Proxmox ends a description with a line end of its own.
+  // Proxmox appends a newline to a description.
   if (key === 'description') return before.trimEnd() === after.trimEnd();
   if (key === 'sshkeys') return decodeKeys(before).trim() === decodeKeys(after).trim();
   return before === after;
@@ -106,14 +109,14 @@ function tagSet(text: string): string {
   return [...new Set(tagsIn(text.toLowerCase()))].sort().join(';');
 }
 
-/** Names of snippet files, unlike user data itself, hold no secret. */
+/** Matches snippet references, which contain no secrets, unlike inline user data. */
 const snippets = /^(\w+=)?[\w.-]+:snippets\/[^\s,]+(,\w+=[\w.-]+:snippets\/[^\s,]+)*$/;
 
-/** A value for people to read; nothing secret is in it. */
+/** Formats a setting for display, with secrets removed. */
 export function readable(key: string, value: string | null): string | null {
   if (value === null || value === '') return null;
-  if (key === 'cipassword' || key === 'password') return 'set (hidden)';
-  if (key === 'cicustom' && !snippets.test(value)) return 'user data (hidden)';
+  if (key === 'cipassword' || key === 'password') return guestSettingMessages.hiddenPassword();
+  if (key === 'cicustom' && !snippets.test(value)) return guestSettingMessages.hiddenUserData();
   if (key === 'description') return redactFreeText(value);
   return redactText(key === 'sshkeys' ? decodeKeys(value) : value);
 }

@@ -5,7 +5,9 @@ import { cloudInitParams } from './cloudInit.ts';
 import { sourceOf, type WantedDevice, wantedDevices } from './devices.ts';
 import { nicModels } from './mergeDevice.ts';
 
-/** Disks of a payload; `disk_gb` stands for the first disk of a new virtual machine. */
+/** Converts a payload to the parameters of Proxmox's create, clone and configuration calls. */
+
+/** Returns the disks of a payload. `disk_gb` describes the first disk of a new VM. */
 export function wantedDisks(kind: 'qemu' | 'lxc', payload: GuestPayload): WantedDevice[] {
   const storage = payload.storage ?? null;
   if (payload.disks !== undefined)
@@ -15,18 +17,19 @@ export function wantedDisks(kind: 'qemu' | 'lxc', payload: GuestPayload): Wanted
   return [];
 }
 
-/** Root volume of a new container; `null` leaves it to Proxmox. */
+/** Returns the root volume of a new container; `null` uses Proxmox's default. */
 export function wantedRoot({ rootfs, storage, disk_gb: size }: GuestPayload): WantedDevice | null {
   const value = rootfs ?? (storage !== undefined && size !== undefined ? `${storage}:${size}` : null);
   if (value === null) return null;
   return { key: 'rootfs', value, source: sourceOf(value), options: value, ignored: [] };
 }
 
+/** Returns the network interfaces of a payload. */
 export function wantedNics(payload: GuestPayload): WantedDevice[] {
   return wantedDevices(payload.nics ?? [], 'net', null);
 }
 
-/** Name of the guest: containers call it hostname. */
+/** Returns the guest's name, which is the hostname for a container. */
 export function wantedName({
   kind,
   payload,
@@ -37,7 +40,7 @@ export function wantedName({
   return (kind === 'lxc' ? (payload.hostname ?? payload.name) : (payload.name ?? payload.hostname)) ?? null;
 }
 
-/** Settings that a creation and a change share, as Proxmox names them. */
+/** Returns the Proxmox parameters that creations and updates share. */
 export function settingParams(kind: 'qemu' | 'lxc', payload: GuestPayload): Record<string, string | number> {
   const params: Record<string, string | number> = {};
   if (payload.cores !== undefined) params.cores = payload.cores;
@@ -54,7 +57,7 @@ export function settingParams(kind: 'qemu' | 'lxc', payload: GuestPayload): Reco
   return params;
 }
 
-/** Parameters of `POST /nodes/{node}/qemu`. */
+/** Returns the parameters of `POST /nodes/{node}/qemu`. */
 export function createQemuParams(payload: GuestPayload): PveParams {
   const params: Record<string, string | number> = { vmid: payload.vmid, ...settingParams('qemu', payload) };
   const name = wantedName({ kind: 'qemu', payload });
@@ -66,7 +69,10 @@ export function createQemuParams(payload: GuestPayload): PveParams {
   return params;
 }
 
-/** Parameters of `POST /nodes/{node}/lxc`. Containers are unprivileged unless asked otherwise, as in the Proxmox dialog. */
+/**
+ * Returns the parameters of `POST /nodes/{node}/lxc`. Containers are unprivileged by default, as in the Proxmox web
+ * UI.
+ */
 export function createLxcParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PveParams {
   const { payload } = diff;
   const params: Record<string, string | number> = {
@@ -87,7 +93,7 @@ export function createLxcParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PvePa
   return params;
 }
 
-/** Parameters of `POST …/{template}/clone`. */
+/** Returns the parameters of `POST …/{template}/clone`. */
 export function cloneParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PveParams {
   const { kind, payload } = diff;
   const params: Record<string, string | number> = { newid: payload.vmid, target: payload.node };
@@ -95,17 +101,17 @@ export function cloneParams(diff: Pick<ReadDiff, 'kind' | 'payload'>): PveParams
   if (name !== null) params[kind === 'lxc' ? 'hostname' : 'name'] = name;
   const full = payload.full_clone !== false;
   params.full = full ? 1 : 0;
-  // Proxmox takes a storage only with a full copy.
+  // Proxmox accepts a storage only for a full clone.
   if (full && payload.storage !== undefined) params.storage = payload.storage;
   return params;
 }
 
-/** Proxmox refuses a new card of a container without a name. `eth0` for `net0` is what its own dialog proposes. */
+/** Adds the name that Proxmox requires for a container's interface. As in its web UI, `net0` defaults to `eth0`. */
 function withName(key: string, card: string): string {
   return /(?:^|,)name=/.test(card) ? card : `name=${key.replace('net', 'eth')},${card}`;
 }
 
-/** Proxmox refuses a new card without a model. `virtio` is what its own dialog proposes. */
+/** Adds the model that Proxmox requires for a VM's interface. As in its web UI, the default is `virtio`. */
 function withModel(card: string): string {
   const names = card.split(',').map((part) => part.split('=', 1)[0] ?? '');
   return names.some((name) => name === 'model' || nicModels.includes(name)) ? card : `virtio,${card}`;

@@ -1,7 +1,7 @@
 import { isIPv6 } from 'node:net';
 import type { CloudInitPayload } from '../../../contract/intent/guestPayload.ts';
 
-/** The `ipconfig0` that separate network fields stand for; `null` when they name no address. */
+/** Builds `ipconfig0` from the separate network fields; `null` when they specify no address. */
 export function ipConfigOf(network: NonNullable<CloudInitPayload['network']>): string | null {
   if (network.ipconfig0 !== undefined) return network.ipconfig0;
   const { ip, cidr } = network;

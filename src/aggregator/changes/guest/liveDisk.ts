@@ -1,39 +1,49 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { gib, sourceOf, type WantedDevice } from './devices.ts';
+import { guestSettingMessages } from './guestSettingMessages.ts';
 
-/** What becomes of a disk that exists. */
+/** Checks requested changes to an existing disk. */
+
+/** The planned change to an existing disk. */
 export interface LiveDiskWish {
   readonly findings: readonly PlanFinding[];
-  /** Its new size, GiB; `null` when it keeps its size. */
+  /** The new size in GiB; `null` when the size is unchanged. */
   readonly growsToGib: number | null;
 }
 
-/** A disk that exists is neither moved, swapped nor made smaller; it grows, which Proxmox does while the guest runs, too. */
+/**
+ * Plans the change to an existing disk. It can be enlarged, even while the guest runs, but not moved, replaced or
+ * shrunk.
+ */
 export function liveDiskWish(disk: WantedDevice, live: string): LiveDiskWish {
   const { head, pairs } = parsePropertyString(live);
   const finding = (code: string, message: string): LiveDiskWish => ({
-    findings: [{ code, verdict: 'blocked', message: `${disk.key} ${message}`, field: 'disks' }],
+    findings: [{ code, verdict: 'blocked', message, field: 'disks' }],
     growsToGib: null,
   });
   const unchanged: LiveDiskWish = { findings: [], growsToGib: null };
-  const notMoved = (now: string, wish: string, verb: string): LiveDiskWish =>
+  const notReplaced = (target: string): LiveDiskWish =>
     finding(
       'disk_move_not_offered',
-      `${now}; ${verb} it to ${wish} is not offered here. Do that in Proxmox, then plan again.`,
+      guestSettingMessages.replaceUnsupported({
+        disk: disk.key,
+        volume: head ?? guestSettingMessages.noVolume(),
+        target,
+      }),
     );
   const sized = parsePropertyString(disk.options).pairs.get('size');
   if (sized !== undefined && sized !== pairs.get('size'))
     return finding(
       'disk_size_misplaced',
-      `has size=${sized} among its options. Write size_gib to make it larger.`,
+      guestSettingMessages.sizeAmongOptions({ disk: disk.key, size: sized }),
     );
   const format = parsePropertyString(disk.options).pairs.get('format');
   const formatNow = /\.(qcow2|vmdk)$/.exec(head ?? '')?.[1] ?? 'raw';
   if (format !== undefined && format !== formatNow)
     return finding(
       'disk_format_fixed',
-      `has the format ${formatNow}, which changes only when the disk is moved. Do that in Proxmox, or leave format out.`,
+      guestSettingMessages.formatFixed({ disk: disk.key, format: formatNow }),
     );
   const { source } = disk;
   if (source === null) return unchanged;
@@ -41,44 +51,41 @@ export function liveDiskWish(disk: WantedDevice, live: string): LiveDiskWish {
   switch (source.kind) {
     case 'new': {
       if (source.storage !== null && !source.isDefault && source.storage !== storage)
-        return notMoved(`lies on ${storage ?? 'no storage'}`, source.storage, 'moving');
+        return finding(
+          'disk_move_not_offered',
+          guestSettingMessages.moveUnsupported({
+            disk: disk.key,
+            storage: storage ?? guestSettingMessages.noStorage(),
+            target: source.storage,
+          }),
+        );
       const size = gib(pairs.get('size'));
       if (source.sizeGib === null || source.sizeGib === size) return unchanged;
       if (size === null)
-        return finding('disk_size_unknown', 'has a size that was not reported, so it cannot be compared.');
+        return finding('disk_size_unknown', guestSettingMessages.sizeUnknown({ disk: disk.key }));
       if (isFixed(disk.key, live))
-        return finding('disk_size_fixed', 'has a size that Proxmox sets. Leave it out.');
+        return finding('disk_size_fixed', guestSettingMessages.sizeFixed({ disk: disk.key }));
       if (formatNow === 'vmdk')
-        return finding(
-          'disk_format_fixed',
-          'has the format vmdk, which Proxmox does not make larger. Move it to another format there first.',
-        );
+        return finding('disk_format_fixed', guestSettingMessages.vmdkNotResizable({ disk: disk.key }));
       return source.sizeGib > size
         ? { findings: [], growsToGib: source.sizeGib }
-        : finding(
-            'disk_cannot_shrink',
-            `has ${size} GiB, and Proxmox makes no disk smaller. Write ${size} or more, or leave it out.`,
-          );
+        : finding('disk_cannot_shrink', guestSettingMessages.cannotShrink({ disk: disk.key, size }));
     }
     case 'cloudinit':
       return head !== null && storage === source.storage && /cloudinit/.test(head)
         ? unchanged
-        : notMoved(`holds ${head ?? 'nothing'}`, 'a cloud-init drive', 'changing');
+        : notReplaced(guestSettingMessages.cloudInitDrive());
     case 'empty':
-      return sourceOf(live)?.kind === 'empty'
-        ? unchanged
-        : notMoved(`holds ${head ?? 'nothing'}`, 'an empty drive', 'changing');
+      return sourceOf(live)?.kind === 'empty' ? unchanged : notReplaced(guestSettingMessages.emptyDrive());
     case 'image':
     case 'existing':
-      return source.volid === head
-        ? unchanged
-        : notMoved(`holds ${head ?? 'nothing'}`, source.volid, 'changing');
+      return source.volid === head ? unchanged : notReplaced(source.volid);
   }
 }
 
 /**
- * Options that change something of a disk that exists. Its volume stays, so that naming it changes nothing, and its format is not kept
- * among the options: the name of the volume says it.
+ * Returns the options that can change an existing disk. The volume cannot change, and the format is implied by the
+ * volume's name.
  */
 export function changingOptions(options: string): string {
   return options

@@ -4,7 +4,9 @@ import {
   parsePropertyString,
 } from '../../../pve/propertyString.ts';
 
-/** Network card models whose name is the key of the MAC address. */
+/** Merges desired device options into a device's existing configuration. */
+
+/** Network interface models. In a configuration, the model is the key of the MAC address. */
 export const nicModels: readonly string[] = [
   'virtio',
   'e1000',
@@ -22,7 +24,7 @@ export const nicModels: readonly string[] = [
   'ne2k_isa',
 ];
 
-/** A QEMU card with model and MAC under names of their own, so that two ways to write one card are equal. */
+/** Normalizes a VM's interface to explicit `model` and `macaddr` options, so that equivalent notations compare equal. */
 export function withModel(card: PropertyString): PropertyString {
   const pairs = new Map(card.pairs);
   for (const model of nicModels) {
@@ -39,15 +41,15 @@ export function withModel(card: PropertyString): PropertyString {
 }
 
 /**
- * A network card as wanted laid over the live one: what the wish does not name stays, above all the MAC address. The live
- * text itself when nothing differs.
+ * Merges desired options into a network interface. Unspecified options are kept, especially the MAC address. Returns
+ * `live` unchanged when nothing differs.
  */
 export function mergeNic(live: string, wanted: string): string {
   const now = withModel(parsePropertyString(live));
   const wish = withModel(parsePropertyString(wanted));
   if (!differs(now, wish)) return live;
   const { model, macaddr, ...others } = Object.fromEntries([...now.pairs, ...wish.pairs]);
-  // Proxmox itself writes the model of a virtual machine's card as the name of its MAC address, in the first place.
+  // Proxmox writes a VM's interface with `model=MAC` first.
   const first = model === undefined ? {} : macaddr === undefined ? { model } : { [model]: macaddr };
   const last = model === undefined && macaddr !== undefined ? { macaddr } : {};
   return formatPropertyString({
@@ -56,7 +58,7 @@ export function mergeNic(live: string, wanted: string): string {
   });
 }
 
-/** Options of a disk laid over the live ones; the volume stays. */
+/** Merges desired options into a disk, and keeps its volume. */
 export function mergeDisk(live: string, wanted: string): string {
   const wish = parsePropertyString(wanted);
   const now = parsePropertyString(live);

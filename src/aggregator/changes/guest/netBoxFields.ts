@@ -5,20 +5,24 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { isNameOfGuest, namelessGuest } from '../../../netbox/naming.ts';
 import { notesOf, saysNoNotes } from '../../../netbox/notes.ts';
 import { isOwnTag } from '../../../netbox/sharedObjects.ts';
+import { guestSettingMessages } from './guestSettingMessages.ts';
 import { tagsIn } from './tags.ts';
 
-/** A change in the terms of its guest, and what of it has none. */
+/** Resolves the NetBox-specific fields of a payload against a guest's configuration. */
+
+/** A diff with its NetBox fields resolved, and findings for those that could not be. */
 export interface GuestTerms {
   readonly diff: ReadDiff;
   readonly findings: readonly PlanFinding[];
 }
 
 /**
- * A change in which what NetBox keeps in a form of its own has that of the guest: "web (2)" for the second `web`, all processors instead of cores for each socket,
- * the first line of the notes instead of all of them, and tags with those of the sync.
+ * Converts values from NetBox's representation to the guest's. NetBox stores "web (2)" for the second `web`, the
+ * total vCPU count instead of cores per socket, only the first line of the notes, and the sync's own tags along with
+ * the guest's.
  *
  * @param live the configuration of the guest
- * @param reportedCpus processors that Proxmox reports for it, which are those of its node where nothing limits a container
+ * @param reportedCpus the CPU count that Proxmox reports, which is the node's for a container without a limit
  */
 export function inGuestTerms(
   diff: ReadDiff,
@@ -35,7 +39,7 @@ export function inGuestTerms(
       findings.push({
         code: 'name_kept',
         verdict: 'warning',
-        message: `Guest ${payload.vmid} stays ${nameNow}: Proxmox does not take "${called}", which it is called in NetBox, as a name.`,
+        message: guestSettingMessages.nameKept({ vmid: payload.vmid, name: nameNow, netBoxName: called }),
         field: 'name',
       });
   }
@@ -50,7 +54,7 @@ export function inGuestTerms(
       findings.push({
         code: 'cores_unclear',
         verdict: 'blocked',
-        message: `${cpus} processors cannot be spread over the ${sockets} sockets of guest ${payload.vmid}. Choose a multiple of ${sockets}.`,
+        message: guestSettingMessages.cpusNotDivisible({ cpus, sockets, vmid: payload.vmid }),
         field: 'cores',
       });
   }

@@ -4,14 +4,15 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { cloudInitParams } from './cloudInit.ts';
 import { wantedNics } from './guestParams.ts';
+import { guestSettingMessages } from './guestSettingMessages.ts';
 import { isPublicKey } from './publicKey.ts';
 
 /*
- * Addresses and cards in the form that Proxmox takes. It checks them when the settings are written, which for a clone is after
- * the copy was made: what it would refuse has to be found before.
+ * Validates IP addresses and SSH keys. Proxmox validates them only when the settings are written, which for a clone
+ * is after the copy, so the plan checks them first.
  */
 
-/** What Proxmox would refuse about the addresses and public keys of a payload. */
+/** Returns findings for the addresses and public keys that Proxmox would reject. */
 export function networkFindings(diff: Pick<ReadDiff, 'kind' | 'payload'>): PlanFinding[] {
   const { kind, payload } = diff;
   const findings: PlanFinding[] = [];
@@ -32,21 +33,14 @@ export function networkFindings(diff: Pick<ReadDiff, 'kind' | 'payload'>): PlanF
         findings.push({
           code: 'dns_server_by_name',
           verdict: 'warning',
-          message: `${server} is a name, which the guest cannot look up before it has a DNS server. Write its address.`,
+          message: guestSettingMessages.dnsServerByName({ server }),
           field: 'cloud_init.dns_servers',
         });
-      else
-        blocked(
-          'cloud_init.dns_servers',
-          `${server} is no address of a DNS server. Write one such as 10.0.0.53.`,
-        );
+      else blocked('cloud_init.dns_servers', guestSettingMessages.invalidDnsServer({ server }));
     }
   for (const [index, line] of (payload.cloud_init?.ssh_keys ?? []).entries())
     if (!isPublicKey(line))
-      blocked(
-        'cloud_init.ssh_keys',
-        `Public key ${index + 1} is not whole. Copy the line again from its file, which ends in .pub.`,
-      );
+      blocked('cloud_init.ssh_keys', guestSettingMessages.incompletePublicKey({ position: index + 1 }));
   if (kind === 'lxc')
     for (const { key, value } of wantedNics(payload))
       for (const fault of addressFaults(value)) blocked('nics', `${key}: ${fault}`);
@@ -57,23 +51,20 @@ const isV6 = (text: string): boolean => isIPv6(text) && isAddress(text);
 
 const dnsName = /^(?:[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?(?:\.|$))+$/;
 
-/** Words that stand for an address, by option. */
+/** Keywords that are valid in place of an address, by option. */
 const addressWords: Readonly<Record<string, readonly string[]>> = {
   ip: ['dhcp', 'manual'],
   ip6: ['auto', 'dhcp', 'manual'],
 };
 
-/** Parts of an `ipconfig0` that name nothing, or what is named already. */
+/** Returns messages for the unknown and duplicate parts of an `ipconfig0`. */
 function partFaults(text: string): string[] {
   const given = new Set<string>();
   return text.split(',').flatMap((part) => {
     if (part.trim() === '') return [];
     const [, name] = /^(ip6?|gw6?)=./.exec(part) ?? [];
-    if (name === undefined)
-      return [
-        `${part.slice(0, 60)} is no part of an address. Write ip=, gw=, ip6= or gw6= before the value.`,
-      ];
-    if (given.has(name)) return [`${name} is given twice. Keep one of them.`];
+    if (name === undefined) return [guestSettingMessages.invalidIpConfigPart({ text: part.slice(0, 60) })];
+    if (given.has(name)) return [guestSettingMessages.duplicate({ key: name })];
     given.add(name);
     return [];
   });
@@ -90,9 +81,9 @@ function addressFaults(text: string): string[] {
     if (value === undefined || addressWords[name]?.includes(value) === true) continue;
     const [address = '', prefix, ...rest] = value.split('/');
     if (isRight(address) && prefix === undefined)
-      faults.push(`${value} needs the length of its network prefix, as ${example}.`);
+      faults.push(guestSettingMessages.prefixMissing({ address: value, example }));
     else if (!isRight(address) || rest.length > 0 || !isPrefix(prefix ?? '', name === 'ip' ? 32 : 128))
-      faults.push(`${value} is no address with prefix. Write it as ${example}.`);
+      faults.push(guestSettingMessages.invalidAddress({ address: value, example }));
   }
   for (const [name, isRight, beside] of [
     ['gw', isIPv4, 'ip'],
@@ -100,22 +91,24 @@ function addressFaults(text: string): string[] {
   ] as const) {
     const value = pairs.get(name);
     if (value === undefined) continue;
-    if (!isRight(value)) faults.push(`${value} is no address of a gateway. Write it without a prefix.`);
+    if (!isRight(value)) faults.push(guestSettingMessages.invalidGateway({ address: value }));
     const address = pairs.get(beside);
     if (address === undefined || addressWords[beside]?.includes(address) === true)
       faults.push(
-        `Gateway ${value} needs an address of its kind beside it, as ${beside}=…, not ${address ?? 'none'}.`,
+        address === undefined
+          ? guestSettingMessages.gatewayWithoutAddress({ gateway: value, option: beside })
+          : guestSettingMessages.gatewayWithDynamicAddress({ gateway: value, option: beside, address }),
       );
   }
   return faults;
 }
 
-/** An address without the interface that Node takes behind one. */
+/** Returns whether the text is an IP address without a zone ID, which Node.js would accept. */
 function isAddress(text: string): boolean {
   return isIP(text) !== 0 && !text.includes('%');
 }
 
-/** Proxmox takes no network of more than a 7 bit prefix. */
+/** Proxmox rejects prefix lengths below 8. */
 function isPrefix(text: string, most: number): boolean {
   return /^\d{1,3}$/.test(text) && Number(text) >= 8 && Number(text) <= most;
 }

@@ -1,19 +1,19 @@
 /**
- * Configuration keys that only a stopped guest takes at once (contract, dispatcher behaviour: offline keys). A running container
- * takes cores, memory and swap: Proxmox changes its control group.
+ * Configuration keys that can only be changed while a guest is stopped. The cores, memory and swap of a running
+ * container can be changed, because Proxmox updates its cgroup.
  */
 const offline = {
   qemu: /^(cores|memory)$|^(scsi|virtio|ide|sata|efidisk|tpmstate)/,
   lxc: /^(mp|rootfs)/,
 } as const;
 
-/** Disks that a running guest takes as new ones. */
+/** Disks that can be hot-plugged. */
 const plugged = { qemu: /^(?:scsi|virtio)\d+$/, lxc: /^mp\d+$/ } as const;
 
 /**
- * Whether changing this key of a running guest would need it stopped.
+ * Returns whether the guest must be stopped to change this key.
  *
- * @param config what the guest has
+ * @param config the guest's current configuration
  */
 export function needsGuestOff(
   kind: 'qemu' | 'lxc',
@@ -24,7 +24,7 @@ export function needsGuestOff(
   return config[key] !== undefined || !plugged[kind].test(key) || (kind === 'qemu' && !plugsDisks(config));
 }
 
-/** `hotplug` lists what a running virtual machine takes; without it, and as `1`, disks are among them. */
+/** Returns whether a VM has disk hotplug, which is enabled when `hotplug` is unset or `1`. */
 function plugsDisks({ hotplug = '1' }: Readonly<Record<string, string>>): boolean {
   return hotplug === '1' || hotplug.split(/[,; ]+/).includes('disk');
 }

@@ -2,11 +2,14 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isDiskKey, isNicKey } from './deviceRules.ts';
+import { guestSettingMessages } from './guestSettingMessages.ts';
+
+/** Finds devices that must be unique within a guest but are not. */
 
 /**
- * Cloud-init drives beyond the first. Their volume is named after the guest, so that Proxmox cannot make another.
+ * Reports a second cloud-init drive. The volume is named after the guest, so Proxmox cannot create another.
  *
- * @param settings the configuration as it becomes
+ * @param settings the configuration after the change
  */
 function cloudInitDriveFindings(settings: PveParams): PlanFinding[] {
   const [first, second] = Object.entries(settings).flatMap(([key, value]) =>
@@ -20,16 +23,16 @@ function cloudInitDriveFindings(settings: PveParams): PlanFinding[] {
         {
           code: 'cloud_init_drive_twice',
           verdict: 'blocked',
-          message: `${first} and ${second} would both be cloud-init drives, and a guest has one. Leave one of them out.`,
+          message: guestSettingMessages.duplicateCloudInitDrive({ first: first ?? '', second }),
           field: 'disks',
         },
       ];
 }
 
 /**
- * Cards of a container that would have one name. Proxmox takes them, and then the container does not start.
+ * Reports container interfaces with the same name. Proxmox accepts them, but the container then fails to start.
  *
- * @param settings the configuration as it becomes
+ * @param settings the configuration after the change
  */
 function cardNameFindings(settings: PveParams): PlanFinding[] {
   const byName = new Map<string, string>();
@@ -43,7 +46,7 @@ function cardNameFindings(settings: PveParams): PlanFinding[] {
       findings.push({
         code: 'card_name_taken',
         verdict: 'blocked',
-        message: `${key} and ${other} are both called ${name} in the container. Give one of them another name.`,
+        message: guestSettingMessages.duplicateInterfaceName({ key, other, name }),
         field: 'nics',
       });
   }
@@ -51,9 +54,9 @@ function cardNameFindings(settings: PveParams): PlanFinding[] {
 }
 
 /**
- * What a guest can have only once.
+ * Returns findings for duplicates that would break the guest.
  *
- * @param settings the configuration as it becomes
+ * @param settings the configuration after the change
  */
 export function onceFindings(kind: 'qemu' | 'lxc', settings: PveParams): PlanFinding[] {
   return kind === 'lxc' ? cardNameFindings(settings) : cloudInitDriveFindings(settings);

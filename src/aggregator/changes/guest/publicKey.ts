@@ -1,11 +1,11 @@
 /**
- * Whether a line is a whole public key of OpenSSH (`ssh-ed25519 AAAA… comment`). Proxmox has each read by `ssh-keygen` when the
- * settings are written, and refuses all of them for one that is cut off.
+ * Returns whether a line is a complete OpenSSH public key (`ssh-ed25519 AAAA… comment`). Proxmox checks each key with
+ * `ssh-keygen` when the settings are written, and rejects all of them if one is truncated.
  */
 export function isPublicKey(line: string): boolean {
   const [type = '', text = ''] = line.trim().split(/\s+/);
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text)) return false;
-  // Parts with their length before them, the first of which is the type once more (RFC 4253, 6.6).
+  // The blob consists of length-prefixed parts, the first of which repeats the key type (RFC 4253, 6.6).
   const blob = Buffer.from(text, 'base64');
   const parts: Buffer[] = [];
   let at = 0;

@@ -1,11 +1,14 @@
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { isDiskKey, isNicKey } from './deviceRules.ts';
+import { guestSettingMessages } from './guestSettingMessages.ts';
 import type { PreparedCall } from './preparedChange.ts';
+
+/** Sends the calls of intent changes to Proxmox, restricted to an allowlist. */
 
 type Kind = 'qemu' | 'lxc';
 
-/** Settings of a configuration, beside its devices. */
+/** Allowed configuration settings other than devices. */
 const settings: Readonly<Record<Kind, readonly string[]>> = {
   qemu: [
     ...['name', 'cores', 'memory', 'description', 'tags', 'onboot'],
@@ -22,28 +25,28 @@ const clone: Readonly<Record<Kind, readonly string[]>> = {
   lxc: ['newid', 'target', 'full', 'storage', 'hostname'],
 };
 
-/** Settings that a change may take away. No device is among them: taking a disk away is the way to its destruction. */
+/** Settings that a change may remove. Devices are excluded, because detaching a disk can lead to its deletion. */
 const clearable = new Set([
   ...['description', 'tags', 'ciuser', 'sshkeys', 'ipconfig0', 'searchdomain', 'nameserver'],
 ]);
 
-/** Values that may have several lines; anywhere else a line end would begin another property. */
+/** Values that may span lines. In any other value, a line break would start another property. */
 const multiline = new Set(['description', 'ssh-public-keys']);
 
-/** A change that must not reach Proxmox. Whoever sees one has found an error of this program. */
+/** Thrown for a call that is not on the allowlist. It indicates a bug in the aggregator. */
 export class ForbiddenChange extends Error {
   constructor(what: string) {
-    super(`Refused by this server before Proxmox was told: ${what}`);
+    super(guestSettingMessages.forbiddenCall({ call: what }));
     this.name = 'ForbiddenChange';
   }
 }
 
 /**
- * The only way by which intent changes Proxmox: creating a guest, cloning one, changing a configuration and growing a disk, with the
- * parameters listed here. Whatever a payload made of itself on the way, nothing else gets out; `delete` is written here
- * from what {@link PreparedCall.cleared} names and from nothing else.
+ * Sends a create, clone, configuration or resize call. This is the only way that an intent changes Proxmox, and only
+ * the parameters listed here can pass, whatever the payload contained. `delete` is built only from {@link
+ * PreparedCall.cleared}.
  *
- * Rejects with {@link ForbiddenChange} before anything was sent, and with what the API rejects with.
+ * Rejects with {@link ForbiddenChange} before anything is sent, or with the API's error.
  */
 export async function sendChange(api: ClusterApi, call: PreparedCall): Promise<unknown> {
   return api.write(call.method, call.path, allowedParams(call));
@@ -63,16 +66,16 @@ function allowedParams({ method, path, params, cleared = [] }: PreparedCall): Pv
   }[what as 'create' | 'clone' | 'config' | 'resize'];
   for (const [name, value] of Object.entries(params)) {
     const isDevice = (what === 'create' || what === 'config') && (isDiskKey(kind, name) || isNicKey(name));
-    if (!names.includes(name) && !isDevice) throw new ForbiddenChange(`${method} ${path} with ${name}`);
+    if (!names.includes(name) && !isDevice) throw new ForbiddenChange(`${method} ${path} (${name})`);
     if (!multiline.has(name) && /\p{Cc}/u.test(String(value)))
-      throw new ForbiddenChange(`${method} ${path} with several lines in ${name}`);
+      throw new ForbiddenChange(`${method} ${path} (control characters in ${name})`);
   }
-  // A size that is no whole one could be relative to what is there.
+  // Only absolute sizes are allowed; Proxmox would also accept one relative to the current size.
   if (what === 'resize' && !(isDiskKey(kind, String(params.disk)) && /^\d+[GM]$/.test(String(params.size))))
-    throw new ForbiddenChange(`${method} ${path} of ${params.disk} to ${params.size}`);
+    throw new ForbiddenChange(`${method} ${path} (disk=${params.disk}, size=${params.size})`);
   if (cleared.length === 0) return params;
   for (const name of cleared)
     if (what !== 'config' || !clearable.has(name) || Object.hasOwn(params, name))
-      throw new ForbiddenChange(`${method} ${path} without ${name}`);
+      throw new ForbiddenChange(`${method} ${path} (delete=${name})`);
   return { ...params, delete: cleared.join(',') };
 }

@@ -1,12 +1,15 @@
-/** Mark in Proxmox that a guest waits for a decision (safety model). It is this server's own; nobody else sets it. */
+/** The Proxmox tag of a guest with an open deletion request. Only the aggregator sets it. */
 export const pendingTag = 'proxbox-pending-deletion';
 
-/** The tags in Proxmox's text; it takes semicolons, commas and blanks between them. */
+/** Splits a Proxmox tag list, which may be separated by semicolons, commas or spaces. */
 export function tagsIn(text: string): string[] {
   return text.split(/[;, ]+/).filter((tag) => tag !== '');
 }
 
-/** Tags that somebody wants, with the mark as the guest has it: an update neither sets nor removes it. */
+/**
+ * Returns the desired tags, with the pending-deletion tag exactly if the guest has it. An update neither sets nor
+ * removes that tag.
+ */
 export function withMarkOf(live: string, wanted: string): string {
   const others = tagsIn(wanted).filter((tag) => tag !== pendingTag);
   return (tagsIn(live).includes(pendingTag) ? [...others, pendingTag] : others).join(';');

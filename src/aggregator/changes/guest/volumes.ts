@@ -1,13 +1,16 @@
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import { isDiskKey } from './deviceRules.ts';
 
-/** A disk of a guest and the volume it lies in, as `local-lvm:vm-105-disk-0`. */
+/** A guest's disk and its volume, such as `local-lvm:vm-105-disk-0`. */
 export interface GuestVolume {
   readonly key: string;
   readonly volid: string;
 }
 
-/** The volumes of a guest by its configuration. What is mounted from the node, and images to install from, belong to nobody. */
+/**
+ * Returns the volumes in a guest's configuration. Bind mounts and ISO images are excluded, because the guest does not
+ * own them.
+ */
 export function volumesOf(kind: 'qemu' | 'lxc', config: Readonly<Record<string, string>>): GuestVolume[] {
   return Object.entries(config).flatMap(([key, value]) => {
     const { head, pairs } = parsePropertyString(value);
@@ -17,7 +20,7 @@ export function volumesOf(kind: 'qemu' | 'lxc', config: Readonly<Record<string, 
   });
 }
 
-/** The storage that a volume lies on. */
+/** Returns the storage of a volume. */
 export function storageOf({ volid }: GuestVolume): string {
   return volid.slice(0, volid.indexOf(':'));
 }

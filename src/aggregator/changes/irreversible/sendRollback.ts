@@ -1,10 +1,11 @@
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 
 /**
- * Turns a guest back to a snapshot; what was written since is lost. Answers with the task's UPID. Called for approved requests
- * only.
+ * Rolls a guest back to a snapshot, which discards all data written since. Returns the task's UPID. It is called only
+ * for approved requests.
  *
- * @param isStarted whether the guest is started afterwards: Proxmox switches it off for this, and leaves it so by itself
+ * @param isStarted whether to start the guest afterward; Proxmox stops it for the rollback and otherwise leaves it
+ * off
  */
 export function sendRollback(
   api: ClusterApi,

@@ -5,23 +5,28 @@ import { blockerMessage, operationBlocker } from '../../../contract/operate/prec
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import type { VerbName } from '../../../contract/operate/verbs.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { ClusterApi, IntentCluster } from '../intentCluster.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
+import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { lackFindings } from '../preflight/rightsFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
 import type { Patiently } from '../runs/patience.ts';
 import { NodeOffline } from './operatedGuest.ts';
 import { alreadySo } from './operationEnd.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectName } from './subject.ts';
 import type { Verb, VerbObstacle } from './verb.ts';
+
+/** Checks the preconditions of operations against the live cluster. */
 
 /** An operation with its subject and options. */
 export interface ReadStep {
   readonly name: VerbName;
   readonly verb: Verb<Subject, unknown>;
-  /** `undefined` if they are not chosen yet; only what does not depend on them is checked then. */
+  /** `undefined` if they are not chosen yet, in which case checks that depend on them are skipped. */
   readonly options: unknown;
   readonly subject: SubjectName;
   /** The name that the subject must have; `null` if any will do. */
@@ -55,16 +60,18 @@ export async function checkStep(
   const { verb, options, expectedName } = step;
   const { api } = cluster;
   const [person, switches] = await patiently(() => Promise.all([actor.renewed(), settings()]));
-  if (person === null) return halt('key_revoked', `The key of ${actor.actor} is no longer valid.`);
+  if (person === null) return halt('key_revoked', operationStepMessages.keyRevoked({ actor: actor.actor }));
   if (!person.has(verb.on.permission))
     return halt(
       'permission_missing',
-      `The key of ${actor.actor} lacks the permission ${verb.on.permission}.`,
+      operationStepMessages.permissionMissing({ actor: actor.actor, permission: verb.on.permission }),
     );
   const readOnly = writeBlocker(switches, cluster);
   if (readOnly !== null) return halt(readOnly.code, readOnly.message);
-  const label = verb.on.label(step.subject) ?? 'it';
-  const who = `${label.charAt(0).toUpperCase()}${label.slice(1)} of ${cluster.key}`;
+  const target = {
+    subject: verb.on.label(step.subject) ?? operationStepMessages.unnamedSubject(),
+    cluster: cluster.key,
+  };
   try {
     const probe = new ClusterProbe(api);
     const reading = readMembership(api);
@@ -74,12 +81,14 @@ export async function checkStep(
       verb.on.read(api, step.subject, isOffline),
       probe.rights(),
     ]);
-    if (subject === null) return halt('guest_gone', `${cluster.key} has no ${label} any more.`);
+    if (subject === null) return halt('guest_gone', operationStepMessages.subjectGone(target));
     if (expectedName !== null && subject.name !== expectedName)
       return halt(
         'guest_renamed',
-        `${who} is called ${subject.name ?? 'nothing'} now, not ${expectedName}.`,
-        'Look whether it is the one you mean.',
+        subject.name === null
+          ? operationStepMessages.nameRemoved({ ...target, expected: expectedName })
+          : operationStepMessages.renamed({ ...target, name: subject.name, expected: expectedName }),
+        operationStepMessages.confirmIdentity(),
       );
     if (options !== undefined && (await verb.isSo(subject, options, api, null)))
       return { ...alreadySo(verb, subject, options), status: 'skipped', reason: 'already_so' };
@@ -101,8 +110,8 @@ export async function checkStep(
     if (!(error instanceof HttpFailure)) throw error;
     return halt(
       'cluster_unreachable',
-      `${who} cannot be read: ${error.message}.`,
-      'Try again when it answers.',
+      operationStepMessages.subjectUnreadable({ ...target, error: error.message }),
+      changeServiceMessages.retryWhenReachable(),
     );
   }
 }
@@ -139,13 +148,17 @@ async function sharedObstacle(
   const needs = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
     privileges,
     paths: [path] as const,
-    what: 'this operation',
+    what: preflightMessages.forOperation(),
   }));
   const [lacking = null] = await lackFindings(needs, probe);
   return lacking;
 }
 
 function halt(reason: string, cause: string, nextStep?: string): Halt {
-  const message = [cause, 'Nothing was done.', ...(nextStep === undefined ? [] : [nextStep])].join(' ');
+  const message = [
+    cause,
+    changeServiceMessages.nothingChanged(),
+    ...(nextStep === undefined ? [] : [nextStep]),
+  ].join(' ');
   return { status: 'failed', reason, message };
 }

@@ -1,5 +1,7 @@
 import type { OperateStep } from '../../../contract/operate/operateRoutes.ts';
 
+/** Chooses the default concurrency of a run. */
+
 /** These only edit HA's configuration and then wait for its rounds, which handle all resources together. */
 const waitingForHa: ReadonlySet<string> = new Set(['add_to_ha', 'remove_from_ha']);
 

@@ -9,23 +9,26 @@ import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { haPreference } from './haPreference.ts';
+import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import { type Migration, readMigration } from './migrationTargets.ts';
+
+/** Plans the migrations and shutdowns that empty a node. */
 
 const order: readonly string[] = ['migrating', 'maintenance', 'migrate', 'shutdown', 'undecided'];
 
-/** Questions to Proxmox at a time. */
+/** Maximum number of concurrent requests to Proxmox. */
 const atOnce = 4;
 
-/** How often it is asked for a guest where it may go, the pause between, and how long after the first question, milliseconds. */
+/** Retry limits for reading a guest's migration targets: attempts, delay and total time. */
 const looks = 3;
 const lookPauseMs = 1_000;
 const looksWithinMs = 15_000;
 
 /**
- * Plans where every guest goes that runs on a node: to where it is allowed and most memory is left, those that HA keeps together to
- * one node and those that it keeps apart to several. What cannot go anywhere is shut down, last and with the reason; what nobody
- * tells where it may go is left to a person. Rejects with `HttpFailure` when the cluster cannot be read and {@link IntentRefusal}
- * 409 for a node that is offline; `null` for one that it does not have.
+ * Plans a target for every running guest on a node: the allowed node with the most free memory, respecting HA
+ * resource affinity. A guest without a target is shut down last, with the reason. A guest whose targets cannot be
+ * read is left for the user to decide. Returns `null` for an unknown node. Rejects with `HttpFailure` when the
+ * cluster cannot be read, and with a 409 {@link IntentRefusal} for an offline node.
  */
 export async function planDrain(api: ClusterApi, node: string, clock: Clock): Promise<DrainPlan | null> {
   const probe = new ClusterProbe(api);
@@ -33,13 +36,9 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
   const found = facts.nodes.find(({ name }) => name === node);
   if (found === undefined) return null;
   if (found.online === false)
-    throw new IntentRefusal(
-      409,
-      'node_offline',
-      `Node ${node} is offline, so nothing can be moved off it. Check its power and network.`,
-    );
+    throw new IntentRefusal(409, 'node_offline', migrationCheckMessages.drainNodeOffline({ node }));
   const here = [...facts.guests.values()].filter((guest) => guest.node === node && !guest.template);
-  // The largest first: they have the fewest places to go.
+  // Place the largest guests first, because they have the fewest options.
   const running = here
     .filter(({ status }) => status !== 'stopped')
     .sort((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0) || a.vmid - b.vmid);
@@ -49,7 +48,14 @@ export async function planDrain(api: ClusterApi, node: string, clock: Clock): Pr
     const { vmid, name, kind } = guest;
     const found = migrations.get(vmid);
     if (typeof found !== 'object')
-      return { vmid, name, kind, verb: 'undecided', target: null, reason: found ?? 'not reported' };
+      return {
+        vmid,
+        name,
+        kind,
+        verb: 'undecided',
+        target: null,
+        reason: found ?? migrationCheckMessages.targetsNotReported(),
+      };
     // A lock is temporary, so it is no reason to shut the guest down.
     if (found.lock !== null) {
       const verb = found.lock === 'migrate' ? 'migrating' : 'undecided';
@@ -95,7 +101,10 @@ function movesInMaintenance(
   );
 }
 
-/** Where guests may go, or why that is not known. What fails is asked again: a single answer that is lost decides nothing. */
+/**
+ * Reads each guest's targets, or the error. Failed reads are retried, so that one lost response does not decide the
+ * plan.
+ */
 async function readAll(
   api: ClusterApi,
   node: string,
@@ -116,7 +125,7 @@ async function readAll(
   }
 }
 
-/** Where a guest may go, or why that is not known. */
+/** Reads a guest's targets, or returns the error message. */
 async function readOne(
   api: ClusterApi,
   guest: GuestFacts & { readonly node: string },
@@ -130,7 +139,7 @@ async function readOne(
   }
 }
 
-/** Nodes with what was already planned onto them. */
+/** Assigns guests to nodes, and tracks the memory and HA resources already planned for each node. */
 class Places {
   readonly #facts: ClusterFacts;
   readonly #takenBytes = new Map<string, number>();
@@ -160,10 +169,10 @@ class Places {
     const [best] = open;
     if (best === undefined)
       return {
-        reason: targets.length === 0 ? 'there is no other node' : obstaclesText(targets),
+        reason: targets.length === 0 ? migrationCheckMessages.noOtherNode() : obstaclesText(targets),
       };
     if (best.memoryFreeAfterBytes !== null && free(best.node, best.memoryFreeAfterBytes) < 0)
-      return { reason: 'no node has enough memory left' };
+      return { reason: migrationCheckMessages.notEnoughMemory() };
     this.#takenBytes.set(best.node, (this.#takenBytes.get(best.node) ?? 0) + (guest.memoryBytes ?? 0));
     this.#nodeOf.set(sid, best.node);
     return { target: best.node, caution: best.caution };
@@ -184,16 +193,18 @@ class Places {
   }
 }
 
-/** Why no node takes a guest; each reason is said once, however many nodes it holds for. */
+/** Explains why no node can take a guest. Nodes with the same reason are grouped. */
 function obstaclesText(targets: Migration['targets']): string {
   const nodes = new Map<string, string[]>();
   for (const { node, obstacle } of targets) {
-    const why = obstacle ?? 'has a guest that HA keeps apart';
+    const why = obstacle ?? migrationCheckMessages.targetPlannedForConflictingGuest();
     nodes.set(why, [...(nodes.get(why) ?? []), node]);
   }
   return [...nodes]
-    .map(([why, [first, ...others]]) =>
-      others.length === 0 ? `${first} ${why}` : `${first} ${why} (the same for ${others.join(', ')})`,
+    .map(([blocker, [node = '', ...others]]) =>
+      others.length === 0
+        ? migrationCheckMessages.targetBlocked({ node, blocker })
+        : migrationCheckMessages.targetsBlocked({ node, blocker, others: others.join(', ') }),
     )
-    .join('; ');
+    .join(' ');
 }

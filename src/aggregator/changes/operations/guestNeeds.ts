@@ -2,7 +2,7 @@ import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
 
-/** What a guest requires of its node and Proxmox's migration check does not reliably cover. */
+/** The requirements of a guest on its node that Proxmox's migration check does not reliably cover. */
 export interface GuestNeeds {
   /** Bridges and SDN vnets. */
   readonly bridges: readonly string[];

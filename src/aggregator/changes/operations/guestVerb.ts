@@ -1,23 +1,26 @@
 import type { GuestCall, GuestVerbDeclaration } from '../../../contract/operate/guest/guestVerb.ts';
 import type { OptionsOf, VerbTakes } from '../../../contract/operate/verbOption.ts';
 import { guestPath } from '../intentCluster.ts';
+import { guestStepMessages } from './guestStepMessages.ts';
 import { guests, type OperatedGuest } from './operatedGuest.ts';
 import type { VerbCall } from './sendVerb.ts';
 import type { CallContext, Verb, VerbObstacle } from './verb.ts';
 
-/** What a call carries. */
+/** Builds an executable guest operation from its declaration. */
+
+/** The parameters of a call. */
 type Carried<Parameter extends string> = Readonly<Partial<Record<Parameter, string | number>>>;
 
-/** What the declaration of a verb leaves open, because somebody has to look at the cluster for it. */
+/** The parts of a guest operation that its declaration cannot provide, because they depend on the live cluster. */
 export interface GuestConduct<Options, Parameter extends string>
   extends Partial<Omit<Verb<OperatedGuest, Options>, 'on' | 'done' | 'already' | 'taskTypes' | 'call'>> {
-  /** What the call carries besides. Rejects with `HttpFailure` when it has to ask first and gets no answer. */
+  /** Returns additional parameters for the call. Rejects with `HttpFailure` when a required read fails. */
   more?(guest: OperatedGuest, options: Options, context: CallContext): Promise<Carried<Parameter>>;
 }
 
 /**
- * A declared verb as it is done. Where nobody says how the guest looks afterwards, the end of its task decides; where nobody says what
- * stands against it, that is what {@link misfit} finds.
+ * Combines a declaration with its live checks. By default, the task's result decides success, and {@link misfit}
+ * finds the blockers.
  */
 export function guestVerb<Takes extends VerbTakes, Parameter extends string>(
   declared: GuestVerbDeclaration<Takes, Parameter>,
@@ -40,14 +43,12 @@ export function guestVerb<Takes extends VerbTakes, Parameter extends string>(
   };
 }
 
-/** What to do about a guest that a failed operation left locked; `null` if it did not. */
+/** Returns recovery advice for a guest that a failed operation left locked, or `null`. */
 export function leftLocked({ lock }: GuestVerbDeclaration, guest: OperatedGuest): string | null {
-  return lock !== undefined && guest.lock === lock
-    ? 'Read the log of its task, then unlock the guest in Proxmox before you try again.'
-    : null;
+  return lock !== undefined && guest.lock === lock ? guestStepMessages.leftLocked() : null;
 }
 
-/** Why a verb makes no sense for a guest as it is; `null` when it may be tried. */
+/** Returns why an operation does not apply to a guest's type or state, or `null` when it does. */
 export function misfit(
   { notForContainers, isForTemplates, from, notFrom }: GuestVerbDeclaration,
   guest: OperatedGuest,
@@ -56,10 +57,12 @@ export function misfit(
   if (kind === 'lxc' && notForContainers !== undefined)
     return { code: 'not_for_containers', message: notForContainers };
   if (isTemplate && isForTemplates !== true)
-    return { code: 'guest_is_template', message: `Guest ${vmid} is a template.` };
+    return { code: 'guest_is_template', message: guestStepMessages.isTemplate({ vmid }) };
   const isFit =
     status === null || ((from?.includes(status) ?? true) && !(notFrom?.includes(status) ?? false));
-  return isFit ? null : { code: 'guest_state', message: `Guest ${vmid} is ${status}.` };
+  return isFit
+    ? null
+    : { code: 'guest_state', message: guestStepMessages.wrongState({ vmid, status: String(status) }) };
 }
 
 function callFor<Takes, Parameter extends string>(

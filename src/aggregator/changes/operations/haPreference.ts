@@ -1,26 +1,28 @@
 import { splitList } from '../../../pve/haConfig.ts';
 import type { HaFacts } from '../probe/clusterFacts.ts';
+import { haStepMessages } from './haStepMessages.ts';
+import { migrationCheckMessages } from './migrationCheckMessages.ts';
 
-/** Where HA wants a resource. */
+/** The node preferences that an HA group or node affinity rule sets for a resource. */
 export interface HaPreference {
-  /** Group or rule that says so: "rule db-on-fast". */
+  /** The label of that group or rule. */
   readonly by: string;
-  /** Priority of each node that it names; higher is better. */
+  /** Priority of each listed node. Higher is preferred. */
   readonly priorities: ReadonlyMap<string, number>;
-  /** Whether no other node may have it. */
+  /** Whether the resource is restricted to the listed nodes. */
   readonly isStrict: boolean;
-  /** Whether HA moves it back to a better node as soon as it can. */
+  /** Whether HA moves the resource back to a higher-priority node. */
   readonly returns: boolean;
 }
 
-/** The node preference of a resource; `null` for one that HA does not manage or that may be anywhere. */
+/** Returns the node preferences of a resource; `null` if HA does not manage it or it has none. */
 export function haPreference({ resources, groups, rules }: HaFacts, sid: string): HaPreference | null {
   const entry = resources?.find((resource) => resource.sid === sid);
   if (entry === undefined || entry.state === 'ignored') return null;
   const group = groups?.find((one) => one.group === entry.group);
   if (group !== undefined)
     return {
-      by: `group ${group.group}`,
+      by: haStepMessages.sectionLabel({ section: 'group', name: group.group }),
       priorities: prioritiesOf(group.nodes),
       isStrict: group.restricted === true,
       returns: group.nofailback !== true,
@@ -31,25 +33,25 @@ export function haPreference({ resources, groups, rules }: HaFacts, sid: string)
   return rule === undefined
     ? null
     : {
-        by: `rule ${rule.rule}`,
+        by: haStepMessages.sectionLabel({ section: 'rule', name: rule.rule }),
         priorities: prioritiesOf(rule.nodes),
         isStrict: rule.strict === true,
         returns: entry.failback !== false,
       };
 }
 
-/** Why HA would not leave a resource on a node; `null` when it would. */
+/** Returns why HA would move a resource back from a target node, or `null` if it would stay. */
 export function haObjection(preference: HaPreference | null, from: string, to: string): string | null {
   if (preference === null) return null;
   const { by, priorities, isStrict, returns } = preference;
   const [here, there] = [priorities.get(from), priorities.get(to)];
-  if (isStrict && there === undefined) return `is not allowed by ${by}: HA would bring the guest back`;
+  if (isStrict && there === undefined) return migrationCheckMessages.targetNotAllowed({ source: by });
   return returns && here !== undefined && (there === undefined || there < here)
-    ? `comes after ${from} in ${by}: HA would bring the guest back`
+    ? migrationCheckMessages.targetHasLowerPriority({ node: from, source: by })
     : null;
 }
 
-/** `pve1:2,pve2`: a node without a number has priority 0. */
+/** Parses a list such as `pve1:2,pve2`. The default priority is 0. */
 function prioritiesOf(nodes: string | null): Map<string, number> {
   return new Map(
     splitList(nodes).map((part) => {

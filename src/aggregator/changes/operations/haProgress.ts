@@ -2,8 +2,11 @@ import type { ClusterApi } from '../intentCluster.ts';
 import type { GivenUp } from '../tasks/haTasks.ts';
 import { failedHaTask, haWorkerTasks } from '../tasks/haTasks.ts';
 import { readHaStatusSnapshot } from './haStatusSnapshot.ts';
+import { haStepMessages } from './haStepMessages.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
 import type { Progress, SentOperation } from './verb.ts';
+
+/** Follows HA while it carries out an operation. */
 
 const workingStates: ReadonlySet<string | null> = new Set([
   'request_start',
@@ -20,7 +23,7 @@ export function isHaWorking(haState: string | null): boolean {
   return workingStates.has(haState);
 }
 
-/** The progress of a resource in this state; `null` unless HA is working on it. */
+/** Returns the progress of a resource in this state; `null` unless HA is working on it. */
 export function haProgress(haState: string | null): Progress | null {
   return isHaWorking(haState) ? { taskTypes: haWorkerTasks } : null;
 }
@@ -37,7 +40,7 @@ export async function readHaState(
     : (services.get(`${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`)?.state ?? null);
 }
 
-/** Returns why HA gave up on a resource, or `null` if it has not. Rejects with `HttpFailure`. */
+/** Returns why HA put a resource into the error state, or `null` if it has not. Rejects with `HttpFailure`. */
 export async function whyHaGaveUp(
   { node, vmid }: { readonly node: string | null; readonly vmid: number },
   haState: string | null,
@@ -48,6 +51,10 @@ export async function whyHaGaveUp(
   const task = node === null ? null : await failedHaTask(api, { node, vmid }, haWorkerTasks, sent);
   return {
     upid: task?.upid ?? null,
-    message: `HA gave up on it. ${task?.message ?? 'Look at its last tasks.'} Fix the cause, then run Recover.`,
+    message: [
+      haStepMessages.resourceInError(),
+      task?.message ?? haStepMessages.seeRecentTasks(),
+      haStepMessages.runRecover(),
+    ].join(' '),
   };
 }

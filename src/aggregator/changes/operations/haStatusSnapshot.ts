@@ -3,28 +3,25 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type PveHaStatusRow, pveHaStatusRow } from '../../../pve/haStatus.ts';
 import { parsePveRows } from '../../../pve/values.ts';
 import type { ClusterApi } from '../intentCluster.ts';
+import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 
-/** What HA says of itself and of its resources at this moment. */
+/** The current status of the HA stack and its resources. */
 export interface HaStatusSnapshot {
   /** `armed`, `standby`, `disarming` or `disarmed`; `null` on versions that cannot be disarmed. */
   readonly arming: string | null;
-  /** What it does with guests while it is disarmed: `freeze` or `ignore`. */
+  /** How HA treats its resources while disarmed: `freeze` or `ignore`. */
   readonly disarmMode: string | null;
-  /** Rows of resources by their ids. */
+  /** Status rows by resource ID. */
   readonly services: ReadonlyMap<string, PveHaStatusRow>;
   /** When the LRM of each node last finished a round, by its own clock. */
   readonly lrmTimes: ReadonlyMap<string | null, number | null>;
 }
 
-/** Asks HA how it is. Rejects with `HttpFailure`. */
+/** Reads the current HA status. Rejects with `HttpFailure`. */
 export async function readHaStatusSnapshot(api: ClusterApi): Promise<HaStatusSnapshot> {
   const reported = await api.get('/cluster/ha/status/current');
   if (!Array.isArray(reported))
-    throw new HttpFailure(
-      'unexpectedShape',
-      'the cluster',
-      'the status of HA has another form than expected',
-    );
+    throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidHaStatus());
   const { rows } = parsePveRows(pveHaStatusRow, reported);
   const fencing = rows.find((row) => row.type === 'fencing');
   return {

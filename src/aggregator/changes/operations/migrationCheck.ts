@@ -5,6 +5,8 @@ import { parsePveRows, pveFlag, pveText } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
 
+/** Reads Proxmox's migration precondition check. */
+
 const localDisk = z.object({
   volid: z.string().min(1),
   drivename: z.string().catch('a disk'),
@@ -31,7 +33,7 @@ const reply = z.object({
   'not-allowed-nodes': nodeRefusals,
 });
 
-/** Proxmox's reasons against one target node. */
+/** Proxmox's reasons for rejecting one target node. */
 export type NodeRefusal = z.infer<typeof nodeRefusal>;
 
 /** The result of Proxmox's migration precondition check. */
@@ -43,7 +45,7 @@ export interface MigrationCheck {
   /** Drives that hold an ISO image from local storage, or the host's own drive. */
   readonly localImages: readonly string[];
   readonly hasLocalDisks: boolean;
-  /** Guests that HA moves along because of a keep-together rule. */
+  /** Guests that HA also migrates because of a positive resource affinity rule. */
   readonly partnerVmids: readonly number[];
   readonly refusals: Readonly<Record<string, NodeRefusal>>;
 }

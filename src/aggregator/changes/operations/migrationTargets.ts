@@ -1,3 +1,5 @@
+import type { MessageFormat } from '../../../base/messageCatalog.ts';
+import { blockerMessage } from '../../../contract/operate/preconditions.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
@@ -6,27 +8,30 @@ import { readGuestState } from '../probe/guestState.ts';
 import { type GuestNeeds, guestNeeds } from './guestNeeds.ts';
 import { haObjection, haPreference } from './haPreference.ts';
 import { type MigrationCheck, type NodeRefusal, readMigrationCheck } from './migrationCheck.ts';
+import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import type { OperatedGuest } from './operatedGuest.ts';
 import type { VerbObstacle } from './verb.ts';
 
-/** A node that a guest might be moved to. */
+/** Evaluates the nodes that a guest could migrate to. */
+
+/** A candidate node for a migration. */
 export interface MigrationTarget {
   readonly node: string;
-  /** Why the guest cannot go there, as a predicate: "is offline"; `null` when it can. */
+  /** Why the guest cannot migrate to the node, phrased to follow its name ("is offline"); `null` when it can. */
   readonly obstacle: string | null;
-  /** The storage, device or bridge that it lacks, in the same form. Not even HA can run the guest there. */
+  /** The storage, device or bridge that the node lacks, phrased the same way. Not even HA can run the guest there. */
   readonly missing: string | null;
   /** What could not be verified: "bridge vmbr1 not checked"; `null` when everything was. */
   readonly caution: string | null;
-  /** Memory that is free with the guest on it; below 0 when it does not fit. `null` when not reported. */
+  /** Free memory after the migration; negative when the guest does not fit, and `null` when not reported. */
   readonly memoryFreeAfterBytes: number | null;
 }
 
-/** Where a guest may go, and what keeps it from going anywhere. */
+/** The candidate nodes for a guest, and anything that prevents all migrations. */
 export interface Migration {
   /** What prevents any migration; `null` when nothing does. */
   readonly obstacle: VerbObstacle | null;
-  /** The guest's lock, such as `migrate` or `backup`. A locked guest has an obstacle and no targets. */
+  /** The guest's lock, such as `migrate` or `backup`. A locked guest has a blocker and no targets. */
   readonly lock: string | null;
   readonly targets: readonly MigrationTarget[];
   /** Whether disks on local storage have to be copied. */
@@ -43,8 +48,8 @@ export interface MigrationQuery {
 type MovedGuest = Pick<OperatedGuest, 'node' | 'kind' | 'vmid' | 'status'>;
 
 /**
- * Asks Proxmox where a guest may go, and adds what its check leaves out: offline nodes, maintenance, HA failback, bridges, the
- * storages and host mounts of containers, and memory. Rejects with `HttpFailure`.
+ * Reads a guest's migration targets from Proxmox, and adds what its check omits: offline nodes, maintenance, HA
+ * failback, bridges, the storages and host mounts of containers, and memory. Rejects with `HttpFailure`.
  */
 export async function readMigration(
   api: ClusterApi,
@@ -75,11 +80,11 @@ export async function readMigration(
     );
     const missing = isOffline
       ? null
-      : (lacks('storage', [
+      : (lacks(migrationCheckMessages.targetLacksStorage, [
           ...(refusal?.unavailable_storages ?? []),
           ...missingStorages(needs, facts, node, name),
         ]) ??
-        lacks('mapped device for', refusal?.['unavailable-resources'] ?? []) ??
+        lacks(migrationCheckMessages.targetLacksMappedDevice, refusal?.['unavailable-resources'] ?? []) ??
         network.missing);
     return {
       node: name,
@@ -100,13 +105,13 @@ export async function readMigration(
   };
 }
 
-/** The obstacle for a guest that another migration has locked. */
+/** Returns the blocker for a guest that another migration has locked. */
 export function alreadyMigrating(vmid: number): VerbObstacle {
-  return { code: 'guest_locked', message: `Guest ${vmid} is already migrating. Wait until that has ended.` };
+  return { code: 'guest_locked', message: migrationCheckMessages.alreadyMigrating({ vmid }) };
 }
 
 function locked(vmid: number, lock: string): Migration {
-  const message = `Guest ${vmid} is locked (${lock}). Wait until that has ended, or unlock it in Proxmox.`;
+  const message = blockerMessage({ code: 'guest_locked', lock }, vmid);
   const obstacle = lock === 'migrate' ? alreadyMigrating(vmid) : { code: 'guest_locked', message };
   return { obstacle, lock, targets: [], hasLocalDisks: false };
 }
@@ -120,36 +125,36 @@ function localObstacle(
   if (hostDevices.length > 0)
     return {
       code,
-      message: `Guest ${vmid} uses ${hostDevices.join(', ')} of its node. Take that away first.`,
+      message: migrationCheckMessages.hostDevices({ vmid, devices: hostDevices.join(', ') }),
     };
   if (hostMounts.length > 0)
     return {
       code,
-      message: `Guest ${vmid} mounts a path of its node in ${hostMounts.join(', ')}. Remove the mount point, or mark it as shared if every node has the path.`,
+      message: migrationCheckMessages.hostMounts({ vmid, mounts: hostMounts.join(', ') }),
     };
   if (mappedDevices.length > 0 && status !== 'stopped')
     return {
       code,
-      message: `Guest ${vmid} cannot migrate while it runs, because of the mapped device in ${mappedDevices.join(', ')}. Shut it down first.`,
+      message: migrationCheckMessages.mappedDevices({ vmid, devices: mappedDevices.join(', ') }),
     };
   return localImages.length === 0
     ? null
     : {
         code: 'local_disks_block_online_migrate',
-        message: `Guest ${vmid} has a disc image of its node in ${localImages.join(', ')}. Eject it first.`,
+        message: migrationCheckMessages.localImages({ vmid, drives: localImages.join(', ') }),
       };
 }
 
 function stateObstacle({ online, maintenance }: NodeFacts): string | null {
-  if (online === false) return 'is offline';
-  return maintenance === true ? 'is in maintenance' : null;
+  if (online === false) return migrationCheckMessages.targetOffline();
+  return maintenance === true ? migrationCheckMessages.targetInMaintenance() : null;
 }
 
-function lacks(what: string, names: readonly string[]): string | null {
-  return names.length === 0 ? null : `has no ${what} ${[...new Set(names)].join(', ')}`;
+function lacks(format: MessageFormat<'names'>, names: readonly string[]): string | null {
+  return names.length === 0 ? null : format({ names: [...new Set(names)].join(', ') });
 }
 
-/** A storage that the token cannot see is listed on no node, so only those listed on the source are judged. */
+/** A storage that the token cannot see is listed on no node, so only those listed on the source are checked. */
 function missingStorages(needs: GuestNeeds, { storages }: ClusterFacts, from: string, to: string): string[] {
   const isOn = (node: string, name: string): boolean =>
     storages.some((one) => one.node === node && one.storage === name);
@@ -159,14 +164,15 @@ function missingStorages(needs: GuestNeeds, { storages }: ClusterFacts, from: st
 function haObstacle(refusal: NodeRefusal | undefined): string | null {
   const blocking = refusal?.['blocking-ha-resources'] ?? [];
   const apart = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
-  if (apart.length > 0) return `has ${apart.join(', ')}, which HA keeps apart from it`;
-  return blocking.length === 0 ? null : "is not allowed by the guest's HA node affinity rule";
+  if (apart.length > 0)
+    return migrationCheckMessages.targetHasConflictingResource({ sids: apart.join(', ') });
+  return blocking.length === 0 ? null : migrationCheckMessages.targetViolatesNodeAffinity();
 }
 
 /** The bridges that a guest uses on its current node. */
 interface BridgeUser extends Pick<GuestNeeds, 'bridges'> {
   readonly node: string;
-  /** The VMID of a guest that HA moves along; `null` for the migrated guest itself. */
+  /** The VMID of a guest that HA also migrates; `null` for the migrated guest itself. */
   readonly partner: number | null;
 }
 
@@ -199,19 +205,22 @@ async function checkBridges(
     if (bridges.length === 0) continue;
     const [here, there] = await Promise.all([probe.bridges(node), probe.bridges(target)]);
     const unlisted = bridges.filter((bridge) => there?.includes(bridge) !== true);
-    const missing = lacks(
-      'bridge',
-      unlisted.filter((bridge) => there !== null && here?.includes(bridge)),
-    );
-    if (missing !== null)
+    const names = unlisted.filter((bridge) => there !== null && here?.includes(bridge)).join(', ');
+    if (names !== '')
       return {
-        missing: partner === null ? missing : `${missing} for guest ${partner}, which HA moves along`,
+        missing:
+          partner === null
+            ? migrationCheckMessages.targetLacksBridge({ names })
+            : migrationCheckMessages.targetLacksBridgeForPartner({ names, vmid: partner }),
         caution: null,
       };
     for (const bridge of unlisted) unchecked.add(bridge);
   }
   return {
     missing: null,
-    caution: unchecked.size === 0 ? null : `bridge ${[...unchecked].join(', ')} not checked`,
+    caution:
+      unchecked.size === 0
+        ? null
+        : migrationCheckMessages.bridgesUnchecked({ names: [...unchecked].join(', ') }),
   };
 }

@@ -2,7 +2,10 @@ import type { ClusterApi } from '../intentCluster.ts';
 import type { GivenUp } from '../tasks/haTasks.ts';
 import { failedHaTask, migrationTasks, startTasks } from '../tasks/haTasks.ts';
 import { isHaWorking, whyHaGaveUp } from './haProgress.ts';
+import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import type { SentOperation } from './verb.ts';
+
+/** Detects and explains failed migrations and relocations. */
 
 /** A guest during a move, whether it was requested from the guest or from HA. */
 export interface MovingGuest {
@@ -33,16 +36,19 @@ export async function whyMoveFailed(
       ? null
       : await failedHaTask(api, { node: target, vmid }, startTasks, sent);
   if (failedStart !== null)
-    return { ...failedStart, message: `HA could not start it on ${target}. ${failedStart.message}` };
+    return {
+      ...failedStart,
+      message: `${migrationCheckMessages.startFailedOnTarget({ node: target })} ${failedStart.message}`,
+    };
   if (haState === 'error') return whyHaGaveUp(guest, haState, api, sent);
   return node === target || isHaWorking(haState)
     ? null
     : failedHaTask(api, { node, vmid }, migrationTasks, sent);
 }
 
-/** What to do about a guest that a failed move left off; `null` if it did not. */
+/** Returns recovery advice for a guest that a failed move left stopped, or `null`. */
 export function afterFailedMove(guest: MovingGuest, sent: SentOperation): string | null {
   return sent.statusBefore === 'running' && guest.status === 'stopped'
-    ? 'It was running before. Fix the cause and start it.'
+    ? migrationCheckMessages.leftStopped()
     : null;
 }

@@ -15,6 +15,7 @@ import type { DeletionService } from '../approvals/deletionService.ts';
 import { guestUnreadable } from '../approvals/liveGuests.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ActorOfKey, IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { IntentRefusal } from '../intentRefusal.ts';
@@ -31,8 +32,11 @@ import { planDrain } from './drainPlan.ts';
 import { readOperatedGuest } from './operatedGuest.ts';
 import { operateStep, recoverStep } from './operateStep.ts';
 import { type OperateWorkOptions, operateWork } from './operateWork.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
 import { verbOf } from './verbTable.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
+
+/** The service behind the `/operate` routes. */
 
 export interface OperateServiceOptions {
   readonly runs: RunEngine;
@@ -53,7 +57,7 @@ export interface OperateCommand {
   readonly drainNode?: string | null;
 }
 
-/** An option of a verb for a guest, with those that were chosen before it. */
+/** Identifies an option of a guest operation, together with the options chosen so far. */
 export interface OptionQuestion {
   readonly vmid: number;
   readonly verb: GuestVerb;
@@ -61,7 +65,7 @@ export interface OptionQuestion {
   readonly chosen: Readonly<Record<string, string>>;
 }
 
-/** Begins runs that do something to guests, and ends what a dead process left of them. */
+/** Starts and checks runs of operations, and recovers their steps after a crash. */
 export class OperateService {
   readonly #options: OperateServiceOptions;
   readonly #vmids = new VmidAllocator();
@@ -71,8 +75,9 @@ export class OperateService {
   }
 
   /**
-   * Begins a run, or finds the one that this request began before. Rejects with {@link IntentRefusal} before anything is done:
-   * 403 when the key may do none of it or writing is off, 409 when the name was used for something else, 422 for options that a verb does not take.
+   * Starts a run, or returns the run that the same request started earlier. Rejects with {@link IntentRefusal} before
+   * any change: 403 when the key may run none of the steps or write access is disabled, 409 when the run ID was used
+   * for another request, and 422 for invalid options.
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: OperateCommand): Promise<RunWithItems> {
     const { runs, settings } = this.#options;
@@ -112,7 +117,7 @@ export class OperateService {
       },
       this.#work({ cluster, drainNode, canContinue, wasInterrupted: false }, (item, control) => {
         const step = steps[item.item_index];
-        if (step === undefined) throw new Error('an item has its step');
+        if (step === undefined) throw new Error('A run item must have a step');
         return this.#doStep(item, step, control, cluster, actor);
       }),
     );
@@ -135,7 +140,7 @@ export class OperateService {
           clock,
           'failed',
           'key_revoked',
-          `The key of ${name} is no longer valid. Nothing was done.`,
+          `${operationStepMessages.keyRevoked({ actor: name })} ${changeServiceMessages.nothingChanged()}`,
         );
       },
     );
@@ -164,8 +169,8 @@ export class OperateService {
   }
 
   /**
-   * What an option of a verb can be for a guest. Rejects with {@link IntentRefusal}: 404 when the guest is gone or the option is
-   * none that is chosen from a list, 502 when the cluster cannot be read.
+   * Lists the possible values of an option for a guest. Rejects with {@link IntentRefusal}: 404 when the guest does
+   * not exist or the option has no list, and 502 when the cluster cannot be read.
    */
   async choices(
     cluster: IntentCluster,
@@ -173,11 +178,19 @@ export class OperateService {
   ): Promise<OptionChoices> {
     const list = verbOf(verb).choices?.[option];
     if (list === undefined)
-      throw new IntentRefusal(404, 'option_unknown', `${verb} has no list of choices for ${option}.`);
+      throw new IntentRefusal(
+        404,
+        'option_unknown',
+        operationStepMessages.noChoices({ operation: verb, option }),
+      );
     try {
       const guest = await readOperatedGuest(cluster.api, vmid);
       if (guest === null)
-        throw new IntentRefusal(404, 'guest_gone', `${cluster.key} has no guest ${vmid} any more.`);
+        throw new IntentRefusal(
+          404,
+          'guest_gone',
+          changeServiceMessages.guestGone({ vmid, cluster: cluster.key }),
+        );
       const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
       return await withApprovalBlockers(choices, (value) =>
         this.#options.approvalBlocker(cluster.key, { verb, vmid, options: { ...chosen, [option]: value } }),
@@ -199,7 +212,10 @@ export class OperateService {
     return checkSteps(parsed, { ...this.#options, cluster, actor, patiently: (work) => work() });
   }
 
-  /** What a drain of a node does. Rejects with {@link IntentRefusal}: 404 without that node, 409 when it is offline, 502 when it cannot be read. */
+  /**
+   * Plans the drain of a node. Rejects with {@link IntentRefusal}: 404 for an unknown node, 409 when it is offline,
+   * and 502 when the cluster cannot be read.
+   */
   async drainPlan(cluster: IntentCluster, node: string): Promise<DrainPlan> {
     try {
       const plan = await planDrain(cluster.api, node, this.#options.clock);
@@ -209,15 +225,23 @@ export class OperateService {
       throw new IntentRefusal(
         502,
         'cluster_unreachable',
-        `${cluster.key} cannot be read: ${error.message}. Nothing was changed. Try again when it answers.`,
+        [
+          changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: error.message }),
+          changeServiceMessages.nothingChanged(),
+          changeServiceMessages.retryWhenReachable(),
+        ].join(' '),
       );
     }
-    throw new IntentRefusal(404, 'node_unknown', `${cluster.key} has no node ${node}.`);
+    throw new IntentRefusal(
+      404,
+      'node_unknown',
+      operationStepMessages.nodeUnknown({ cluster: cluster.key, node }),
+    );
   }
 
   /**
-   * How a step ended whose process died after it was announced: by its task where there is one, and by the guest. Nothing is
-   * sent. `null` for what is no verb.
+   * Determines the result of an interrupted step from its task and its subject, without sending it again. Returns
+   * `null` for an item that is not an operation.
    */
   async endOf(
     item: RunItemRecord,
@@ -245,10 +269,14 @@ function readStep(step: OperateStep): ReadStep {
   const parsed = parseWithinLimits(verbOptionsSchema(step.verb), step.options ?? {});
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
+    const option = issue?.path.join('.') ?? '';
+    const params = { operation: step.verb, problem: issue?.message.replace(/\.$/, '') ?? '' };
     throw new IntentRefusal(
       422,
       'options_invalid',
-      `${[step.verb, issue?.path.join('.'), issue?.message.replace(/\.$/, '')].filter((part) => part !== '').join(': ')}. Nothing was done.`,
+      option === ''
+        ? operationStepMessages.invalidOptions(params)
+        : operationStepMessages.invalidOption({ ...params, option }),
     );
   }
   return withOptions(step, parsed.data);
@@ -261,7 +289,7 @@ function withOptions(step: OperateStep, options: unknown): ReadStep {
     throw new IntentRefusal(
       422,
       'subject_missing',
-      `${step.verb}: say what it is done to. Nothing was done.`,
+      operationStepMessages.subjectMissing({ operation: step.verb }),
     );
   return { name: step.verb, verb, options, subject, expectedName: step.name ?? null };
 }

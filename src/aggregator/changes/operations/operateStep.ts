@@ -3,11 +3,13 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../audit/auditJournal.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
 import { doJournaled, endItem } from '../runs/journaledItem.ts';
 import type { RunControl } from '../runs/runEngine.ts';
 import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
+import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { parseUpid } from '../tasks/upid.ts';
 import { type CheckOptions, checkStep, type ReadStep } from './checkStep.ts';
 import { notSent, refused } from './operationEnd.ts';
@@ -18,6 +20,8 @@ import { notSentYet, parseSentRecord, type SentRecord } from './sentRecord.ts';
 import type { Subject } from './subject.ts';
 import type { VmidAllocator } from './vmidAllocator.ts';
 
+/** Executes and recovers a single operation of a run. */
+
 export interface StepOptions extends RunControl, CheckOptions {
   readonly runUuid: string;
   readonly journal: AuditJournal;
@@ -26,7 +30,7 @@ export interface StepOptions extends RunControl, CheckOptions {
   readonly vmids: VmidAllocator;
 }
 
-/** Runs one step of a run and returns it with its result. Never rejects because of what Proxmox answers. */
+/** Runs one step and returns the finished item. Proxmox errors become results, not rejections. */
 export async function operateStep(
   queued: RunItemRecord,
   step: ReadStep,
@@ -76,7 +80,7 @@ async function send(
       call = await verb.call(subject, options, { api: cluster.api, reserveVmid });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      return refused(`${proxmoxSays(error.message)} Nothing was done.`);
+      return refused(`${proxmoxSays(error.message)} ${changeServiceMessages.nothingChanged()}`);
     }
     const job = new OperationJob({
       ...{ verb, options, subject, clock, context },
@@ -118,7 +122,11 @@ export function recoverStep(
   const isOwnTask = upid !== null && verb.taskTypes.includes(parseUpid(upid).type);
   const dispatch: Dispatch =
     upid === null
-      ? { state: 'interrupted', reason: 'the aggregator stopped', sent: { sentMs, earlierTasks } }
+      ? {
+          state: 'interrupted',
+          reason: taskRunnerMessages.aggregatorStopped(),
+          sent: { sentMs, earlierTasks },
+        }
       : { state: 'accepted', upid: isOwnTask ? upid : null, isAdopted: false };
   return taskRunner.finish(job, dispatch, context);
 }

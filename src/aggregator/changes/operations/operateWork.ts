@@ -1,13 +1,19 @@
 import type { Clock } from '../../../base/clock.ts';
+import { guestOperationMessages } from '../../../contract/operate/guest/guestOperationMessages.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { RunItemRecord, RunStore } from '../../store/runRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { findGuest } from '../probe/guestState.ts';
 import { endItem } from '../runs/journaledItem.ts';
 import { migrationTargetOf } from '../runs/runView.ts';
 import type { DoItem, RunWork } from '../runs/runWorker.ts';
+import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import { alreadyMigrating } from './migrationTargets.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
 import { readRemainingGuests } from './remainingGuests.ts';
+
+/** Adds retries, migration claims and drain rules to the steps of an operation run. */
 
 export interface OperateWorkOptions {
   readonly cluster: IntentCluster;
@@ -16,7 +22,7 @@ export interface OperateWorkOptions {
   /** Checks, sends and verifies one step. */
   readonly doStep: DoItem;
   readonly drainNode: string | null;
-  /** Whether the run waits for temporary obstacles, and continues after an interruption. */
+  /** Whether the run waits for temporary blockers, and continues after an interruption. */
   readonly canContinue: boolean;
   readonly wasInterrupted: boolean;
 }
@@ -72,8 +78,8 @@ function oneMigrationAtATime(
       // Waiting must not turn into a second migration that the user did not intend.
       const hasSameGoal = drainNode !== null || migrationTargetOf(holder) === migrationTargetOf(item);
       return canContinue && hasSameGoal
-        ? refuse(item, clock, otherRunReason, `Another run is migrating guest ${vmid}.`)
-        : refuse(item, clock, code, `${message} Nothing was done.`);
+        ? refuse(item, clock, otherRunReason, migrationCheckMessages.otherRunMigrating({ vmid }))
+        : refuse(item, clock, code, `${message} ${changeServiceMessages.nothingChanged()}`);
     }
     const end = await doItem(item, control);
     await control.patiently(() => claims.releaseMigration(item));
@@ -91,17 +97,25 @@ function onlyOnNode(node: string, { cluster, clock, doStep }: OperateWorkOptions
         item,
         clock,
         'cluster_unreachable',
-        `${cluster.key} cannot be read: ${guest.message}. Nothing was done.`,
+        `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: guest.message })} ${changeServiceMessages.nothingChanged()}`,
       );
     if (guest === null || guest.node === null || guest.node === node) return doStep(item, control);
     const found = { ...item, kind: guest.type, node: guest.node, started_at_ms: clock.now() };
-    return endItem(found, clock, 'skipped', 'already_so', `Already on ${guest.node}.`);
+    return endItem(
+      found,
+      clock,
+      'skipped',
+      'already_so',
+      guestOperationMessages.alreadyOnNode({ target: guest.node }),
+    );
   };
 }
 
 async function whyUnreachable({ key, api }: IntentCluster): Promise<string | null> {
   const answer = await api.get('/cluster/status').catch(asHttpFailure);
-  return answer instanceof HttpFailure ? `${key} is unreachable: ${answer.message}.` : null;
+  return answer instanceof HttpFailure
+    ? operationStepMessages.clusterUnreachable({ cluster: key, error: answer.message })
+    : null;
 }
 
 function refuse(item: RunItemRecord, clock: Clock, reason: string, message: string): RunItemRecord {

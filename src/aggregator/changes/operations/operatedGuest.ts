@@ -1,11 +1,13 @@
 import { guestPermission } from '../../../contract/operate/guest/guestVerb.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { locateGuest, readGuestStatus } from '../probe/guestState.ts';
 import { disarmedOf, readHaStatusSnapshot } from './haStatusSnapshot.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
-/** A guest as it is at this moment. */
+/** A guest as the subject of an operation, with its current state. */
 export interface OperatedGuest extends Subject {
   readonly vmid: number;
   readonly kind: 'qemu' | 'lxc';
@@ -16,11 +18,10 @@ export interface OperatedGuest extends Subject {
   readonly isTemplate: boolean;
   /** Whether HA starts, stops and moves it; `null` when not reported. */
   readonly isManaged: boolean | null;
-  /** Seconds since it was started. */
   readonly uptimeS: number | null;
 }
 
-/** A guest cannot be read because its node has left the cluster. */
+/** Thrown when a guest cannot be read because its node is offline. */
 export class NodeOffline extends Error {
   readonly node: string;
 
@@ -32,8 +33,8 @@ export class NodeOffline extends Error {
 }
 
 /**
- * Finds a guest by its number and asks it how it is; `null` when nobody has the number. Rejects with `HttpFailure` when it
- * cannot be read, which includes a guest that is there and is not shown to us.
+ * Finds a guest by VMID and reads its status; `null` when the VMID is free. Rejects with `HttpFailure` when the guest
+ * cannot be read, including one that the token cannot see.
  */
 export async function readOperatedGuest(
   api: ClusterApi,
@@ -46,7 +47,7 @@ export async function readOperatedGuest(
   if ((await isOffline?.(node)) === true) throw new NodeOffline(node);
   const data = await readGuestStatus(api, node, kind, vmid);
   const status = data.status === 'running' ? (data.qmpstatus ?? data.status) : data.status;
-  const state = status ?? 'in an unknown state';
+  const state = status ?? changeServiceMessages.unknownState();
   return {
     vmid,
     kind,
@@ -54,7 +55,10 @@ export async function readOperatedGuest(
     name: data.name ?? row.name,
     status,
     state,
-    standing: `It is ${state} on ${node}${data.lock === null ? '' : ` and locked (${data.lock})`}.`,
+    standing:
+      data.lock === null
+        ? operationStepMessages.guestStatus({ state, node })
+        : operationStepMessages.lockedGuestStatus({ state, node, lock: data.lock }),
     target: `${kind}/${vmid}`,
     lock: data.lock,
     isTemplate: data.template === true || row.template === true,
@@ -63,10 +67,10 @@ export async function readOperatedGuest(
   };
 }
 
-/** Guests, by their number: it is unique in a cluster, and stays when they move. */
+/** Guests as subjects. They are identified by VMID, which is unique in a cluster and survives migrations. */
 export const guests: SubjectKind<OperatedGuest> = {
   permission: guestPermission,
-  label: ({ vmid }) => (vmid === null ? null : `guest ${vmid}`),
+  label: ({ vmid }) => (vmid === null ? null : operationStepMessages.guestLabel({ vmid })),
   read: async (api, { vmid }, isOffline) => (vmid === null ? null : readOperatedGuest(api, vmid, isOffline)),
   async conditions({ kind, vmid, lock, isManaged }, api) {
     const ha = isManaged === true ? await readHaStatusSnapshot(api) : null;

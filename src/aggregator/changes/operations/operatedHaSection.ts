@@ -5,14 +5,16 @@ import { parsePveRows } from '../../../pve/values.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
+import { haStepMessages } from './haStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
-/** A group or rule of HA at this moment, by its name, and what it may refer to. */
+/** An HA group or rule as the subject of an operation, with the cluster state that it can refer to. */
 export interface OperatedSection<Entry> extends Subject {
   readonly name: string;
-  /** `null` when there is none of this name. */
+  /** `null` when no section has this name. */
   readonly entry: Entry | null;
-  /** Names the present content of the whole file; `null` while it is empty. */
+  /** Digest of the whole configuration file; `null` while the file is empty. */
   readonly digest: string | null;
   /** Whether this version of Proxmox has such sections. */
   readonly isOffered: boolean;
@@ -34,7 +36,7 @@ function sections<Entry extends { readonly digest: string | null }>({
 }: SectionForm<Entry>): SubjectKind<OperatedSection<Entry>> {
   return {
     permission: 'manage_ha',
-    label: ({ name }) => (name === null ? null : `${word} ${name}`),
+    label: ({ name }) => (name === null ? null : haStepMessages.sectionLabel({ section: word, name })),
     async read(api, { name }) {
       if (name === null) return null;
       const [facts, rows] = await Promise.all([new ClusterProbe(api).facts(), readRows(api, path)]);
@@ -46,7 +48,10 @@ function sections<Entry extends { readonly digest: string | null }>({
         node: null,
         name,
         state: entry === null ? 'missing' : 'there',
-        standing: `There is ${entry === null ? 'no' : 'a'} ${word} ${name}.`,
+        standing: (entry === null ? haStepMessages.sectionMissing : haStepMessages.sectionExists)({
+          section: word,
+          name,
+        }),
         target: `${word}/${name}`,
         entry,
         digest: entries[0]?.digest ?? null,
@@ -57,7 +62,7 @@ function sections<Entry extends { readonly digest: string | null }>({
   };
 }
 
-/** `null` where this version has no such list. Rejects with `HttpFailure`. */
+/** Reads a list; `null` if this Proxmox version does not have it. Rejects with `HttpFailure`. */
 async function readRows(api: ClusterApi, path: string): Promise<readonly unknown[] | null> {
   try {
     const rows = await api.get(path);
@@ -67,7 +72,7 @@ async function readRows(api: ClusterApi, path: string): Promise<readonly unknown
       return null;
     throw error;
   }
-  throw new HttpFailure('unexpectedShape', 'the cluster', `${path} has another form than expected`);
+  throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidResponse({ path }));
 }
 
 /** Groups of Proxmox VE 8. */

@@ -1,10 +1,11 @@
 import { type HaStatusSnapshot, readHaStatusSnapshot } from './haStatusSnapshot.ts';
+import { haStepMessages } from './haStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
-/** HA of a whole cluster at this moment. */
+/** The HA stack of a cluster as the subject of an operation. */
 export interface OperatedHaStack extends Subject, HaStatusSnapshot {}
 
-/** HA of the cluster: there is one. */
+/** The HA stack as a subject. Each cluster has exactly one. */
 export const haStacks: SubjectKind<OperatedHaStack> = {
   permission: 'manage_ha',
   label: () => 'HA',
@@ -12,7 +13,9 @@ export const haStacks: SubjectKind<OperatedHaStack> = {
     const sight = await readHaStatusSnapshot(api);
     const { arming, disarmMode } = sight;
     const state =
-      arming === null ? 'not reported' : `${arming}${disarmMode === null ? '' : ` (${disarmMode})`}`;
+      arming === null
+        ? haStepMessages.notReported()
+        : `${arming}${disarmMode === null ? '' : ` (${disarmMode})`}`;
     return {
       ...sight,
       kind: null,
@@ -20,7 +23,7 @@ export const haStacks: SubjectKind<OperatedHaStack> = {
       node: null,
       name: null,
       state,
-      standing: `HA is ${state}.`,
+      standing: arming === null ? haStepMessages.stackStatusUnknown() : haStepMessages.stackStatus({ state }),
       target: 'ha',
     };
   },

@@ -3,51 +3,53 @@ import type { PveHaResource } from '../../../pve/haConfig.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
 import { disarmedOf, type HaStatusSnapshot, readHaStatusSnapshot } from './haStatusSnapshot.ts';
+import { haStepMessages } from './haStepMessages.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
-/** A guest as HA has it at this moment, or as it could have it. */
+/** A guest as the subject of an HA operation, whether or not HA manages it yet. */
 export interface OperatedResource extends Subject {
   readonly vmid: number;
   readonly sid: string;
-  /** Its entry in the configuration of HA; `null` when HA does not manage it. */
+  /** The guest's entry in the HA configuration; `null` when HA does not manage it. */
   readonly entry: PveHaResource | null;
-  /** What HA says it does with it: `started`, `error`, `migrate`, …; `null` when it has not taken notice. */
+  /** The state that HA reports, such as `started`, `error` or `migrate`; `null` before HA has picked the resource up. */
   readonly haState: string | null;
   /** Whether the HA manager still has it in its own state. */
   readonly isInManager: boolean;
   readonly isTemplate: boolean;
-  /** Its node is gone, so that nobody can ask the guest itself. */
+  /** Whether the guest's node is offline, so that the guest itself cannot be queried. */
   readonly isNodeDown: boolean;
   readonly ha: HaStatusSnapshot;
 }
 
-/** Requested state of an entry, with its default and without its old name; `null` when it cannot be read. */
+/**
+ * Returns the requested state of a resource, with the default and the alias `enabled` resolved; `null` when it cannot
+ * be read.
+ */
 export function wishOf({ state }: PveHaResource): string | null {
   return state === undefined || state === 'enabled' ? 'started' : state;
 }
 
-/** Finds a guest and what HA has of it; an entry may have outlived its guest. `null` without either. */
+/** Reads a guest and its HA resource, which can outlive the guest. Returns `null` when neither exists. */
 async function readOperatedResource(api: ClusterApi, vmid: number): Promise<OperatedResource | null> {
   const [facts, ha] = await Promise.all([new ClusterProbe(api).facts(), readHaStatusSnapshot(api)]);
   const { resources } = facts.ha;
   if (resources === null)
-    throw new HttpFailure('unexpectedShape', 'the cluster', 'its HA resources cannot be read');
+    throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.haResourcesUnreadable());
   const guest = facts.guests.get(vmid);
   const entry = resources.find(({ sid }) => sid === `vm:${vmid}` || sid === `ct:${vmid}`) ?? null;
   if (guest === undefined && entry === null) {
     if (await isNumberFree(api, vmid)) return null;
-    throw new HttpFailure(
-      'unexpectedShape',
-      'the cluster',
-      `it has a guest ${vmid} that it does not show; the token may lack VM.Audit on it`,
-    );
+    throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.guestHidden({ vmid }));
   }
   const kind = guest?.kind ?? (entry?.sid.startsWith('ct:') ? 'lxc' : 'qemu');
   const sid = entry?.sid ?? haSid(kind, vmid);
   const service = ha.services.get(sid);
-  const state = service?.state ?? (entry === null ? 'not managed by HA' : 'queued');
+  const state = service?.state ?? (entry === null ? haStepMessages.notManagedState() : 'queued');
   const node = guest?.node ?? service?.node ?? null;
   return {
     vmid,
@@ -56,7 +58,11 @@ async function readOperatedResource(api: ClusterApi, vmid: number): Promise<Oper
     name: guest?.name ?? null,
     state,
     standing:
-      entry === null ? 'HA does not manage it.' : `HA says: ${state}${node === null ? '' : ` on ${node}`}.`,
+      entry === null
+        ? haStepMessages.notManaged()
+        : node === null
+          ? haStepMessages.resourceStatus({ state })
+          : haStepMessages.resourceStatusOnNode({ state, node }),
     target: `${kind}/${vmid}`,
     sid,
     entry,
@@ -68,14 +74,14 @@ async function readOperatedResource(api: ClusterApi, vmid: number): Promise<Oper
   };
 }
 
-/** Guests as HA has them, by their number. */
+/** HA resources as subjects, identified by VMID. */
 export const haResources: SubjectKind<OperatedResource> = {
   permission: 'manage_ha',
-  label: ({ vmid }) => (vmid === null ? null : `guest ${vmid}`),
+  label: ({ vmid }) => (vmid === null ? null : operationStepMessages.guestLabel({ vmid })),
   read: (api, { vmid }) => (vmid === null ? Promise.resolve(null) : readOperatedResource(api, vmid)),
   conditions: async ({ ha, node, isNodeDown, entry, haState }) => ({
     disarmed: disarmedOf(ha),
-    // The lock in the cluster's list is up to ten seconds old. The operations that it blocks ask the guest.
+    // The lock in the resource list can be 10s old. Operations that a lock blocks read it from the guest.
     guest: { offlineNode: isNodeDown ? node : null, lock: null, isHaManaged: entry !== null, haState },
   }),
 };

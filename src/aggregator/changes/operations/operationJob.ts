@@ -1,16 +1,20 @@
 import type { Clock } from '../../../base/clock.ts';
 import { mayHaveStartedTask } from '../../../pve/mayHaveHappened.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
 import { listRunningTasks, type TaskQuery } from '../tasks/listTasks.ts';
 import type { CallResult, TaskContext, TaskJob, Undecided, Waiting } from '../tasks/taskJob.ts';
 import { taskProgress } from '../tasks/taskLog.ts';
 import { taskPath } from '../tasks/upid.ts';
 import { alreadySo, gaveUp, notReached, reached, refused, unknown } from './operationEnd.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
 import { proxmoxSays } from './proxmoxSays.ts';
 import { sendRemoval } from './sendRemoval.ts';
 import type { SentRecord } from './sentRecord.ts';
 import type { Subject, SubjectName } from './subject.ts';
 import type { Progress, SentOperation, Verb } from './verb.ts';
+
+/** The task job that verifies an operation. */
 
 export interface OperationJobOptions<Of extends Subject, Options> {
   readonly verb: Verb<Of, Options>;
@@ -74,9 +78,9 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     const { verb, options, context } = this.#of;
     const { api } = context.cluster;
     if (call.state === 'refused') {
-      const end = refused(`${proxmoxSays(call.message)} Nothing was done.`);
+      const end = refused(`${proxmoxSays(call.message)} ${changeServiceMessages.nothingChanged()}`);
       if (!mayHaveStartedTask(call.failure)) return end;
-      // Another user may have done the same a moment earlier. If that cannot be read, the refusal stands.
+      // Another user may have done the same a moment earlier. If that cannot be checked, report the rejection.
       return (await this.#doneByOthers().catch(() => null)) ?? end;
     }
     if (verb.isJudgedByTask === true && call.state === 'ok') return reached(verb.done(options), call);
@@ -88,7 +92,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
     if (now === null)
       return verb.isSoWhenGone === true
         ? reached(verb.done(options), call)
-        : unknown(`${this.#label} is gone`);
+        : unknown(operationStepMessages.subjectVanished({ subject: this.#label }));
     const sent = this.#sent(call);
     if (await verb.isSo(now, options, api, sent)) {
       this.#firstReached ??= now;
@@ -122,8 +126,8 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   }
 
   unverified(call: CallResult, reason: string): ChangeEnd {
-    const cause = 'message' in call ? `${call.message}, and ` : '';
-    return unknown(`${cause}${this.#label} cannot be read: ${reason}`);
+    const cause = 'message' in call ? [operationStepMessages.cause({ reason: call.message })] : [];
+    return unknown(...cause, operationStepMessages.resultUnreadable({ subject: this.#label, error: reason }));
   }
 
   #mayStillHappen(call: CallResult, isNoted: boolean | null): boolean {
@@ -137,7 +141,7 @@ export class OperationJob<Of extends Subject, Options> implements TaskJob<Change
   }
 
   get #label(): string {
-    return this.#of.verb.on.label(this.#of.subject) ?? 'it';
+    return this.#of.verb.on.label(this.#of.subject) ?? operationStepMessages.unnamedSubject();
   }
 
   #read(): Promise<Of | null> {

@@ -1,23 +1,22 @@
+import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
+
+/** Formats Proxmox errors for operation results. */
+
 /** Proxmox's error when a backup without pruning would exceed the retention of its storage. */
 export const backupLimit = /There is a max backup limit/;
 
-/** What somebody can do about errors of Proxmox that do not say so. */
+/** Advice for Proxmox errors that do not say what to do. */
 const nextSteps: readonly (readonly [RegExp, string])[] = [
-  [/^can't lock file '.*lock-\d+\.conf'/, 'Another task is at work on the guest: wait until that has ended.'],
-  [
-    backupLimit,
-    'No backup was deleted. Delete an old one in Proxmox, choose another storage, or make a protected backup, which the limit does not count.',
-  ],
-  [/Wide character/, 'Proxmox cannot store some characters in this comment. Use ASCII letters.'],
-  [
-    /^No wake on LAN MAC address defined/,
-    'Enter it in Proxmox among the options of the node, or press its power button.',
-  ],
+  [/^can't lock file '.*lock-\d+\.conf'/, operationStepMessages.hintConfigLocked()],
+  [backupLimit, operationStepMessages.hintBackupLimit()],
+  [/Wide character/, operationStepMessages.hintWideCharacter()],
+  [/^No wake on LAN MAC address defined/, operationStepMessages.hintWakeOnLan()],
 ];
 
-/** An error as Proxmox words it, with the next step where one is known: "Proxmox: got timeout." */
+/** Quotes a Proxmox error as a sentence, followed by advice if there is any. */
 export function proxmoxSays(error: string): string {
-  const said = `Proxmox: ${error.replace(/(?<![.!\s])[.!\s]+$/, '')}.`;
+  const said = changeServiceMessages.proxmoxError({ error: error.replace(/(?<![.!\s])[.!\s]+$/, '') });
   const step = nextSteps.find(([form]) => form.test(error))?.[1];
   return step === undefined ? said : `${said} ${step}`;
 }

@@ -1,7 +1,9 @@
 import { sendDestroy } from '../../../pve/pveClient.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 
-/** What verbs may remove: a snapshot, a task that is under way, and what HA was told. Never a guest. */
+/** Sends the DELETE requests of operations, restricted to an allowlist. */
+
+/** The paths that operations may delete: snapshots, running tasks and HA configuration, but never a guest. */
 const removable = [
   /^\/nodes\/[^/]+\/(?:qemu|lxc)\/\d+\/snapshot\/[^/?]+$/,
   /^\/nodes\/[^/]+\/tasks\/UPID[^/?]+$/,
@@ -9,9 +11,9 @@ const removable = [
   /^\/cluster\/ha\/(?:groups|rules)\/[^/?]+$/,
 ];
 
-/** Sends a removal that verbs may order. Answers with what Proxmox answers; rejects with `HttpFailure`. */
+/** Sends an allowed DELETE request and returns Proxmox's response. Rejects with `HttpFailure`. */
 export function sendRemoval({ destroyer }: IntentCluster, path: string): Promise<unknown> {
   if (!removable.some((form) => form.test(path)))
-    throw new Error(`refused before Proxmox got it: DELETE ${path}`);
+    throw new Error(`The call is not on the allowlist: DELETE ${path}`);
   return destroyer[sendDestroy](path);
 }

@@ -4,15 +4,17 @@ import type { PveParams } from '../../../pve/pveClient.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { sendRemoval } from './sendRemoval.ts';
 
-/** A call that does what a verb says. */
+/** Sends the calls of operations to Proxmox, restricted to an allowlist. */
+
+/** The Proxmox API call that performs an operation. */
 export type VerbCall =
   | { readonly path: string; readonly params: PveParams; readonly method?: 'PUT' }
-  /** Path of what is taken away. */
+  /** Path of the DELETE request. */
   | { readonly removes: string };
 
 type AllowedCall = readonly [path: RegExp, parameters: readonly string[]];
 
-/** The calls that a verb on guests declares. What it takes away is looked at by {@link sendRemoval}. */
+/** Returns the calls that a guest operation declares. DELETE requests are checked by {@link sendRemoval}. */
 function guestCalls({ isRemoval, path, parameters = [] }: GuestVerbDeclaration['call']): AllowedCall[] {
   if (isRemoval === true) return [];
   return (typeof path === 'string' ? [path] : Object.values(path)).map((one) => [
@@ -28,7 +30,7 @@ const haSettings = ['max_restart', 'max_relocate', 'group', 'failback', 'comment
 const groupSettings = ['nodes', 'restricted', 'nofailback', 'comment'];
 const ruleSettings = ['type', 'nodes', 'resources', 'strict', 'affinity', 'disable', 'comment'];
 
-/** Paths that verbs may use, with the parameters that each may have. */
+/** The paths that operations may call, each with its allowed parameters. */
 const allowed: readonly AllowedCall[] = [
   ...guestVerbNames.flatMap((verb) => guestCalls(guestVerbs[verb].call)),
   [/^\/nodes\/[^/]+\/status$/, ['command']],
@@ -45,14 +47,14 @@ const allowed: readonly AllowedCall[] = [
 ];
 
 /**
- * The only way by which verbs reach Proxmox: with the paths and parameters that are declared. None of them destroys, overwrites or
- * turns back a guest. Answers with the task's UPID; rejects with `HttpFailure`.
+ * Sends an operation's call and returns the task's UPID. This is the only way that operations reach Proxmox, and no
+ * allowed call destroys, overwrites or rolls back a guest. Rejects with `HttpFailure`.
  */
 export function sendVerb(cluster: IntentCluster, call: VerbCall): Promise<unknown> {
   if ('removes' in call) return sendRemoval(cluster, call.removes);
   const { path, params, method = 'POST' } = call;
   const names = Object.keys(params);
   if (!allowed.some(([form, known]) => form.test(path) && names.every((name) => known.includes(name))))
-    throw new Error(`refused before Proxmox got it: ${method} ${path} ${names.join(' ')}`);
+    throw new Error(`The call is not on the allowlist: ${method} ${path} ${names.join(' ')}`);
   return cluster.api.write(method, path, params);
 }

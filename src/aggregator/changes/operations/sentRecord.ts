@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
 
+/** The record that a step stores about its call, for recovery after a crash. */
+
 const sentRecordSchema = z.object({
   /** `null` until the moment before the call is sent. */
   sentMs: z.number().nullable().default(null),

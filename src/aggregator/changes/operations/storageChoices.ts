@@ -2,18 +2,23 @@ import { formatBytes } from '../../../base/format.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { guestStepMessages } from './guestStepMessages.ts';
 
-const words = { backup: 'backups', images: 'disks', rootdir: 'volumes of containers' } as const;
+const noStorageFormats = {
+  backup: guestStepMessages.noBackupStorage,
+  images: guestStepMessages.noVmDiskStorage,
+  rootdir: guestStepMessages.noContainerStorage,
+} as const;
 
 /**
- * Storages of a node that take something, with the room on each, the most first. Rejects with `HttpFailure`.
+ * Lists a node's storages for a content type, those with the most free space first. Rejects with `HttpFailure`.
  *
- * @param neededBytes what is to lie there; `null` when that is not known.
+ * @param neededBytes the space required; `null` when unknown
  */
 export async function listStorages(
   api: ClusterApi,
   node: string,
-  content: keyof typeof words,
+  content: keyof typeof noStorageFormats,
   neededBytes: number | null = null,
 ): Promise<OptionChoices> {
   const { storages } = await new ClusterProbe(api).facts();
@@ -21,19 +26,21 @@ export async function listStorages(
     .filter((one) => one.node === node && one.available && one.content.includes(content))
     .sort((a, b) => (b.freeBytes ?? -1) - (a.freeBytes ?? -1));
   return {
-    obstacle:
-      fit.length === 0
-        ? `Node ${node} has no storage that takes ${words[content]} and that the token can see.`
-        : null,
+    obstacle: fit.length === 0 ? noStorageFormats[content]({ node }) : null,
     choices: fit.map(({ storage, freeBytes }) => {
-      // Disks that take only what is written to them may fit all the same.
+      // Only a warning, because a thin-provisioned disk may still fit.
       const isShort = freeBytes !== null && neededBytes !== null && freeBytes < neededBytes;
       return {
         value: storage,
         detail:
           freeBytes === null
             ? null
-            : `${formatBytes(freeBytes)} free${isShort ? `, ${formatBytes(neededBytes)} needed` : ''}`,
+            : isShort
+              ? guestStepMessages.storageTooSmall({
+                  free: formatBytes(freeBytes),
+                  needed: formatBytes(neededBytes),
+                })
+              : guestStepMessages.storageFree({ free: formatBytes(freeBytes) }),
         is_doubtful: isShort,
         obstacle: null,
       };

@@ -2,39 +2,39 @@ import type { Permission } from '../../../contract/intent/permissions.ts';
 import type { OperationConditions } from '../../../contract/operate/preconditions.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
-/** What a step is done to, as it is at this moment. */
+/** The guest, node or HA object that an operation acts on, with its current state. */
 export interface Subject {
   readonly kind: 'qemu' | 'lxc' | null;
   readonly vmid: number | null;
   readonly node: string | null;
   readonly name: string | null;
-  /** How it is, as one or two words: "running". */
+  /** The state in a word or two, such as "running". */
   readonly state: string;
-  /** The run state of a guest, if its node was asked for it. */
+  /** The run state of a guest, if it was read from the guest's node. */
   readonly status?: string | null;
-  /** The same as a sentence: "It is running on pve1." */
+  /** The state as a sentence, for result messages. */
   readonly standing: string;
-  /** Its name in the journal: "qemu/105". */
+  /** The target in the audit log, such as "qemu/105". */
   readonly target: string;
 }
 
-/** How a step names what it is done to. */
+/** The fields by which a step identifies its subject. */
 export interface SubjectName {
   readonly vmid: number | null;
   readonly node: string | null;
-  /** Of what has no number. */
+  /** The name of an HA group or rule. */
   readonly name: string | null;
 }
 
-/** A kind of thing that verbs are for. */
+/** A type of subject, such as guests or nodes. */
 export interface SubjectKind<Of extends Subject> {
-  /** What a key must permit. */
+  /** The permission required to operate on it. */
   readonly permission: Permission;
-  /** "guest 105"; `null` when the step does not name one. */
+  /** Returns a label such as "guest 105"; `null` when the step identifies no subject. */
   label(name: SubjectName): string | null;
   /**
-   * Reads it now; `null` when it is gone. Rejects with `HttpFailure` when it cannot be read, and with `NodeOffline` when that
-   * would take a node that `isOffline`.
+   * Reads the subject; `null` when it does not exist. Rejects with `HttpFailure` when it cannot be read, and with
+   * `NodeOffline` when reading it would need a node that `isOffline`.
    */
   read(
     api: ClusterApi,

@@ -4,7 +4,9 @@ import type { GivenUp } from '../tasks/haTasks.ts';
 import type { VerbCall } from './sendVerb.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
-/** Why something cannot be done now: a reason for programs and a whole sentence. */
+/** The interface that every executable operation implements. */
+
+/** Why an operation is not possible now, as a code and a sentence. */
 export interface VerbObstacle {
   readonly code: string;
   readonly message: string;
@@ -18,7 +20,7 @@ export interface ChoiceQuestion {
   readonly nowMs: number;
 }
 
-/** What is known about an operation after its call was sent. */
+/** The details of an operation after its call was sent. */
 export interface SentOperation {
   /** Seconds since the call, at the moment it is read. */
   readonly sinceS: number;
@@ -30,16 +32,16 @@ export interface SentOperation {
   readonly isConfirmed: boolean;
 }
 
-/** What building a call may use. */
+/** The services available for building a call. */
 export interface CallContext {
   readonly api: ClusterApi;
   /** Reserves a free VMID until the step ends. */
   reserveVmid(): Promise<number>;
 }
 
-/** What the progress of an accepted operation is read from. */
+/** The source of an accepted operation's progress. */
 export interface Progress {
-  /** Types of the tasks that do the work, whoever starts them. */
+  /** Types of the tasks that do the work, whether the call or HA starts them. */
   readonly taskTypes: readonly string[];
 }
 
@@ -59,7 +61,7 @@ export interface Verb<Of extends Subject, Options> {
     api: ClusterApi,
     sent: SentOperation | null,
   ): boolean | Promise<boolean>;
-  /** What prevents it, besides the shared preconditions; `null` if nothing does. */
+  /** Returns what prevents the operation, apart from the shared preconditions; `null` if nothing does. */
   obstacle(
     subject: Of,
     options: Options,
@@ -93,7 +95,7 @@ export interface Verb<Of extends Subject, Options> {
     api: ClusterApi,
     sent: SentOperation,
   ): GivenUp | null | Promise<GivenUp | null>;
-  /** What to do about a subject that a failure left halfway, as whole sentences; `null` if it is unchanged. */
+  /** Returns recovery advice for a subject that a failure left partly changed; `null` if it is unchanged. */
   wayOut?(subject: Of, options: Options, sent: SentOperation): string | null;
   /** Whether the intended state is that the subject no longer exists. */
   readonly isSoWhenGone?: boolean;
@@ -105,7 +107,7 @@ export interface Verb<Of extends Subject, Options> {
   readonly isCancellable?: boolean;
   /** What a stopped task may leave behind, as a whole sentence. */
   readonly afterCancel?: string;
-  /** What there is to choose from, for options whose values are listed. */
+  /** Lists the possible values of options that are chosen from a list. */
   readonly choices?: Readonly<
     Record<string, (subject: Of, question: ChoiceQuestion) => Promise<OptionChoices>>
   >;

@@ -46,7 +46,9 @@ import { reboot, resume, shutdown, start, stop, suspend } from './verbs/power.ts
 import { revert } from './verbs/revert.ts';
 import { deleteSnapshot, snapshot } from './verbs/snapshots.ts';
 
-/** Verbs that look at the cluster; the others are done as they are declared. */
+/** Maps operation names to their implementations. */
+
+/** Guest operations with live checks. The others run exactly as declared. */
 const guestTable: { readonly [Name in GuestVerb]?: Verb<OperatedGuest, GuestVerbOptions<Name>> } = {
   start,
   resume,
@@ -109,7 +111,10 @@ const otherVerbs = {
   ...haRuleTable,
 };
 
-/** The verb of a name. Its subject is what it reads itself, and its options are what the schema of this name made. */
+/**
+ * Returns the operation with this name. The cast is safe, because an operation reads its own subject and its options
+ * were parsed with its own schema.
+ */
 export function verbOf(name: VerbName): Verb<Subject, unknown> {
   const verb = isGuestVerb(name) ? (guestTable[name] ?? guestVerb(declarationOf(name))) : otherVerbs[name];
   return verb as unknown as Verb<Subject, unknown>;

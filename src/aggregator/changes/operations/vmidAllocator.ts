@@ -1,7 +1,10 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { IntentCluster } from '../intentCluster.ts';
+import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { isNumberFree } from '../probe/guestNumber.ts';
+
+/** Allocates VMIDs for clones. */
 
 /** A VMID that no other step of this process gets until it is disposed. */
 export interface VmidReservation extends Disposable {
@@ -16,7 +19,7 @@ export class VmidAllocator {
   async reserve({ key, api }: IntentCluster): Promise<VmidReservation> {
     const first = Number(await api.get('/cluster/nextid'));
     if (!Number.isSafeInteger(first) || first < 100)
-      throw new HttpFailure('unexpectedShape', 'the cluster', 'it returned no free VMID');
+      throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.noFreeVmid());
     for (let vmid = first; ; vmid += 1) {
       const id = `${key}/${vmid}`;
       if (this.#reserved.has(id)) continue;

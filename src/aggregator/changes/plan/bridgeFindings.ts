@@ -6,10 +6,13 @@ import { isNicKey } from '../guest/deviceRules.ts';
 import { wantedNics } from '../guest/guestParams.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
+
+/** Checks that the bridges a guest uses exist on its node. */
 
 /**
- * Whether the node has the bridges of the wanted cards. Proxmox takes a card on a bridge that is not there, and then the guest
- * does not start.
+ * Checks that the node has the bridges of the desired interfaces. Proxmox accepts a missing bridge, but the guest
+ * then fails to start.
  */
 export async function bridgeFindings(
   { payload }: Pick<ReadDiff, 'payload'>,
@@ -23,29 +26,23 @@ export async function bridgeFindings(
   if (wanted.length === 0) return [];
   const bridges = await probe.bridges(node);
   if (bridges === null)
-    return [
-      warning(
-        'bridges_unknown',
-        `The bridges of ${node} were not reported, so they were not checked.`,
-        'nics',
-      ),
-    ];
+    return [warning('bridges_unknown', planFindingMessages.bridgesUnknown({ node }), 'nics')];
   return wanted
     .filter(({ bridge }) => !bridges.includes(bridge))
     .map(({ key, bridge }) =>
       blocked(
         'bridge_unknown',
-        `${key}: node ${node} has no bridge ${bridge} that the token may use. It has ${bridges.join(', ')}.`,
+        planFindingMessages.bridgeMissing({ key, node, bridge, available: bridges.join(', ') }),
         'nics',
       ),
     );
 }
 
 /**
- * Cards that a clone takes over from its template, on bridges that its node does not have. Proxmox makes the clone all the same.
+ * Warns about interfaces that a clone inherits on bridges that its node lacks. Proxmox creates the clone anyway.
  *
- * @param config what the clone has once it is made
- * @param own cards that the wish names, which are judged as such
+ * @param config the configuration that the clone inherits
+ * @param own the settings from the payload, which are checked separately
  */
 export async function inheritedBridgeFindings(
   config: PveParams,
@@ -67,7 +64,7 @@ export async function inheritedBridgeFindings(
     .map(({ key, bridge }) =>
       warning(
         'template_bridge_unknown',
-        `${key} comes from the template with bridge ${bridge}, which ${node} does not have, so that the guest will not start there. Give it another under nics.`,
+        planFindingMessages.templateBridgeMissing({ key, bridge, node }),
         'nics',
       ),
     );

@@ -7,8 +7,11 @@ import { cloudInitParams, inspectUserData } from '../guest/cloudInit.ts';
 import { isDiskKey } from '../guest/deviceRules.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 
-/** What is wrong or risky about cloud-init settings. */
+/** Plan checks for cloud-init settings, drives and snippets. */
+
+/** Returns findings for invalid or risky cloud-init settings. */
 export function cloudInitFindings(
   kind: 'qemu' | 'lxc',
   payload: GuestPayload,
@@ -21,11 +24,7 @@ export function cloudInitFindings(
     const { ssh_keys: _keys, ...others } = settings;
     if (Object.keys(others).length > 0)
       findings.push(
-        warning(
-          'cloud_init_not_for_containers',
-          'Containers take only the public keys of cloud_init; the rest has no effect.',
-          'cloud_init',
-        ),
+        warning('cloud_init_not_for_containers', planFindingMessages.cloudInitForContainer(), 'cloud_init'),
       );
     return findings;
   }
@@ -35,20 +34,16 @@ export function cloudInitFindings(
     findings.push(
       warning(
         'plaintext_password_warning',
-        `The user data holds a readable password (${userData.plainPasswords.join(', ')}). Use a hash or a public key.`,
+        planFindingMessages.plainTextUserDataPassword({ paths: userData.plainPasswords.join(', ') }),
         'cloud_init.user_data',
       ),
     );
   findings.push(
     userData.yamlError === null
-      ? blocked(
-          'user_data_needs_snippet',
-          'Proxmox takes user data only as a snippet file. Put it on a storage that holds snippets and write user=STORAGE:snippets/FILE.',
-          'cloud_init.user_data',
-        )
+      ? blocked('user_data_needs_snippet', planFindingMessages.userDataNeedsSnippet(), 'cloud_init.user_data')
       : blocked(
           'user_data_not_yaml',
-          `The user data does not read as YAML (${userData.yamlError}).`,
+          planFindingMessages.userDataNotYaml({ error: userData.yamlError }),
           'cloud_init.user_data',
         ),
   );
@@ -56,9 +51,9 @@ export function cloudInitFindings(
 }
 
 /**
- * Whether the guest has the drive that cloud-init reads its settings from.
+ * Warns when a guest has cloud-init settings but no cloud-init drive.
  *
- * @param config what the guest has once the change is made
+ * @param config the configuration after the change
  */
 export function driveFindings(
   { kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>,
@@ -69,21 +64,15 @@ export function driveFindings(
     ([key, value]) => isDiskKey(kind, key) && /cloudinit/.test(String(value)),
   )
     ? []
-    : [
-        warning(
-          'no_cloud_init_drive',
-          'Without a cloud-init drive the cloud-init settings have no effect. Add one under disks, as { key: ide0, value: "STORAGE:cloudinit" }.',
-          'cloud_init',
-        ),
-      ];
+    : [warning('no_cloud_init_drive', planFindingMessages.noCloudInitDrive(), 'cloud_init')];
 }
 
-/** A part of `cicustom`: what the snippet is for, and its volume. */
+/** Matches one part of `cicustom`: the snippet's purpose, volume and storage. */
 const snippet = /^(user|network|vendor|meta)=(([A-Za-z][\w.-]*):snippets\/\S+)$/;
 
 /**
- * Whether the node has the snippets that cloud-init is to read. Proxmox takes the name of one that is not there, and then the guest
- * does not start. It lists snippets only to who may change their storage (`Datastore.Allocate`), and to others none.
+ * Checks that the referenced snippets exist on the node. Proxmox accepts a missing snippet, but the guest then fails
+ * to start. It lists snippets only for a token with `Datastore.Allocate` on the storage.
  */
 export async function snippetFindings(
   { kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>,
@@ -94,38 +83,29 @@ export async function snippetFindings(
   if (settings === undefined || inspectUserData(settings)?.isSnippet !== true) return [];
   const findings: PlanFinding[] = [];
   const field = 'cloud_init.user_data';
-  const unknown = (volid: string, why: string): PlanFinding =>
-    warning('snippet_unknown', `Whether ${node} has ${volid} cannot be read: ${why}.`, field);
+  const unknown = (message: string): PlanFinding => warning('snippet_unknown', message, field);
   const given = new Set<string>();
   for (const part of (cloudInitParams(settings).cicustom ?? '').split(',')) {
     const [, use = '', volid, storage] = snippet.exec(part) ?? [];
-    // The text is not repeated: user data that went astray may hold secrets.
+    // The message does not quote the text, because misplaced user data may contain secrets.
     if (volid === undefined || storage === undefined || given.has(use)) {
-      findings.push(
-        blocked(
-          'snippet_invalid',
-          'The user data names no snippets that Proxmox can read. Write user=STORAGE:snippets/FILE, and each part once.',
-          field,
-        ),
-      );
+      findings.push(blocked('snippet_invalid', planFindingMessages.snippetInvalid(), field));
       break;
     }
     given.add(use);
     try {
       const files = await probe.storageFiles(node, storage, 'snippets');
       if (files.length === 0)
-        findings.push(unknown(volid, `the token sees no snippets on ${storage} (Datastore.Allocate)`));
+        findings.push(unknown(planFindingMessages.snippetsHidden({ volume: volid, node, storage })));
       else if (!files.some((file) => file.volid === volid))
         findings.push(
-          blocked(
-            'snippet_missing',
-            `${volid} is not there on ${node}, and without it the guest does not start.`,
-            field,
-          ),
+          blocked('snippet_missing', planFindingMessages.snippetMissing({ volume: volid, node }), field),
         );
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      findings.push(unknown(volid, error.message));
+      findings.push(
+        unknown(planFindingMessages.snippetUnreadable({ volume: volid, node, error: error.message })),
+      );
     }
   }
   return findings;

@@ -5,6 +5,7 @@ import type { WantedDevice } from '../guest/devices.ts';
 import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 import { fileFindings, type StorageLedger } from './storageFindings.ts';
 
 export interface DiskContext {
@@ -14,8 +15,8 @@ export interface DiskContext {
 }
 
 /**
- * Whether a disk that is not there yet can be made, however its volume was written. A volume that exists belongs to
- * somebody: attaching it here would let it be destroyed with this guest.
+ * Checks whether a new disk can be created, in whichever syntax it was given. Existing volumes are rejected, because
+ * they may belong to another guest and would be destroyed with this one.
  */
 export async function newDiskFindings(
   { kind, payload }: Pick<ReadDiff, 'kind' | 'payload'>,
@@ -28,34 +29,22 @@ export async function newDiskFindings(
   const sized = parsePropertyString(disk.options).pairs.get('size');
   if (sized !== undefined)
     return [
-      blocked(
-        'disk_size_misplaced',
-        `${disk.key}: write the size of a new disk as STORAGE:GiB, not as size=.`,
-        field,
-      ),
+      blocked('disk_size_misplaced', planFindingMessages.sizeOptionOnNewDisk({ disk: disk.key }), field),
     ];
   if (disk.key.startsWith('mp') && !/(?:^|,)mp=/.test(disk.options))
-    return [
-      blocked(
-        'disk_without_path',
-        `${disk.key}: say where it is mounted in the container, as mp=/srv.`,
-        field,
-      ),
-    ];
+    return [blocked('disk_without_path', planFindingMessages.mountPathMissing({ disk: disk.key }), field)];
   if (source === null)
-    return [blocked('disk_without_volume', `${disk.key} is not there. Give its storage and size.`, field)];
+    return [blocked('disk_without_volume', planFindingMessages.volumeMissing({ disk: disk.key }), field)];
   switch (source.kind) {
     case 'new':
       if (parsePropertyString(disk.options).pairs.get('media') === 'cdrom')
-        return [
-          blocked('disk_as_drive', `${disk.key}: a new disk is no CD drive. Leave media=cdrom out.`, field),
-        ];
+        return [blocked('disk_as_drive', planFindingMessages.newDiskAsCdrom({ disk: disk.key }), field)];
       if (source.storage === null)
-        return [blocked('disk_without_storage', `${disk.key} names no storage. Name one.`, field)];
-      if (source.sizeGib === null)
         return [
-          blocked('disk_without_size', `${disk.key} has no size that can be read. Give it in GiB.`, field),
+          blocked('disk_without_storage', planFindingMessages.diskStorageMissing({ disk: disk.key }), field),
         ];
+      if (source.sizeGib === null)
+        return [blocked('disk_without_size', planFindingMessages.diskSizeMissing({ disk: disk.key }), field)];
       return [
         ...storage.add(facts, payload.node, source.storage, content, source.sizeGib, field),
         ...backupFindings(disk),
@@ -70,21 +59,15 @@ export async function newDiskFindings(
       return [
         blocked(
           'volume_not_offered',
-          `${disk.key}: using ${source.volid} as it is, is not offered here. Attach it in Proxmox.`,
+          planFindingMessages.existingVolume({ disk: disk.key, volume: source.volid }),
           field,
         ),
       ];
   }
 }
 
-/** Proxmox leaves a container's mount point out of backups by default, although its own dialog includes it. */
+/** Proxmox's API excludes a container's mount point from backups by default, although its web UI includes it. */
 function backupFindings({ key, options }: WantedDevice): PlanFinding[] {
   if (!key.startsWith('mp') || parsePropertyString(options).pairs.has('backup')) return [];
-  return [
-    note(
-      'volume_not_backed_up',
-      `Backups will not include ${key}. To include it, set its backup option to true.`,
-      'disks',
-    ),
-  ];
+  return [note('volume_not_backed_up', planFindingMessages.notBackedUp({ disk: key }), 'disks')];
 }

@@ -3,6 +3,9 @@ import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { cloudInitParams } from '../guest/cloudInit.ts';
 import { blocked } from '../preflight/findings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
+
+/** Finds payload fields that would have no effect. */
 
 type Field = keyof GuestPayload;
 type Way = 'make' | 'clone' | 'update';
@@ -12,10 +15,10 @@ const always: readonly Field[] = [
   ...(['disks', 'nics', 'tags', 'onboot'] as const),
 ];
 
-/** What NetBox keeps in a form of its own. */
+/** Fields that carry values in NetBox's representation. */
 const ofNetBox: readonly Field[] = ['cpu_total', 'notes_title', 'netbox_name', 'netbox_tags'];
 
-/** Fields that become part of a call, by what is done and to what. */
+/** Further fields that take effect, by guest type and kind of change. */
 const applied: Readonly<Record<ReadDiff['kind'], Readonly<Record<Way, readonly Field[]>>>> = {
   qemu: {
     make: ['storage', 'disk_gb', 'iso', 'cloud_init'],
@@ -29,15 +32,22 @@ const applied: Readonly<Record<ReadDiff['kind'], Readonly<Record<Way, readonly F
   },
 };
 
-const words: Readonly<Record<Way, string>> = {
-  make: 'a guest that is made new',
-  clone: 'a guest that is cloned',
-  update: 'a guest that exists',
-};
+const noEffectFormats = {
+  qemu: {
+    make: planFindingMessages.notForNewVm,
+    clone: planFindingMessages.notForClonedVm,
+    update: planFindingMessages.notForExistingVm,
+  },
+  lxc: {
+    make: planFindingMessages.notForNewContainer,
+    clone: planFindingMessages.notForClonedContainer,
+    update: planFindingMessages.notForExistingContainer,
+  },
+} as const;
 
 /**
- * Fields of a payload that would become part of no call. They are refused rather than passed over: a plan that says
- * "live already is what is wanted" must have looked at everything that is wanted.
+ * Returns findings for fields that would not be part of any call. They block the change instead of being ignored,
+ * because a plan that reports "no change" must have considered every field.
  */
 export function fieldFindings({
   op,
@@ -48,27 +58,29 @@ export function fieldFindings({
   const way: Way = op === 'update' ? 'update' : payload.template_vmid === undefined ? 'make' : 'clone';
   const has = (field: Field): boolean => payload[field] !== undefined;
   const findings: PlanFinding[] = [];
-  const ignored = (field: string, why: string): void => {
-    findings.push(blocked('field_not_applied', `${field}: ${why} Leave it out.`, field));
+  const ignored = (field: string, message: string): void => {
+    findings.push(blocked('field_not_applied', message, field));
   };
+  const overridden = (field: Field, other: Field): void =>
+    ignored(field, planFindingMessages.fieldOverridden({ field, other }));
   for (const field of Object.keys(payload) as Field[])
     if (has(field) && !always.includes(field) && !applied[kind][way].includes(field))
-      ignored(field, `has no effect on ${words[way]} (${kind === 'lxc' ? 'container' : 'virtual machine'}).`);
+      ignored(field, noEffectFormats[kind][way]({ field }));
 
   const loses = (field: Field, other: Field): void => {
     if (has(field) && has(other) && payload[field] !== payload[other])
-      ignored(field, `${other} says otherwise.`);
+      ignored(field, planFindingMessages.fieldConflict({ field, other }));
   };
   if (kind === 'lxc') loses('name', 'hostname');
   else loses('hostname', 'name');
   loses('memory', 'memory_mib');
-  if (has('cpu_total') && has('cores')) ignored('cpu_total', 'cores are given as well.');
+  if (has('cpu_total') && has('cores')) overridden('cpu_total', 'cores');
   if (has('netbox_name') && (has('name') || has('hostname')))
-    ignored('netbox_name', 'a name is given as well.');
-  if (has('netbox_tags') && has('tags')) ignored('netbox_tags', 'tags are given as well.');
-  if (has('notes_title') && has('description')) ignored('notes_title', 'description says everything.');
+    overridden('netbox_name', has('name') ? 'name' : 'hostname');
+  if (has('netbox_tags') && has('tags')) overridden('netbox_tags', 'tags');
+  if (has('notes_title') && has('description')) overridden('notes_title', 'description');
 
-  // Whatever names a storage of its own leaves nothing for the default.
+  // The default storage applies only to disks that specify no storage of their own.
   const takesDefault = (payload.disks ?? []).some(
     (disk) => disk.storage === undefined && (disk.size !== undefined || disk.size_gib !== undefined),
   );
@@ -78,22 +90,26 @@ export function fieldFindings({
     (kind === 'lxc' && way === 'make') ||
     (way === 'clone' && payload.full_clone !== false);
   if (has('storage') && applied[kind][way].includes('storage') && !isDefault)
-    ignored('storage', 'no disk of this change takes it.');
+    ignored('storage', planFindingMessages.storageUnused());
   if (has('disk_gb') && applied[kind][way].includes('disk_gb')) {
-    if (kind === 'qemu' && has('disks')) ignored('disk_gb', 'disks are given one by one.');
-    if (kind === 'lxc' && has('rootfs')) ignored('disk_gb', 'rootfs says otherwise.');
+    if (kind === 'qemu' && has('disks')) overridden('disk_gb', 'disks');
+    if (kind === 'lxc' && has('rootfs')) overridden('disk_gb', 'rootfs');
     else if (kind === 'lxc' && way === 'make' && !has('storage'))
-      findings.push(blocked('disk_without_storage', 'disk_gb names no storage. Name one.', 'disk_gb'));
+      findings.push(blocked('disk_without_storage', planFindingMessages.diskSizeWithoutStorage(), 'disk_gb'));
   }
   const network = payload.cloud_init?.network;
   if (kind === 'qemu' && network !== undefined) {
     const { ipconfig0, ...parts } = network;
     const isGiven = Object.keys(parts).length > 0;
-    if (ipconfig0 !== undefined && isGiven) ignored('cloud_init.network', 'ipconfig0 says everything.');
+    if (ipconfig0 !== undefined && isGiven)
+      ignored('cloud_init.network', planFindingMessages.ipConfigOverrides());
     else if (ipconfig0 === undefined && !Object.hasOwn(cloudInitParams({ network }), 'ipconfig0'))
-      ignored('cloud_init.network', 'without an address it has no effect.');
+      ignored('cloud_init.network', planFindingMessages.networkWithoutAddress());
     else if (parts.gw !== undefined && parts.gateway !== undefined && parts.gw !== parts.gateway)
-      ignored('cloud_init.network', 'gw and gateway differ.');
+      ignored(
+        'cloud_init.network',
+        planFindingMessages.fieldConflict({ field: 'cloud_init.network.gw', other: 'gateway' }),
+      );
   }
   return findings;
 }

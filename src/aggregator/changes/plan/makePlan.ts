@@ -7,6 +7,7 @@ import {
 import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { wantedName } from '../guest/guestParams.ts';
 import { networkFindings } from '../guest/networkForms.ts';
@@ -22,26 +23,29 @@ import { fieldFindings } from './fieldFindings.ts';
 import type { PlanLedgers } from './ledgers.ts';
 import { mtuFindings } from './mtuFindings.ts';
 import { MemoryLedger } from './nodeFindings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 import { diffsHash, planHash } from './planHash.ts';
 import { prepareCreate } from './prepareCreate.ts';
 import { prepareDelete } from './prepareDelete.ts';
 import { prepareUpdate } from './prepareUpdate.ts';
 import { StorageLedger } from './storageFindings.ts';
 
+/** Builds a plan by checking each requested change against the live cluster. */
+
 export type OpenRequest = Pick<DeletionRecord, 'id' | 'action'>;
 
-/** What a plan is made with, beside the changes themselves. */
+/** The inputs of a plan other than its changes. */
 export interface PlanContext {
   readonly cluster: IntentCluster;
   readonly actor: IntentActor;
   readonly settings: IntentSettings;
-  /** The undecided or unfinished request for a guest of this cluster. */
+  /** Finds the open approval request for a guest in this cluster. */
   readonly openRequest: (vmid: number) => Promise<OpenRequest | null>;
 }
 
-/** One change with everything that is known about it. */
+/** One change with the results of its checks. */
 export interface PlannedChange {
-  /** As it came. */
+  /** The diff as the client sent it. */
   readonly wire: IntentDiff;
   readonly diff: ReadDiff | UnreadableDiff;
   readonly prepared: PreparedChange;
@@ -57,7 +61,7 @@ export interface Plan {
   readonly hash: string;
 }
 
-/** Probes the live cluster for every change. Does not reject for what Proxmox answers: that becomes verdicts. */
+/** Checks every change against the live cluster. Proxmox errors become verdicts, not rejections. */
 export async function makePlan(diffs: readonly IntentDiff[], context: PlanContext): Promise<Plan> {
   const { cluster, settings } = context;
   const probe = new ClusterProbe(cluster.api);
@@ -75,16 +79,16 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
         code: 'not_quorate',
         message:
           quorate === false
-            ? `${cluster.key} has no quorum and takes no changes. Plan again once it is quorate.`
-            : `Whether ${cluster.key} is quorate was not reported. Plan again when it is.`,
+            ? planFindingMessages.noQuorum({ cluster: cluster.key })
+            : planFindingMessages.quorumUnknown({ cluster: cluster.key }),
       });
     read = read.map((diff) => onItsNode(diff, facts));
     warmUp(read, probe);
   } catch (error) {
-    unreachable = error instanceof HttpFailure ? error.message : 'unexpected failure';
+    unreachable = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     blockers.push({
       code: 'cluster_unreachable',
-      message: `${cluster.key} cannot be read: ${unreachable}. Plan again when it answers.`,
+      message: `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: unreachable })} ${changeServiceMessages.retryWhenReachable()}`,
     });
   }
   const ledgers: PlanLedgers = { memory: new MemoryLedger(), storage: new StorageLedger() };
@@ -93,7 +97,8 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
   for (const [index, diff] of read.entries()) {
     const wire = diffs[index];
     if (wire === undefined) break;
-    // One after the other, so that room and memory are counted in the order of the changes; the reading is under way.
+    // Sequential, so that storage and memory are counted in the order of the changes. The reads are already in
+    // flight.
     const prepared = await prepare(diff, probe, ledgers, context, claimed, unreachable);
     changes.push({ wire, diff, prepared, verdict: toVerdict(diff, prepared) });
   }
@@ -112,18 +117,18 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
   };
 }
 
-/** What must still be so when the change is applied: what was seen, and whether it was blocked. */
+/** Returns the fingerprint that must be unchanged when the change is applied: the live state and the verdict. */
 export function seenOf({ prepared, verdict }: PlannedChange): string {
   return `${verdict.verdict === 'blocked' ? `blocked ${verdict.reason}` : 'open'} ${prepared.seen}`;
 }
 
-/** A number is unique in its cluster, so that the node of a guest that exists need not be given. */
+/** Fills in the node of an existing guest. It can be omitted, because a VMID is unique within its cluster. */
 function onItsNode(diff: ReadDiff | UnreadableDiff, { guests }: ClusterFacts): ReadDiff | UnreadableDiff {
   if ('problem' in diff || diff.payload.node !== '') return diff;
   return { ...diff, payload: { ...diff.payload, node: guests.get(diff.payload.vmid)?.node ?? '' } };
 }
 
-/** Starts all reading at once. */
+/** Starts all reads concurrently. */
 function warmUp(read: readonly (ReadDiff | UnreadableDiff)[], probe: ClusterProbe): void {
   void probe.facts().then(({ guests }) => {
     for (const diff of read) {
@@ -166,32 +171,29 @@ async function prepare(
   const before: PlanFinding[] = [];
   const permission = permissionFor(diff.op, diff.kind);
   if (!context.actor.has(permission))
-    before.push(
-      blocked(
-        'permission_missing',
-        `Your key lacks the permission ${permission}. An administrator can give it.`,
-      ),
-    );
+    before.push(blocked('permission_missing', changeServiceMessages.permissionMissing({ permission })));
   const first = claimed.get(vmid);
   if (first === undefined) claimed.set(vmid, diff.index);
   else
     before.push(
-      blocked(
-        'vmid_twice',
-        `Change ${first + 1} of this plan is about VMID ${vmid} too. Keep one of them.`,
-        'vmid',
-      ),
+      blocked('vmid_twice', planFindingMessages.duplicateVmid({ position: first + 1, vmid }), 'vmid'),
     );
   if (unreachable !== null)
     return refused(
-      [...before, blocked('cluster_unreachable', `${context.cluster.key} cannot be read: ${unreachable}.`)],
+      [
+        ...before,
+        blocked(
+          'cluster_unreachable',
+          changeServiceMessages.clusterUnreadable({ cluster: context.cluster.key, error: unreachable }),
+        ),
+      ],
       'unreachable',
       null,
       node,
     );
   if (diff.op !== 'delete') {
     const devices = deviceFindings(diff);
-    // A device that is none has no call that could be prepared.
+    // No call can be prepared for an invalid device.
     if (devices.length > 0) return refused([...before, ...devices], 'devices', wantedName(diff), node);
     before.push(...fieldFindings(diff), ...networkFindings(diff));
   }
@@ -200,12 +202,12 @@ async function prepare(
   return {
     ...prepared,
     findings: [...before, ...prepared.findings],
-    // Something that is wanted was not looked at.
+    // A blocked field was not compared, so the change cannot count as a no-op.
     isNoChange: prepared.isNoChange && before.every(({ verdict }) => verdict !== 'blocked'),
   };
 }
 
-/** One list that Proxmox does not answer blocks the change that needs it, not the plan. */
+/** Prepares a valid diff. A failed read blocks only the change that needs it, not the whole plan. */
 async function prepareReadable(
   diff: ReadDiff,
   probe: ClusterProbe,
@@ -228,7 +230,7 @@ async function prepareReadable(
     return { ...prepared, findings: [...findings, ...cards, ...rights] };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
-    const message = `Not all that this change depends on could be read: ${error.message}. Plan again when Proxmox answers.`;
+    const message = planFindingMessages.dependencyUnreadable({ error: error.message });
     return refused([blocked('not_readable', message)], 'not readable', wantedName(diff), node);
   }
 }
@@ -245,7 +247,9 @@ function toVerdict(diff: ReadDiff | UnreadableDiff, prepared: PreparedChange): P
     node: prepared.node === '' ? null : prepared.node,
     verdict: worst?.verdict ?? 'permitted',
     reason: worst?.code ?? (prepared.isNoChange ? 'no_change' : 'default_permit'),
-    message: worst?.message ?? (prepared.isNoChange ? 'Live already is what is wanted.' : 'Can be applied.'),
+    message:
+      worst?.message ??
+      (prepared.isNoChange ? planFindingMessages.noChange() : planFindingMessages.permitted()),
     // Notes describe the result of a change, and a blocked change has none.
     findings: prepared.findings.filter(
       ({ verdict }) => verdict !== 'permitted' || worst?.verdict !== 'blocked',
@@ -256,15 +260,17 @@ function toVerdict(diff: ReadDiff | UnreadableDiff, prepared: PreparedChange): P
   };
 }
 
-/** One line with counts, as the published clients show it. */
+/** Returns the one-line summary of a plan. */
 export function planSummary(plan: Pick<Plan, 'changes'>): string {
-  if (plan.changes.length === 0) return 'Nothing to do.';
+  if (plan.changes.length === 0) return changeServiceMessages.nothingToDo();
   const count = (test: (change: PlannedChange) => boolean): number => plan.changes.filter(test).length;
-  const parts = [
-    `${count(({ diff }) => diff.op === 'create')} create`,
-    `${count(({ diff }) => diff.op === 'update')} update`,
-    `${count(({ diff }) => diff.op === 'delete')} delete by request`,
-  ];
-  const held = count(({ verdict }) => verdict.verdict === 'blocked');
-  return [...parts, ...(held === 0 ? [] : [`${held} blocked`])].join(', ');
+  const counts = {
+    create: count(({ diff }) => diff.op === 'create'),
+    update: count(({ diff }) => diff.op === 'update'),
+    remove: count(({ diff }) => diff.op === 'delete'),
+  };
+  const blockedCount = count(({ verdict }) => verdict.verdict === 'blocked');
+  return blockedCount === 0
+    ? planFindingMessages.summary(counts)
+    : planFindingMessages.summaryWithBlocked({ ...counts, blocked: blockedCount });
 }

@@ -4,10 +4,11 @@ import { isNicKey } from '../guest/deviceRules.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
- * Whether the cards as they are written fit on their bridges. Proxmox refuses a container's card with a larger MTU than its
- * bridge has; that of a virtual machine it takes, and then the machine does not start.
+ * Checks that no interface has a larger MTU than its bridge. Proxmox rejects that for a container. It accepts it for
+ * a VM, which then fails to start.
  */
 export async function mtuFindings(
   kind: 'qemu' | 'lxc',
@@ -21,24 +22,20 @@ export async function mtuFindings(
     const { head, pairs } = parsePropertyString(String(value));
     const bridge = pairs.get('bridge');
     const mtu = Number(pairs.get('mtu'));
-    // Other models of a machine's card have no MTU, and 1 is that of the bridge.
+    // For a VM, only VirtIO interfaces have an MTU, and 1 means the bridge's MTU.
     const isVirtio = head === 'virtio' || pairs.get('model') === 'virtio' || pairs.has('virtio');
     const isUsed = kind === 'lxc' || (isVirtio && mtu !== 1);
     if (bridge === undefined || !Number.isFinite(mtu) || !isUsed) continue;
     const most = await probe.bridgeMtu(node, bridge);
     if (most === null)
       findings.push(
-        warning(
-          'mtu_unknown',
-          `${key}: the MTU of ${bridge} on ${node} was not reported. Proxmox takes ${mtu} only where the bridge has as much.`,
-          'nics',
-        ),
+        warning('mtu_unknown', planFindingMessages.mtuUnknown({ key, bridge, node, mtu }), 'nics'),
       );
     else if (mtu > most)
       findings.push(
         blocked(
           'mtu_too_large',
-          `${key}: an MTU of ${mtu} is more than the ${most} of ${bridge} on ${node}. Give at most that, or leave mtu out.`,
+          planFindingMessages.mtuTooLarge({ key, mtu, bridge, node, max: most }),
           'nics',
         ),
       );

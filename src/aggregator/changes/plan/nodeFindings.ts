@@ -2,65 +2,48 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 
-/** Whether a node can take a change now. */
+/** Plan checks for the state, CPUs and memory of a node. */
+
+/** Checks that a node is available for a change. */
 export function nodeFindings(facts: ClusterFacts, node: string, isCreation: boolean): PlanFinding[] {
   const found = facts.nodes.find(({ name }) => name === node);
   if (found === undefined) {
     const names = facts.nodes.map(({ name }) => name).join(', ');
-    return [blocked('node_unknown', `The cluster has no node ${node}. It has ${names}.`, 'node')];
+    return [blocked('node_unknown', planFindingMessages.nodeUnknown({ node, available: names }), 'node')];
   }
   if (found.online === false)
-    return [
-      blocked('node_offline', `Node ${node} is offline. Bring it back or choose another node.`, 'node'),
-    ];
+    return [blocked('node_offline', planFindingMessages.nodeOffline({ node }), 'node')];
   if (found.online === null)
-    return [
-      blocked(
-        'node_state_unknown',
-        `Whether node ${node} is online was not reported. Plan again when it is.`,
-        'node',
-      ),
-    ];
+    return [blocked('node_state_unknown', planFindingMessages.nodeStateUnknown({ node }), 'node')];
   if (!isCreation)
     return found.maintenance === true
-      ? [warning('node_in_maintenance', `Node ${node} is in maintenance.`, 'node')]
+      ? [warning('node_in_maintenance', planFindingMessages.nodeInMaintenance({ node }), 'node')]
       : [];
   if (found.maintenance === true)
-    return [
-      blocked(
-        'node_in_maintenance',
-        `Node ${node} is in maintenance. End it or choose another node.`,
-        'node',
-      ),
-    ];
+    return [blocked('node_in_maintenance', planFindingMessages.targetInMaintenance({ node }), 'node')];
   return found.maintenance === null
-    ? [warning('maintenance_unknown', `Whether node ${node} is in maintenance was not reported.`, 'node')]
+    ? [warning('maintenance_unknown', planFindingMessages.maintenanceUnknown({ node }), 'node')]
     : [];
 }
 
 /**
- * Whether a virtual machine can start on its node, which takes as many processors at the least.
+ * Warns when a VM has more vCPUs than its node has CPUs, which prevents it from starting.
  *
- * @param config what the guest has once the change is made
+ * @param config the configuration after the change
  */
 export function processorFindings(facts: ClusterFacts, node: string, config: PveParams): PlanFinding[] {
   const cpus = facts.nodes.find(({ name }) => name === node)?.cpus ?? null;
   const wanted = Number(config.sockets ?? 1) * Number(config.cores ?? 1);
   return cpus === null || wanted <= cpus
     ? []
-    : [
-        warning(
-          'cores_exceed_node',
-          `The guest gets ${wanted} processors and ${node} has ${cpus}, so that it will not start there.`,
-          'cores',
-        ),
-      ];
+    : [warning('cores_exceed_node', planFindingMessages.tooManyCpus({ node, vcpus: wanted, cpus }), 'cores')];
 }
 
 /**
- * Whether the memory of new guests fits what a node has left, counting those the same plan puts there before. Only a
- * warning, because nothing is started by a plan.
+ * Checks that new guests fit into a node's free memory, including earlier guests of the same plan. It only warns,
+ * because a plan does not start guests.
  */
 export class MemoryLedger {
   readonly #plannedBytes = new Map<string, number>();
@@ -70,24 +53,14 @@ export class MemoryLedger {
     this.#plannedBytes.set(node, planned);
     const found = facts.nodes.find(({ name }) => name === node);
     if (found?.memoryBytes == null || found.memoryUsedBytes === null)
-      return [warning('memory_unknown', `How much memory ${node} has left was not reported.`, 'memory_mib')];
+      return [warning('memory_unknown', planFindingMessages.memoryUnknown({ node }), 'memory_mib')];
     const left = found.memoryBytes - found.memoryUsedBytes - planned;
     if (left < 0)
       return [
-        warning(
-          'memory_short',
-          `With this, ${node} is ${inGib(-left)} GiB short of memory once it runs.`,
-          'memory_mib',
-        ),
+        warning('memory_short', planFindingMessages.memoryShort({ node, gib: inGib(-left) }), 'memory_mib'),
       ];
     return left < found.memoryBytes * 0.1
-      ? [
-          warning(
-            'memory_tight',
-            `After this, ${node} has ${inGib(left)} GiB left once it runs.`,
-            'memory_mib',
-          ),
-        ]
+      ? [warning('memory_tight', planFindingMessages.memoryTight({ node, gib: inGib(left) }), 'memory_mib')]
       : [];
   }
 }

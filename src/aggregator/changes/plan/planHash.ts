@@ -1,14 +1,21 @@
 import { createHash } from 'node:crypto';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 
-/** Name of a set of changes. Passwords do not go into it, because short ones could be found again from a hash. */
+/** Computes the hashes that bind an apply to its plan. */
+
+/** Hashes a set of changes. Passwords are excluded, because short ones could be recovered from the hash. */
 export function diffsHash(cluster: string, diffs: readonly IntentDiff[]): string {
   return sha256({ cluster, diffs: diffs.map(withoutPasswords) });
 }
 
-/** Name of a plan: its changes and what was seen of the live state for each of them. */
-export function planHash(ofDiffs: string, seen: readonly string[], quorate: boolean | null): string {
-  return sha256({ ofDiffs, seen, quorate });
+/** Hashes a plan: its changes, and the live state that each was checked against. */
+export function planHash(
+  hashOfDiffs: string,
+  fingerprints: readonly string[],
+  quorate: boolean | null,
+): string {
+  // The keys are part of the stored hashes and must not change.
+  return sha256({ ofDiffs: hashOfDiffs, seen: fingerprints, quorate });
 }
 
 function withoutPasswords(value: unknown): unknown {

@@ -3,6 +3,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { isDiskKey } from '../guest/deviceRules.ts';
 import { gib } from '../guest/devices.ts';
@@ -21,14 +22,17 @@ import { driveFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
 import type { PlanLedgers } from './ledgers.ts';
 import { processorFindings } from './nodeFindings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 import { standingFindings } from './standingSettings.ts';
 import { tagFindings } from './tagFindings.ts';
+
+/** Plans the cloning of a guest from a template. */
 
 interface PreparedClone {
   readonly findings: readonly PlanFinding[];
   readonly calls: readonly PreparedCall[];
   readonly settled: ReadDiff;
-  /** Everything that the new guest gets, for the eye. */
+  /** All settings of the new guest, for display. */
   readonly params: PveParams;
   readonly templateDigest: string;
 }
@@ -37,8 +41,9 @@ interface PreparedClone {
 const cloudInitGib = 4 / 1024;
 
 /**
- * Checks a clone and prepares its calls. It keeps what the template has; what the payload says beside it is set once the copy is
- * there, so that a refusal would leave half a guest. Rejects with `HttpFailure` when the cluster cannot be read.
+ * Checks a clone and prepares its calls. The clone inherits the template's settings. Those from the payload are
+ * applied after the copy, so a rejection at that point would leave an incomplete guest. Rejects with `HttpFailure`
+ * when the cluster cannot be read.
  */
 export async function prepareClone(
   diff: ReadDiff,
@@ -57,31 +62,36 @@ export async function prepareClone(
   });
   const template = facts.guests.get(templateVmid);
   if (template === undefined)
-    return none('template_missing', `There is no guest ${templateVmid} to clone from.`);
+    return none('template_missing', planFindingMessages.templateMissing({ vmid: templateVmid }));
   if (template.kind !== kind)
     return none(
       'template_kind',
-      `Guest ${templateVmid} is ${template.kind === 'lxc' ? 'a container' : 'a virtual machine'}.`,
+      (template.kind === 'lxc' ? changeServiceMessages.guestIsContainer : changeServiceMessages.guestIsVm)({
+        vmid: templateVmid,
+      }),
     );
   if (template.node === null)
-    return none('template_node_unknown', `Where template ${templateVmid} lies was not reported.`);
+    return none('template_node_unknown', planFindingMessages.templateNodeUnknown({ vmid: templateVmid }));
   let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
   try {
     config = await probe.guestConfig(template.node, kind, templateVmid);
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : 'unexpected failure';
-    return none('template_unreadable', `Template ${templateVmid} cannot be read: ${why}.`);
+    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
+    return none(
+      'template_unreadable',
+      planFindingMessages.templateUnreadable({ vmid: templateVmid, error: why }),
+    );
   }
-  // A node that reports no figures does not say in its list what is a template.
+  // The resource list lacks the template flag for a node that reports no metrics.
   if (!template.template && config.values.template !== '1')
-    return none('template_not_a_template', `Guest ${templateVmid} is not a template. Convert it first.`);
+    return none('template_not_a_template', planFindingMessages.notATemplate({ vmid: templateVmid }));
   const findings: PlanFinding[] = [];
   const lock = config.values.lock ?? template.lock;
   if (lock !== null)
     findings.push(
       blocked(
         'template_locked',
-        `Template ${templateVmid} is locked (${lock}). Wait for what holds it, then plan again.`,
+        planFindingMessages.templateLocked({ vmid: templateVmid, lock }),
         'template_vmid',
       ),
     );
@@ -89,7 +99,7 @@ export async function prepareClone(
     findings.push(
       blocked(
         'linked_clone_not_supported',
-        `The storage of template ${templateVmid} has no linked clones. Leave full_clone out for a copy.`,
+        planFindingMessages.linkedCloneUnsupported({ vmid: templateVmid }),
         'full_clone',
       ),
     );
@@ -99,8 +109,8 @@ export async function prepareClone(
   const isElsewhere = template.node !== payload.node;
   const isShared = (storage: string, node: string): boolean =>
     facts.storages.some((one) => one.storage === storage && one.node === node && one.shared);
-  // Proxmox looks at everything in a drive here, images and the cloud-init drive included. Of a container it asks only where the
-  // copies go.
+  // For a VM, Proxmox checks every drive, including ISO images and cloud-init. For a container, it checks only the
+  // target storage.
   const asksTemplate = isElsewhere && (kind === 'qemu' || payload.storage === undefined);
   for (const [key, value] of asksTemplate ? Object.entries(config.values) : []) {
     const volume = isDiskKey(kind, key) ? parsePropertyString(value).head : null;
@@ -109,7 +119,13 @@ export async function prepareClone(
       findings.push(
         blocked(
           'template_not_reachable',
-          `${key} of template ${templateVmid} lies on ${storage} of ${template.node}, which ${payload.node} does not share. Create it on ${template.node}.`,
+          planFindingMessages.templateOnLocalStorage({
+            disk: key,
+            vmid: templateVmid,
+            storage,
+            source: template.node,
+            node: payload.node,
+          }),
           'template_vmid',
         ),
       );
@@ -118,16 +134,24 @@ export async function prepareClone(
     findings.push(
       blocked(
         'clone_target_not_shared',
-        `A clone to another node needs shared storage, and ${payload.storage} is local to ${payload.node}. Create it on ${template.node}, or name a shared storage.`,
+        planFindingMessages.cloneTargetNotShared({
+          storage: payload.storage,
+          node: payload.node,
+          source: template.node,
+        }),
         'storage',
       ),
     );
-  // The node of the template makes the copy.
+  // The template's node performs the copy.
   else if (isElsewhere && payload.storage !== undefined && !isShared(payload.storage, template.node))
     findings.push(
       blocked(
         'storage_unknown',
-        `Node ${template.node}, where template ${templateVmid} lies, has no storage ${payload.storage}. Name one that both nodes have.`,
+        planFindingMessages.cloneStorageMissingOnSource({
+          vmid: templateVmid,
+          source: template.node,
+          storage: payload.storage,
+        }),
         'storage',
       ),
     );
@@ -167,11 +191,7 @@ export async function prepareClone(
   const settled = withBootDisk(diff, config.values);
   if (settled === null)
     findings.push(
-      blocked(
-        'disk_unclear',
-        `Which disk of template ${templateVmid} the size is meant for is unclear. Give it under disks.`,
-        'disk_gb',
-      ),
+      blocked('disk_unclear', planFindingMessages.templateDiskAmbiguous({ vmid: templateVmid }), 'disk_gb'),
     );
   const grown = new Map<string, number>();
   for (const disk of wantedDisks(kind, settled?.payload ?? { ...payload, disk_gb: undefined })) {
@@ -183,11 +203,7 @@ export async function prepareClone(
     }
     if (disk.options !== '' || (disk.source?.kind === 'new' && !disk.source.isDefault))
       findings.push(
-        blocked(
-          'disk_from_template',
-          `${disk.key} comes from the template. It can be made larger with size_gib alone; give new disks another place.`,
-          'disks',
-        ),
+        blocked('disk_from_template', planFindingMessages.diskFromTemplate({ disk: disk.key }), 'disks'),
       );
     const { findings: faults, growsToGib } = liveDiskWish(disk, live);
     findings.push(...faults);
@@ -199,7 +215,7 @@ export async function prepareClone(
     ...driveFindings(diff, whole),
     ...(kind === 'qemu' ? processorFindings(facts, payload.node, whole) : []),
     ...(await inheritedBridgeFindings(config.values, after, payload.node, probe)),
-    ...standingFindings(kind, `Template ${templateVmid}`, config.values, after),
+    ...standingFindings(kind, planFindingMessages.template({ vmid: templateVmid }), config.values, after),
     ...(await tagFindings(config.values.tags, after.tags, probe)),
   );
   const calls: PreparedCall[] = [

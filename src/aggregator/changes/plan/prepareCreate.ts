@@ -18,6 +18,7 @@ import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFi
 import { newDiskFindings } from './diskFindings.ts';
 import type { PlanLedgers } from './ledgers.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 import { prepareClone } from './prepareClone.ts';
 import { fileFindings } from './storageFindings.ts';
 import { tagFindings } from './tagFindings.ts';
@@ -39,21 +40,21 @@ export async function prepareCreate(
     findings.push(
       blocked(
         'vmid_taken',
-        `VMID ${vmid} is in use by ${taken.name ?? 'a guest without a name'} on ${taken.node ?? 'an unknown node'}. Choose another, or make this an update.`,
+        planFindingMessages.vmidTaken({
+          vmid,
+          name: taken.name ?? planFindingMessages.unnamedGuest(),
+          node: taken.node ?? planFindingMessages.unknownNode(),
+        }),
         'vmid',
       ),
     );
   else if (!(await probe.isNumberFree(vmid)))
-    findings.push(
-      blocked(
-        'vmid_taken',
-        `VMID ${vmid} is in use by a guest that the token may not see. Choose another.`,
-        'vmid',
-      ),
-    );
+    findings.push(blocked('vmid_taken', planFindingMessages.vmidTakenByHiddenGuest({ vmid }), 'vmid'));
   findings.push(...nodeFindings(facts, node, true));
   if (name === null)
-    findings.push(blocked('name_missing', 'A new guest needs a name.', kind === 'lxc' ? 'hostname' : 'name'));
+    findings.push(
+      blocked('name_missing', planFindingMessages.nameMissing(), kind === 'lxc' ? 'hostname' : 'name'),
+    );
   if (findings.some(({ verdict }) => verdict === 'blocked'))
     return refused(findings, seenOfCreation(taken?.name ?? null, ''), name, node);
 
@@ -85,20 +86,12 @@ export async function prepareCreate(
   }
   if (kind === 'lxc') {
     if (payload.ostemplate === undefined)
-      findings.push(
-        blocked('ostemplate_missing', 'A new container needs ostemplate or template_vmid.', 'ostemplate'),
-      );
+      findings.push(blocked('ostemplate_missing', planFindingMessages.osTemplateMissing(), 'ostemplate'));
     else
       findings.push(...(await fileFindings(probe, facts, node, payload.ostemplate, 'vztmpl', 'ostemplate')));
     if (root === null && wantedDisks(kind, payload).length > 0)
-      findings.push(
-        blocked(
-          'rootfs_missing',
-          'A container with volumes of its own needs its root volume named as well. Give storage and disk_gb.',
-          'disk_gb',
-        ),
-      );
-    // Without a root volume Proxmox makes one of 4 GiB, on `local` where no storage is named.
+      findings.push(blocked('rootfs_missing', planFindingMessages.rootVolumeMissing(), 'disk_gb'));
+    // Without an explicit root volume, Proxmox creates one of 4 GiB, by default on `local`.
     const size = root === null ? defaultRootGib : null;
     if (payload.storage !== undefined || root === null)
       findings.push(
@@ -106,11 +99,7 @@ export async function prepareCreate(
       );
     if (payload.password !== undefined && warnPlainPassword)
       findings.push(
-        warning(
-          'plaintext_password_warning',
-          'The root password travels in plain text. Public keys are the better way.',
-          'password',
-        ),
+        warning('plaintext_password_warning', planFindingMessages.plainTextRootPassword(), 'password'),
       );
   }
   const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(payload);
@@ -142,6 +131,7 @@ function changesOf(params: PveParams): PlanChange[] {
   }));
 }
 
-function seenOfCreation(takenBy: string | null, templateDigest: string): string {
-  return JSON.stringify({ takenBy, templateDigest });
+/** The JSON keys are part of stored plan fingerprints and must not change. */
+function seenOfCreation(existingName: string | null, templateDigest: string): string {
+  return JSON.stringify({ takenBy: existingName, templateDigest });
 }

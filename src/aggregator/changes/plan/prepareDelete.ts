@@ -3,6 +3,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { DeletionRecord } from '../../store/deletionRepository.ts';
 import { actionOf, guardedActions, needOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { type PreparedChange, refused } from '../guest/preparedChange.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfDeletion } from '../preflight/haConsequences.ts';
@@ -10,12 +11,13 @@ import { lackFindings } from '../preflight/rightsFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { neededBy } from '../probe/linkedClones.ts';
 import { nodeFindings } from './nodeFindings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 import { findGuest } from './prepareUpdate.ts';
 
 /**
- * Checks a deletion. It prepares no call: applying it files a request, and nothing here destroys.
+ * Checks a deletion. It prepares no calls, because applying a deletion only creates an approval request.
  *
- * @param open the request that is open for this guest, if there is one
+ * @param open the guest's open request, if any
  */
 export async function prepareDelete(
   diff: ReadDiff,
@@ -30,17 +32,17 @@ export async function prepareDelete(
   let config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
   let now: Awaited<ReturnType<ClusterProbe['guestStatus']>>;
   try {
-    // The list of guests is up to 10 s old; whether this one runs is asked of itself.
+    // The resource list can be 10s old, so read the status from the guest itself.
     [config, now] = await Promise.all([
       probe.guestConfig(node, diff.kind, vmid),
       probe.guestStatus(node, diff.kind, vmid),
     ]);
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : 'unexpected failure';
+    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     return refused(
       [
         ...nodeFindings(facts, node, false),
-        blocked('guest_unreadable', `Guest ${vmid} cannot be read: ${why}.`),
+        blocked('guest_unreadable', planFindingMessages.guestUnreadable({ vmid, error: why })),
       ],
       'unreadable',
       guest.name,
@@ -50,30 +52,22 @@ export async function prepareDelete(
   const findings = [
     ...nodeFindings(facts, node, false),
     open === null
-      ? warning(
-          'delete_routed_to_deletion_request',
-          'Applying this asks for the deletion; a second person decides.',
-        )
+      ? warning('delete_routed_to_deletion_request', planFindingMessages.requiresApproval())
       : open.action === 'destroy'
-        ? warning('deletion_already_requested', `Deletion request ${open.id} already asks for this.`)
+        ? warning('deletion_already_requested', planFindingMessages.deletionAlreadyRequested({ id: open.id }))
         : blocked(
             'other_request_open',
-            `Request ${open.id} is open: guest ${vmid} shall be ${actionOf(open).done}. Have that decided first.`,
+            planFindingMessages.otherRequestOpen({ vmid, action: actionOf(open).label, id: open.id }),
           ),
   ];
   findings.push(...(await lackFindings([needOf(guardedActions.destroy, vmid)], probe)));
   if (config.values.protection === '1')
-    findings.push(
-      blocked(
-        'guest_protected',
-        `Guest ${vmid} is protected against removal in Proxmox. Take the protection off there first.`,
-      ),
-    );
+    findings.push(blocked('guest_protected', planFindingMessages.guestProtected({ vmid })));
   if (guest.template || config.values.template === '1') {
     const clones = await probe.linkedClones({ vmid, kind: diff.kind, node, config: config.values });
     findings.push(
       clones.length === 0
-        ? warning('guest_is_template', `Guest ${vmid} is a template; linked clones need it.`)
+        ? warning('guest_is_template', planFindingMessages.deletesTemplate({ vmid }))
         : blocked('template_in_use', neededBy(vmid, clones)),
     );
   }
@@ -81,25 +75,29 @@ export async function prepareDelete(
     findings.push(
       warning(
         'guest_not_stopped',
-        `Guest ${vmid} is ${now.status ?? 'in an unknown state'}; it has to be stopped before the request can be executed.`,
+        planFindingMessages.stopBeforeDeletion({
+          vmid,
+          status: now.status ?? changeServiceMessages.unknownState(),
+        }),
       ),
     );
   const lock = config.values.lock ?? now.lock;
   if (lock !== null)
-    findings.push(
-      warning('guest_locked', `Guest ${vmid} is locked (${lock}); it cannot be destroyed before that ends.`),
-    );
+    findings.push(warning('guest_locked', planFindingMessages.lockedBeforeDeletion({ vmid, lock })));
   const ha = await haConsequencesOfDeletion({ kind: diff.kind, vmid, node }, facts.ha, probe);
-  if (ha === null)
-    findings.push(
-      blocked('ha_unknown', 'What this does to HA was not reported. Plan again when HA can be read.'),
-    );
+  if (ha === null) findings.push(blocked('ha_unknown', planFindingMessages.haEffectUnknown()));
   // The guest list has no name for a new guest, and the old one for a renamed guest, for up to 10s.
   const name = config.values.name ?? config.values.hostname ?? null;
   const shownName = name ?? guest.name;
   return {
     findings,
-    changes: [{ key: 'guest', before: `${shownName ?? vmid} on ${node}`, after: null }],
+    changes: [
+      {
+        key: 'guest',
+        before: planFindingMessages.guestOnNode({ name: shownName ?? vmid, node }),
+        after: null,
+      },
+    ],
     ha: ha ?? [],
     calls: [],
     isNoChange: open?.action === 'destroy',
@@ -109,7 +107,7 @@ export async function prepareDelete(
       node,
       name,
       kind: guest.kind,
-      // A number can be given to another guest of the same name.
+      // A VMID can be reused by another guest with the same name.
       identity: identityOf(diff.kind, config.values),
       ha: ha?.map(({ id, effect }) => [id, effect]) ?? null,
     }),

@@ -4,6 +4,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
 import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { isNicKey } from '../guest/deviceRules.ts';
 import { gib } from '../guest/devices.ts';
@@ -24,12 +25,15 @@ import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFi
 import { newDiskFindings } from './diskFindings.ts';
 import type { PlanLedgers } from './ledgers.ts';
 import { nodeFindings, processorFindings } from './nodeFindings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 import { replicationFindings } from './replicationFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
 import { standingFindings } from './standingSettings.ts';
 import { tagFindings } from './tagFindings.ts';
 
-/** The guest that a change names, or why it is not the one that was planned for. */
+/** Plans the update of an existing guest. */
+
+/** Finds the guest of a change, or returns a finding when it is missing or has another type or node. */
 export function findGuest(
   diff: ReadDiff,
   facts: ClusterFacts,
@@ -37,29 +41,27 @@ export function findGuest(
   const { vmid, node } = diff.payload;
   const guest = facts.guests.get(vmid);
   if (guest === undefined)
-    return blocked(
-      'guest_missing',
-      `There is no guest ${vmid}. It may be gone, or the token may not see it.`,
-      'vmid',
-    );
+    return blocked('guest_missing', planFindingMessages.guestMissing({ vmid }), 'vmid');
   if (guest.kind !== diff.kind)
     return blocked(
       'guest_kind',
-      `Guest ${vmid} is ${guest.kind === 'lxc' ? 'a container' : 'a virtual machine'}.`,
+      (guest.kind === 'lxc' ? changeServiceMessages.guestIsContainer : changeServiceMessages.guestIsVm)({
+        vmid,
+      }),
       'kind',
       guest.kind,
     );
   if (guest.node !== node)
     return blocked(
       'toctou_mismatch',
-      `Guest ${vmid} is on ${guest.node ?? 'unknown'}, not on ${node}. Write that node, or leave it out.`,
+      planFindingMessages.wrongNode({ vmid, actual: guest.node ?? planFindingMessages.unknownNode(), node }),
       'node',
       guest.node,
     );
   return { guest, node };
 }
 
-/** Checks a change of a guest and prepares its call. A running guest is never stopped for it. */
+/** Checks an update and prepares its calls. It never stops a running guest. */
 export async function prepareUpdate(
   wish: ReadDiff,
   probe: ClusterProbe,
@@ -76,11 +78,11 @@ export async function prepareUpdate(
   try {
     state = await probe.guestState(node, kind, payload.vmid);
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : 'unexpected failure';
+    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     return refused(
       [
         ...findings,
-        blocked('guest_unreadable', `The configuration of ${payload.vmid} cannot be read: ${why}.`),
+        blocked('guest_unreadable', planFindingMessages.configUnreadable({ vmid: payload.vmid, error: why })),
       ],
       'unreadable',
       guest.name,
@@ -92,11 +94,7 @@ export async function prepareUpdate(
   const diff = withBootDisk(own.diff, state.next);
   if (diff === null)
     findings.push(
-      blocked(
-        'disk_unclear',
-        `disk_gb: which disk of ${payload.vmid} is meant is unclear, because none is named in its boot order. Give it under disks.`,
-        'disk_gb',
-      ),
+      blocked('disk_unclear', planFindingMessages.diskAmbiguous({ vmid: payload.vmid }), 'disk_gb'),
     );
   const settled = diff ?? { ...own.diff, payload: { ...own.diff.payload, disk_gb: undefined } };
   findings.push(
@@ -105,16 +103,9 @@ export async function prepareUpdate(
   );
   const lock = state.live.lock ?? guest.lock;
   if (lock !== null && lock !== undefined)
-    findings.push(
-      blocked(
-        'guest_locked',
-        `Guest ${payload.vmid} is locked (${lock}). Wait for what holds it, then plan again.`,
-      ),
-    );
+    findings.push(blocked('guest_locked', planFindingMessages.guestLocked({ vmid: payload.vmid, lock })));
   if (guest.template)
-    findings.push(
-      warning('guest_is_template', `Guest ${payload.vmid} is a template; clones made later get the change.`),
-    );
+    findings.push(warning('guest_is_template', planFindingMessages.updatesTemplate({ vmid: payload.vmid })));
   findings.push(...cloudInitFindings(kind, payload, warnPlainPassword));
   const { changes, params, cleared, grown, findings: deviceFindings } = guestChanges(settled, state.next);
   const waiting = waitingFor(settled, state);
@@ -133,22 +124,16 @@ export async function prepareUpdate(
     findings.push(...ledgers.storage.add(facts, node, head?.split(':', 1)[0] ?? '', content, more, 'disks'));
   }
   if (grown.size > 0 && guest.template)
-    findings.push(
-      blocked(
-        'template_disk_fixed',
-        'Disks of a template keep their size. Make those of its clones larger.',
-        'disks',
-      ),
-    );
+    findings.push(blocked('template_disk_fixed', planFindingMessages.templateDiskFixed(), 'disks'));
   const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
     needsGuestOff(kind, key, state.live),
   );
-  // The list of guests is up to 10 s old, so a guest that was just started is asked itself.
+  // The resource list can be 10s old and miss a recent start, so read the status from the guest itself.
   const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');
   const readStatus = () => statusNow(probe, node, kind, payload.vmid);
   const status = needsStatus ? ((await readStatus())?.status ?? null) : null;
   const isOff = status === 'stopped';
-  // A guest that runs has its memory already, and takes another amount only when it is off.
+  // A running guest's memory is already counted in the node's usage.
   const memory = changes.find(({ key }) => key === 'memory')?.after ?? null;
   if (isOff && memory !== null) findings.push(...ledgers.memory.add(facts, node, Number(memory)));
   findings.push(
@@ -157,24 +142,29 @@ export async function prepareUpdate(
       ? processorFindings(facts, node, { ...state.next, ...params })
       : []),
   );
-  findings.push(...standingFindings(kind, `Guest ${payload.vmid}`, state.next, params));
+  findings.push(
+    ...standingFindings(kind, planFindingMessages.guest({ vmid: payload.vmid }), state.next, params),
+  );
   if (!isOff && offlineKeys.length > 0)
     findings.push(
       blocked(
         'update_requires_vm_stop',
-        `${offlineKeys.join(', ')} can be changed only while the guest is off, and it is ${status ?? 'in an unknown state'}. Nothing is stopped here: shut it down, then plan again.`,
+        planFindingMessages.requiresStop({
+          keys: offlineKeys.join(', '),
+          status: status ?? changeServiceMessages.unknownState(),
+        }),
       ),
     );
   if (waiting.length > 0)
     findings.push(
       warning(
         'waits_for_restart',
-        `${waiting.join(', ')} ${waiting.length === 1 ? 'is' : 'are'} saved already and ${waiting.length === 1 ? 'applies' : 'apply'} at the next start of the guest.`,
+        planFindingMessages.alreadyPending({ keys: waiting.join(', '), count: waiting.length }),
       ),
     );
   findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
-  if (ha === null) findings.push(warning('ha_unknown', 'Whether the guest is HA-managed was not reported.'));
+  if (ha === null) findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));
   const replacedNics = Object.entries(state.live).filter(([key]) => isNicKey(key) && key in params);
   const digest: PveParams = state.digest === null ? {} : { digest: state.digest };
   return {
@@ -184,7 +174,7 @@ export async function prepareUpdate(
     calls: [
       ...(Object.keys(params).length + cleared.length === 0
         ? []
-        : // With the digest Proxmox refuses the change when somebody else was faster.
+        : // The digest makes Proxmox reject the update after a concurrent change.
           [
             {
               method: 'PUT' as const,
@@ -209,7 +199,7 @@ export async function prepareUpdate(
   };
 }
 
-/** Wanted settings that the guest has only after its next start. */
+/** Returns the desired settings that are already saved as pending. */
 function waitingFor(diff: ReadDiff, { live, next }: GuestState): string[] {
   const missing = new Set(guestChanges(diff, next).changes.map(({ key }) => key));
   return guestChanges(diff, live)
@@ -217,15 +207,21 @@ function waitingFor(diff: ReadDiff, { live, next }: GuestState): string[] {
     .filter((key) => !missing.has(key));
 }
 
-/** What is in force, where the value that is replaced was only waiting for the next start. */
+/** Shows the active value as well when the replaced value was only pending. */
 function withPending(change: PlanChange, { live, next }: GuestState): PlanChange {
   const { key, before } = change;
   if (live[key] === next[key]) return change;
-  const now = readable(key, live[key] ?? null) ?? 'not set';
-  return { ...change, before: `${now} (${before ?? 'not set'} from the next start)` };
+  const now = readable(key, live[key] ?? null) ?? changeServiceMessages.notSet();
+  return {
+    ...change,
+    before: planFindingMessages.pendingValue({
+      current: now,
+      pending: before ?? changeServiceMessages.notSet(),
+    }),
+  };
 }
 
-/** `null` when the guest does not answer: then nothing is known of it. */
+/** Reads a guest's status; `null` when the request fails. */
 async function statusNow(
   probe: ClusterProbe,
   node: string,

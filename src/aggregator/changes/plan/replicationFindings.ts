@@ -3,10 +3,11 @@ import { parsePropertyString } from '../../../pve/propertyString.ts';
 import type { WantedDevice } from '../guest/devices.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { DiskContext } from './diskFindings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
- * Whether a guest that exists can get new disks where they are wanted. One that is replicated takes only those that are replicated
- * with it (ZFS), are shared, or are left out of it. Rejects with `HttpFailure` when the replication jobs cannot be read.
+ * Checks new disks of a replicated guest. Each must be on ZFS or shared storage, or be excluded from replication.
+ * Rejects with `HttpFailure` when the replication jobs cannot be read.
  */
 export async function replicationFindings(
   { vmid, node }: { readonly vmid: number; readonly node: string },
@@ -23,7 +24,7 @@ export async function replicationFindings(
   return alone.map(({ key, storage }) =>
     blocked(
       'disk_not_replicable',
-      `${key}: guest ${vmid} is replicated, and disks on ${storage} cannot be. Choose ZFS or shared storage, or write replicate: false.`,
+      planFindingMessages.notReplicable({ disk: key, vmid, storage: String(storage) }),
       'disks',
     ),
   );

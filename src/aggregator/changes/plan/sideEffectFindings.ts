@@ -8,6 +8,9 @@ import { isDiskKey, isNicKey } from '../guest/deviceRules.ts';
 import { withModel } from '../guest/mergeDevice.ts';
 import { warning } from '../preflight/findings.ts';
 import type { GuestState } from '../probe/guestState.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
+
+/** Warns about the side effects of a configuration update. */
 
 /** A configuration change of an existing guest. */
 export interface ConfigUpdate {
@@ -16,7 +19,7 @@ export interface ConfigUpdate {
   readonly params: PveParams;
   /** Settings that the change removes. */
   readonly cleared: readonly string[];
-  /** Reads the guest's current status; `null` when the guest does not answer. */
+  /** Reads the guest's current status; `null` when the request fails. */
   readStatus(): Promise<PveGuestStatus | null>;
 }
 
@@ -53,10 +56,7 @@ function cloudInitRerunFindings(update: ConfigUpdate, changed: readonly string[]
   );
   if (keys.length === 0) return [];
   return [
-    warning(
-      'cloud_init_runs_again',
-      `Changing ${keys.join(', ')} gives the VM a new cloud-init instance ID. At its next start, cloud-init will repeat its first-boot steps, which by default replace the SSH host keys and upgrade packages.`,
-    ),
+    warning('cloud_init_runs_again', planFindingMessages.cloudInitRunsAgain({ keys: keys.join(', ') })),
   ];
 }
 
@@ -69,7 +69,7 @@ async function pendingFindings(
   return [
     warning(
       'applies_pending_changes',
-      `Proxmox will also apply the pending changes of this stopped VM (${others.join(', ')}). To drop them, revert them first.`,
+      planFindingMessages.appliesPendingChanges({ keys: others.join(', ') }),
     ),
   ];
 }
@@ -82,7 +82,7 @@ async function memoryFindings({ kind, params, readStatus }: ConfigUpdate): Promi
   return [
     warning(
       'memory_below_usage',
-      `The container is using ${formatBytes(status.mem)} of memory. The lower limit applies at once, so the kernel may kill its processes. Shut it down first, or choose a higher limit.`,
+      planFindingMessages.memoryBelowUsage({ used: formatBytes(status.mem) }),
       'memory_mib',
     ),
   ];
@@ -98,7 +98,7 @@ async function replugFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
   return [
     warning(
       'network_device_replaced',
-      `Proxmox will remove ${keys.join(', ')} from the running guest and add it again. This interrupts the guest's connections on that device.`,
+      planFindingMessages.networkDeviceReplaced({ keys: keys.join(', ') }),
       'nics',
     ),
   ];

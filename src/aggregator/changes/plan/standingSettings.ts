@@ -2,12 +2,13 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { isDiskKey } from '../guest/deviceRules.ts';
 import { blocked } from '../preflight/findings.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
- * Settings that a guest has, or takes over from its template, for which Proxmox refuses others.
+ * Finds existing or inherited settings that would make Proxmox reject the new ones.
  *
- * @param owner who has them, as the beginning of a sentence: `Guest 105`
- * @param params settings that it is to get
+ * @param owner the guest or template that has the settings, such as "Guest 105"
+ * @param params the new settings
  */
 export function standingFindings(
   kind: 'qemu' | 'lxc',
@@ -21,19 +22,13 @@ export function standingFindings(
       ? [
           blocked(
             'memory_below_balloon',
-            `${owner} has a minimum memory of ${balloon} MiB (balloon), which Proxmox keeps below memory. Lower it in Proxmox first.`,
+            planFindingMessages.memoryBelowBalloon({ guest: owner, balloon }),
             'memory_mib',
           ),
         ]
       : [];
-  // Disks that only grow are not among the settings: protection does not hold them.
+  // Resized disks are not in `params`, and protection does not prevent resizing.
   return config.protection === '1' && Object.keys(params).some((key) => isDiskKey(kind, key))
-    ? [
-        blocked(
-          'guest_protected',
-          `${owner} is protected, and Proxmox changes no volumes of a protected container. Turn its protection off first.`,
-          'disks',
-        ),
-      ]
+    ? [blocked('guest_protected', planFindingMessages.protectedVolumes({ guest: owner }), 'disks')]
     : [];
 }

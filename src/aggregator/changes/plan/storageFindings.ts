@@ -1,20 +1,24 @@
 import { maxDiskGib } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 
-/** Kinds of storage on which a new disk takes room only as it is written. */
+/** Plan checks for storage availability, free space and files. */
+
+/** Storage types with thin provisioning. */
 const thinTypes: ReadonlySet<string> = new Set([
   ...['lvmthin', 'rbd', 'dir', 'nfs', 'cifs', 'btrfs', 'cephfs', 'glusterfs'],
 ]);
 
-/** Room that new volumes of one plan take, so that several that fit alone are found when they do not fit together. */
+/** Tracks the space that a plan's new volumes need, to detect volumes that fit individually but not together. */
 export class StorageLedger {
   readonly #plannedBytes = new Map<string, number>();
 
-  /** Whether a node has a storage, for this content, with room. */
+  /** Checks that a node has the storage, with the content type and enough space, and reserves that space. */
   add(
     facts: ClusterFacts,
     node: string,
@@ -27,33 +31,31 @@ export class StorageLedger {
       (candidate) => candidate.storage === storage && candidate.node === node,
     );
     if (found === undefined)
-      return [blocked('storage_unknown', `Node ${node} has no storage ${storage}.`, field)];
+      return [blocked('storage_unknown', planFindingMessages.storageUnknown({ node, storage }), field)];
     if (!found.available)
-      return [blocked('storage_unavailable', `Storage ${storage} is not available on ${node}.`, field)];
+      return [
+        blocked('storage_unavailable', planFindingMessages.storageUnavailable({ storage, node }), field),
+      ];
     if (found.content.length > 0 && !found.content.includes(content))
       return [
         blocked(
           'storage_content',
-          `Storage ${storage} takes ${found.content.join(', ')}, not ${content === 'images' ? 'disks of virtual machines' : 'container volumes'}.`,
+          (content === 'images'
+            ? planFindingMessages.storageNotForVmDisks
+            : planFindingMessages.storageNotForContainers)({ storage, content: found.content.join(', ') }),
           field,
         ),
       ];
     if (sizeGib === null) return [];
     if (sizeGib > maxDiskGib)
-      return [
-        blocked(
-          'disk_too_large',
-          `${sizeGib} GiB are more than any disk has. Sizes are in GiB, not in bytes.`,
-          field,
-        ),
-      ];
-    // A shared storage is one, whichever node it is used from.
+      return [blocked('disk_too_large', planFindingMessages.diskTooLarge({ size: sizeGib }), field)];
+    // A shared storage has one pool of space for all nodes.
     const key = found.shared ? storage : `${node}/${storage}`;
     if (found.freeBytes === null)
-      return [warning('storage_room_unknown', `How much room ${storage} has left was not reported.`, field)];
+      return [warning('storage_room_unknown', planFindingMessages.freeSpaceUnknown({ storage }), field)];
     const sizeBytes = sizeGib * 1024 ** 3;
     const isFull = found.freeBytes < 1024 ** 3;
-    // ZFS reserves room for disks of machines unless it is told not to, and none for containers.
+    // ZFS reserves space for VM disks unless it is configured as sparse, and never for container volumes.
     const isThin =
       thinTypes.has(found.type ?? '') || found.sparse || (found.type === 'zfspool' && content === 'rootdir');
     if (isThin && !isFull)
@@ -61,19 +63,29 @@ export class StorageLedger {
         ? [
             warning(
               'storage_overcommitted',
-              `${sizeGib} GiB are more than the ${(found.freeBytes / 1024 ** 3).toFixed(1)} GiB that ${storage} has left on ${node}. The disk is made, and its guest stops when the storage is full.`,
+              planFindingMessages.overcommitted({
+                size: sizeGib,
+                free: (found.freeBytes / 1024 ** 3).toFixed(1),
+                storage,
+                node,
+              }),
               field,
             ),
           ]
         : [];
     const planned = (this.#plannedBytes.get(key) ?? 0) + sizeBytes;
-    // What does not fit is not made, and takes no room from the next.
+    // A volume that does not fit is not created, so it does not reduce the space for later ones.
     if (planned <= found.freeBytes) this.#plannedBytes.set(key, planned);
     return planned > found.freeBytes
       ? [
           blocked(
             'storage_full',
-            `Storage ${storage} has ${(found.freeBytes / 1024 ** 3).toFixed(1)} GiB left on ${node}; this plan needs ${(planned / 1024 ** 3).toFixed(1)} GiB.`,
+            planFindingMessages.storageFull({
+              storage,
+              node,
+              free: (found.freeBytes / 1024 ** 3).toFixed(1),
+              needed: (planned / 1024 ** 3).toFixed(1),
+            }),
             field,
           ),
         ]
@@ -81,7 +93,7 @@ export class StorageLedger {
   }
 }
 
-/** Whether a file such as `local:iso/debian.iso` is there. */
+/** Checks that a file such as `local:iso/debian.iso` exists. */
 export async function fileFindings(
   probe: ClusterProbe,
   facts: ClusterFacts,
@@ -92,7 +104,7 @@ export async function fileFindings(
 ): Promise<PlanFinding[]> {
   const storage = volid.split(':', 1)[0] ?? '';
   if (!facts.storages.some((candidate) => candidate.storage === storage && candidate.node === node))
-    return [blocked('storage_unknown', `Node ${node} has no storage ${storage}.`, field)];
+    return [blocked('storage_unknown', planFindingMessages.storageUnknown({ node, storage }), field)];
   try {
     const files = await probe.storageFiles(node, storage, content);
     return files.some((file) => file.volid === volid)
@@ -100,14 +112,18 @@ export async function fileFindings(
       : [
           blocked(
             content === 'iso' ? 'iso_missing' : 'template_missing',
-            `${volid} is not there on ${node}.`,
+            planFindingMessages.fileMissing({ volume: volid, node }),
             field,
           ),
         ];
   } catch (error) {
-    const why = error instanceof HttpFailure ? error.message : 'unexpected failure';
+    const why = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     return [
-      blocked('storage_unreadable', `The files of ${storage} on ${node} cannot be read: ${why}.`, field),
+      blocked(
+        'storage_unreadable',
+        planFindingMessages.filesUnreadable({ storage, node, error: why }),
+        field,
+      ),
     ];
   }
 }

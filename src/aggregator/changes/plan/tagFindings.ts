@@ -2,13 +2,14 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { tagsIn } from '../guest/tags.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
- * Whether the token may set and remove these tags: the options of the datacenter keep registered ones to administrators, and may
- * allow others only from a list. Rejects with `HttpFailure` when they cannot be read.
+ * Checks that the token may add and remove these tags. The datacenter options reserve registered tags for
+ * administrators, and may restrict the others to a list. Rejects with `HttpFailure` when the options cannot be read.
  *
- * @param before tags of the guest, as Proxmox writes them
- * @param after tags that it is to have; `undefined` leaves them alone
+ * @param before the guest's current tags, in Proxmox syntax
+ * @param after the desired tags; `undefined` leaves them unchanged
  */
 export async function tagFindings(
   before: string | undefined,
@@ -29,11 +30,5 @@ export async function tagFindings(
     : changed.filter((tag) => !allowed.has(tag) && (!isFree || registered.has(tag)));
   return kept.length === 0
     ? []
-    : [
-        blocked(
-          'tag_not_allowed',
-          `The datacenter's options let this token neither set nor remove ${kept.join(', ')}. Choose other tags, or have them allowed there.`,
-          'tags',
-        ),
-      ];
+    : [blocked('tag_not_allowed', planFindingMessages.tagNotAllowed({ tags: kept.join(', ') }), 'tags')];
 }

@@ -1,6 +1,8 @@
 import type { PlanFinding, Verdict } from '../../../contract/intent/plan.ts';
 
-/** @param suggestion what the field should say, where that is known */
+/** Creates and ranks plan findings. */
+
+/** Returns a finding that blocks the change. `suggestion` is a valid value for the field, if one is known. */
 export function blocked(
   code: string,
   message: string,
@@ -10,6 +12,7 @@ export function blocked(
   return { code, verdict: 'blocked', message, field, ...(suggestion === null ? {} : { suggestion }) };
 }
 
+/** Returns a finding that warns about the change without blocking it. */
 export function warning(code: string, message: string, field: string | null = null): PlanFinding {
   return { code, verdict: 'warning', message, field };
 }
@@ -21,7 +24,7 @@ export function note(code: string, message: string, field: string | null = null)
 
 const weight: Readonly<Record<Verdict, number>> = { permitted: 0, warning: 1, unknown: 2, blocked: 2 };
 
-/** The finding that decides: the first of the worst. `null` when there are only notes. */
+/** Returns the first of the most severe findings, or `null` when there are only notes. */
 export function decisive(findings: readonly PlanFinding[]): PlanFinding | null {
   let worst: PlanFinding | null = null;
   for (const finding of findings)

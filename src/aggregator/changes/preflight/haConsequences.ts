@@ -1,19 +1,32 @@
+import type { Message } from '../../../base/messageCatalog.ts';
 import type { HaConsequence } from '../../../contract/intent/plan.ts';
 import { splitList } from '../../../pve/haConfig.ts';
 import type { HaFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { preflightMessages } from './preflightMessages.ts';
 
-/** HA name of a guest: `vm:105`, `ct:201`. */
+/** Determines how deleting or updating a guest affects the HA configuration. */
+
+/** Returns the HA resource ID of a guest, such as `vm:105` or `ct:201`. */
 export function haSid(kind: 'qemu' | 'lxc', vmid: number): string {
   return `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
 }
 
+/** Returns the fields that store a message in an HA consequence. */
+export function haMessageFields({
+  text,
+  code,
+  params,
+}: Message): Pick<HaConsequence, 'message' | 'code' | 'params'> {
+  return { message: text, code, params };
+}
 /**
- * What leaves HA with a guest. Proxmox takes the HA entry and the guest's place in rules along when it destroys with
- * `purge`; a rule that keeps no resource goes as a whole, and a resource affinity rule needs two. Rejects with `HttpFailure`.
+ * Lists the effects of deleting a guest on HA. With `purge`, Proxmox removes the HA resource and its rule
+ * memberships. A rule without resources is deleted, and a resource affinity rule needs two to have an effect. Rejects
+ * with `HttpFailure`.
  *
- * @param node that the guest is on, whose version of HA decides about empty rules
- * @returns `null` when HA's configuration could not be read
+ * @param node the guest's node, whose HA version determines what happens to empty rules
+ * @returns `null` when the HA configuration could not be read
  */
 export async function haConsequencesOfDeletion(
   { kind, vmid, node }: { readonly kind: 'qemu' | 'lxc'; readonly vmid: number; readonly node: string },
@@ -29,14 +42,14 @@ export async function haConsequencesOfDeletion(
       subject: 'resource',
       id: sid,
       effect: 'removed',
-      message: `${sid} leaves HA with the guest.`,
+      ...haMessageFields(preflightMessages.haResourceRemoved.message({ sid })),
     });
   if (entry?.group !== null && entry?.group !== undefined)
     consequences.push({
       subject: 'group',
       id: entry.group,
       effect: 'unchanged',
-      message: `Group ${entry.group} stays and loses ${sid} as a member.`,
+      ...haMessageFields(preflightMessages.groupLosesMember.message({ sid, group: entry.group })),
     });
   for (const rule of ha.rules) {
     const members = splitList(rule.resources);
@@ -50,10 +63,15 @@ export async function haConsequencesOfDeletion(
             subject: 'rule',
             id: rule.rule,
             effect: 'changed',
-            message:
+            ...haMessageFields(
               left < needed
-                ? `Rule ${rule.rule} keeps ${left} resource and no longer does anything.`
-                : `Rule ${rule.rule} keeps ${left} of ${members.length} resources.`,
+                ? preflightMessages.ruleIneffective.message({ rule: rule.rule, remaining: left })
+                : preflightMessages.ruleReduced.message({
+                    rule: rule.rule,
+                    remaining: left,
+                    total: members.length,
+                  }),
+            ),
           },
     );
   }
@@ -61,20 +79,19 @@ export async function haConsequencesOfDeletion(
 }
 
 function emptyRule(id: string, isDeleted: boolean | null): HaConsequence {
-  const loses = `Rule ${id} loses its only resource`;
-  const stays = 'it stays, and holds for the next guest that gets this number';
   if (isDeleted === false)
     return {
       subject: 'rule',
       id,
       effect: 'changed',
-      message: `${loses}; ${stays}. Delete it after the guest.`,
+      ...haMessageFields(preflightMessages.emptyRuleRemains.message({ rule: id })),
     };
-  const unless = isDeleted === null ? ` Before pve-ha-manager 5.0.7 ${stays}.` : '';
-  return { subject: 'rule', id, effect: 'removed', message: `${loses} and is deleted with it.${unless}` };
+  const format =
+    isDeleted === null ? preflightMessages.emptyRuleMayRemain : preflightMessages.emptyRuleDeleted;
+  return { subject: 'rule', id, effect: 'removed', ...haMessageFields(format.message({ rule: id })) };
 }
 
-/** What stands in HA for a guest that is changed: nothing of it changes, which is worth saying for a managed guest. */
+/** Lists the effects of updating a guest on HA. There are none, which is stated explicitly for a managed guest. */
 export function haConsequencesOfUpdate(
   kind: 'qemu' | 'lxc',
   vmid: number,
@@ -83,6 +100,13 @@ export function haConsequencesOfUpdate(
   if (ha.resources === null) return null;
   const sid = haSid(kind, vmid);
   return ha.resources.some((resource) => resource.sid === sid)
-    ? [{ subject: 'resource', id: sid, effect: 'unchanged', message: `${sid} stays in HA as it is.` }]
+    ? [
+        {
+          subject: 'resource',
+          id: sid,
+          effect: 'unchanged',
+          ...haMessageFields(preflightMessages.haResourceUnchanged.message({ sid })),
+        },
+      ]
     : [];
 }

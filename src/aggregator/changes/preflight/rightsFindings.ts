@@ -6,22 +6,25 @@ import { sourceOf } from '../guest/devices.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { blocked } from './findings.ts';
+import { preflightMessages } from './preflightMessages.ts';
+
+/** Checks that a cluster's API token has the Proxmox privileges that a change needs. */
 
 type Kind = 'qemu' | 'lxc';
 
-/** Something that the token needs one of these privileges for, on one of these paths. */
+/** A requirement that is met by any of these privileges on any of these paths. */
 export interface Need {
   readonly privileges: readonly string[];
   readonly paths: readonly [string, ...string[]];
   readonly what: string;
 }
 
-/** Parameters of a creation that are no settings of the guest. */
+/** Parameters of a creation that are not guest settings. */
 const notSettings: ReadonlySet<string> = new Set([
   ...['vmid', 'digest', 'ostemplate', 'password', 'ssh-public-keys', 'storage', 'unprivileged'],
 ]);
 
-/** What Proxmox asks for a setting, by its name; anything else takes `VM.Config.Options`. */
+/** The privileges that Proxmox requires per setting. All other settings require `VM.Config.Options`. */
 const settings: Readonly<Record<Kind, readonly (readonly [RegExp, readonly string[]])[]>> = {
   qemu: [
     [/^cores$/, ['VM.Config.CPU']],
@@ -37,8 +40,8 @@ const settings: Readonly<Record<Kind, readonly (readonly [RegExp, readonly strin
 };
 
 /**
- * Whether the token may make these calls. Proxmox looks at that call by call, so that a clone would be made and then refused its
- * settings.
+ * Checks that the token may make all of these calls. Proxmox checks each call separately, so it could create a clone
+ * and then reject its settings.
  */
 export async function rightsFindings(
   kind: Kind,
@@ -48,24 +51,34 @@ export async function rightsFindings(
   const needs = calls.flatMap((call) => needsOf(kind, call));
   const isPrivileged = calls.some(({ params }) => params.unprivileged === 0);
   if (isPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
-    needs.push({ privileges: ['Sys.Modify'], paths: ['/'], what: 'a privileged container' });
+    needs.push({
+      privileges: ['Sys.Modify'],
+      paths: ['/'],
+      what: preflightMessages.forPrivilegedContainer(),
+    });
   return lackFindings(needs, probe);
 }
 
-/** What the token lacks of this; nothing where its rights cannot be read. */
+/** Returns findings for the unmet requirements; none when the token's privileges cannot be read. */
 export async function lackFindings(needs: readonly Need[], probe: ClusterProbe): Promise<PlanFinding[]> {
   const rights = needs.length === 0 ? null : await probe.rights();
   if (rights === null) return [];
-  const missing = new Map<string, Set<string>>();
+  const missing = new Map<string, { privileges: string; path: string; purposes: Set<string> }>();
   for (const { privileges, paths, what } of needs) {
     if (paths.some((path) => privileges.some((privilege) => mayUse(rights, path, privilege)))) continue;
-    const lack = `${privileges.join(' or ')} on ${paths[0]}`;
-    missing.set(lack, (missing.get(lack) ?? new Set()).add(what));
+    const key = [paths[0], ...privileges].join();
+    const entry = missing.get(key) ?? {
+      privileges: privileges.join(' or '),
+      path: paths[0],
+      purposes: new Set<string>(),
+    };
+    entry.purposes.add(what);
+    missing.set(key, entry);
   }
-  return [...missing].map(([lack, whats]) =>
+  return [...missing.values()].map(({ privileges, path, purposes }) =>
     blocked(
       'token_lacks_privilege',
-      `The token of this cluster lacks ${lack}, which it needs for ${[...whats].join(', ')}. Give it that in Proxmox, then try again.`,
+      preflightMessages.privilegeMissing({ privileges, path, purposes: [...purposes].join(', ') }),
     ),
   );
 }
@@ -78,7 +91,7 @@ function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: Prep
     what,
   });
   const ofSetting = (key: string, value: string): Need[] => {
-    // Replacing a network device also needs the privilege for its present bridge.
+    // Replacing a network device also needs the privilege for its current bridge.
     if (isNicKey(key))
       return [
         onGuest(key, 'VM.Config.Network'),
@@ -92,7 +105,7 @@ function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: Prep
     const source = sourceOf(value);
     const isDrive = parsePropertyString(value).pairs.get('media') === 'cdrom';
     return [
-      // What the drive with the data for cloud-init takes depends on the version.
+      // The privilege for a cloud-init drive depends on the Proxmox version, so it is not checked.
       ...(source?.kind === 'cloudinit' ? [] : [onGuest(key, isDrive ? 'VM.Config.CDROM' : 'VM.Config.Disk')]),
       ...(source?.kind === 'new' && source.storage !== null ? [spaceOn(source.storage, key)] : []),
     ];
@@ -105,17 +118,21 @@ function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: Prep
       ];
     case 'clone':
       return [
-        onGuest('cloning', 'VM.Clone'),
-        { privileges: ['VM.Allocate'], paths: [`/vms/${params.newid}`], what: 'a new guest' },
+        onGuest(preflightMessages.forCloning(), 'VM.Clone'),
+        {
+          privileges: ['VM.Allocate'],
+          paths: [`/vms/${params.newid}`],
+          what: preflightMessages.forNewGuest(),
+        },
         ...Object.entries(standing).flatMap(([key, value]) =>
           isNicKey(key) ? useOfBridge(key, value) : spaceForDisk(kind, key, value, params.storage),
         ),
       ];
     default: {
-      // A container gets a root volume also where none is named.
+      // A new container always gets a root volume, even if none is specified.
       const hasUsualRoot = call === 'create' && kind === 'lxc' && params.rootfs === undefined;
       return [
-        ...(call === 'create' ? [onGuest('a new guest', 'VM.Allocate')] : []),
+        ...(call === 'create' ? [onGuest(preflightMessages.forNewGuest(), 'VM.Allocate')] : []),
         ...(hasUsualRoot ? ofSetting('rootfs', `${params.storage ?? 'local'}:4`) : []),
         ...Object.entries(params)
           .concat(cleared.map((key) => [key, '']))
@@ -126,7 +143,7 @@ function needsOf(kind: Kind, { path, params, cleared = [], standing = {} }: Prep
   }
 }
 
-/** Since release 8 a card needs the right to its bridge, or to its VLAN on it. */
+/** Since Proxmox VE 8, an interface needs SDN.Use on its bridge or on its VLAN of that bridge. */
 function useOfBridge(what: string, card: string): Need[] {
   const { pairs } = parsePropertyString(card);
   const [bridge, tag] = [pairs.get('bridge'), pairs.get('tag')];
@@ -137,8 +154,8 @@ function useOfBridge(what: string, card: string): Need[] {
 }
 
 /**
- * A copy takes room where its original lies unless it is told another place. So does what a linked clone writes, and what is added
- * to a disk.
+ * Cloning or resizing a disk allocates space on the disk's own storage, unless a target storage is given. This also
+ * applies to linked clones.
  */
 function spaceForDisk(kind: Kind, key: string, disk: string, storage: unknown): Need[] {
   const { head, pairs } = parsePropertyString(disk);
@@ -153,9 +170,12 @@ function spaceOn(storage: string, what: string): Need {
   return { privileges: ['Datastore.AllocateSpace'], paths: [`/storage/${storage}`], what };
 }
 
-/** Proxmox lists the paths on which something was given; below them it holds where it is passed on. */
+/**
+ * Returns whether the token has a privilege on a path. Proxmox lists only paths with an ACL; privileges that
+ * propagate apply below them.
+ */
 function mayUse(rights: PvePermissions, path: string, privilege: string): boolean {
-  // A bridge may be a network of another zone, and which zone it is in is not known here.
+  // The bridge may be a VNet in another zone, and its zone is not known here.
   if (privilege === 'SDN.Use' && [...rights].some(([at, given]) => isOtherZone(at) && given.has(privilege)))
     return true;
   const own = rights.get(path);
@@ -165,7 +185,7 @@ function mayUse(rights: PvePermissions, path: string, privilege: string): boolea
     const given = rights.get(above);
     if (given !== undefined) return given.get(privilege) === true;
   }
-  // Nothing is listed that would tell.
+  // No listed path decides this, so leave the check to Proxmox.
   return true;
 }
 

@@ -1,6 +1,8 @@
 import * as z from 'zod';
 import { parsePveRows, pveNumber, pveText } from '../../../pve/values.ts';
 
+/** Derives the effective MTU of a bridge from a node's network configuration. */
+
 const cardRow = z.object({
   iface: z.string().min(1),
   mtu: pveNumber,
@@ -10,15 +12,15 @@ const cardRow = z.object({
 });
 type Card = z.infer<typeof cardRow>;
 
-/** What Linux gives a card for which nothing else is written down. */
+/** Linux's default MTU. */
 const usualMtu = 1500;
 
-/** A bridge on a VLAN of a bond of cards is as deep as it gets. */
+/** Recursion limit. The deepest real setup is a bridge on a VLAN on a bond. */
 const deepest = 5;
 
 /**
- * Largest packet that a bridge takes, from the list of its node's network cards: what is written down for it, else what the
- * smallest of its ports takes. `null` when the list does not report.
+ * Returns the MTU of a bridge: its configured value, or else the smallest MTU of its ports. Returns `null` when the
+ * node's interface list does not determine it.
  */
 export function bridgeMtu(bridge: string, network: unknown): number | null {
   const { rows } = parsePveRows(cardRow, Array.isArray(network) ? network : []);

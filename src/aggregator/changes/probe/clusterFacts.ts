@@ -13,18 +13,19 @@ import { pveManagerStatus } from '../../../pve/managerStatus.ts';
 import { parsePveRows, pveFlag, pveNumber, pveText } from '../../../pve/values.ts';
 import { toMembership } from './membership.ts';
 
-/** A node as a probe sees it. */
+/** Parses the live cluster state that plans and operations are checked against. */
+
+/** The live state of a node. */
 export interface NodeFacts {
   readonly name: string;
   /** `null`: not reported. */
   readonly online: boolean | null;
-  /** In HA maintenance; `null` when the manager did not report. */
+  /** Whether the node is in HA maintenance mode; `null` when the manager did not report it. */
   readonly maintenance: boolean | null;
   readonly memoryBytes: number | null;
   readonly memoryUsedBytes: number | null;
-  /** Processors, threads included. */
+  /** Number of logical CPUs. */
   readonly cpus: number | null;
-  /** Seconds since it was started. */
   readonly uptimeS: number | null;
 }
 
@@ -36,25 +37,25 @@ export interface GuestFacts {
   readonly status: string | null;
   readonly template: boolean;
   readonly lock: string | null;
-  /** What it may use. */
+  /** Configured memory. */
   readonly memoryBytes: number | null;
-  /** Processors that it has. */
+  /** Number of vCPUs. */
   readonly cpus: number | null;
 }
 
-/** A storage as one node has it. */
+/** A storage on one node. */
 export interface StorageFacts {
   readonly storage: string;
   readonly node: string;
   readonly available: boolean;
-  /** `null`: not reported, which a size of 0 means as well. */
+  /** `null` when the size is not reported or is 0. */
   readonly freeBytes: number | null;
-  /** Kind of storage, as `lvmthin`; `null` when not reported. */
+  /** Storage type, such as `lvmthin`; `null` when not reported. */
   readonly type: string | null;
-  /** ZFS that reserves no room for new disks. */
+  /** Whether ZFS thin provisioning is enabled. */
   readonly sparse: boolean;
   readonly shared: boolean;
-  /** Kinds of content it takes, such as `images` and `rootdir`; empty when not reported. */
+  /** Content types, such as `images` and `rootdir`; empty when not reported. */
   readonly content: readonly string[];
 }
 
@@ -67,9 +68,9 @@ export interface HaFacts {
   readonly rules: readonly PveHaRule[] | null;
 }
 
-/** What one look at a cluster reported. */
+/** The live state of a cluster at one point in time. */
 export interface ClusterFacts {
-  /** `null`: not reported. A single node without a cluster is its own majority, and reads as `true`. */
+  /** `null` when not reported. A standalone node counts as quorate. */
   readonly quorate: boolean | null;
   readonly nodes: readonly NodeFacts[];
   readonly guests: ReadonlyMap<number, GuestFacts>;
@@ -91,11 +92,11 @@ const storageRow = z.object({
 
 const storageConfigRow = z.object({ storage: z.string().min(1), sparse: pveFlag });
 
-/** Raw answers that the facts are made from; `undefined` where a list could not be read. */
+/** Raw API responses; `undefined` for a list that could not be read. */
 export interface RawFacts {
   readonly status: unknown;
   readonly resources: unknown;
-  /** Configuration of the storages, where it matters. */
+  /** The storage configuration, which is read only when there is ZFS storage. */
   readonly storages: unknown;
   readonly haResources: unknown;
   readonly haGroups: unknown;
@@ -103,13 +104,13 @@ export interface RawFacts {
   readonly managerStatus: unknown;
 }
 
-/** Whether a row is of ZFS, on which the configuration of a storage says whether disks reserve their room. */
+/** Returns whether a resource row is a ZFS storage, whose configuration determines whether disks reserve their space. */
 export function isOnZfs(row: unknown): boolean {
   const type = storageRow.safeParse(row).data?.plugintype;
   return type === 'zfspool' || type === 'zfs';
 }
 
-/** Facts from raw answers. Rows that make no sense are left out. */
+/** Parses the raw responses. Invalid rows are dropped. */
 export function toClusterFacts(raw: RawFacts): ClusterFacts {
   const { rows: status } = parseClusterStatus(raw.status);
   const rows = list(raw.resources) ?? [];

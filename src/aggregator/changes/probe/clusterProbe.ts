@@ -8,12 +8,15 @@ import { parsePveRows, pveNumber, pveText } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
 import { bridgeMtu } from './bridgeMtu.ts';
 import { type ClusterFacts, isOnZfs, toClusterFacts } from './clusterFacts.ts';
+import { clusterProbeMessages } from './clusterProbeMessages.ts';
 import { isNumberFree } from './guestNumber.ts';
 import { canDo, type GuestState, readGuestState, readGuestStatus } from './guestState.ts';
 import { linkedClones, type TemplateDisks } from './linkedClones.ts';
 import { readTagRules, type TagRules } from './tagRules.ts';
 
-/** A guest's configuration as texts, with the digest that a write can be bound to. */
+/** Cached reads of the live cluster for one plan or check. */
+
+/** A guest's configuration as strings, with the digest for conditional writes. */
 export interface GuestConfig {
   readonly values: Readonly<Record<string, string>>;
   readonly digest: string | null;
@@ -32,8 +35,8 @@ const bridgeRow = z.object({ iface: z.string().min(1) });
 const configSchema = z.record(z.string(), z.unknown());
 
 /**
- * One look at a cluster, shared by all changes of a plan: whatever several changes ask about is asked of Proxmox once.
- * It does not outlive the plan, so that nothing old is taken for the present.
+ * Reads the live cluster for all changes of one plan, and sends each distinct request only once. A probe must not
+ * outlive its plan, or its cached data would be mistaken for the current state.
  */
 export class ClusterProbe {
   readonly #api: ClusterApi;
@@ -43,7 +46,10 @@ export class ClusterProbe {
     this.#api = api;
   }
 
-  /** Rejects with `HttpFailure` when status or resources cannot be read; HA parts that cannot be read are `null`. */
+  /**
+   * Reads the cluster state. Rejects with `HttpFailure` when the status or resources cannot be read; unreadable HA
+   * lists are `null`.
+   */
   facts(): Promise<ClusterFacts> {
     return this.#once('facts', async () => {
       const [status, resources, haResources, haGroups, haRules, managerStatus] = await Promise.all([
@@ -55,39 +61,36 @@ export class ClusterProbe {
         this.#optional('/cluster/ha/status/manager_status'),
       ]);
       if (!Array.isArray(status) || !Array.isArray(resources))
-        throw new HttpFailure(
-          'unexpectedShape',
-          'the cluster',
-          'its status or resources have another form than expected',
-        );
+        throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidClusterStatus());
       const storages = resources.some(isOnZfs) ? await this.#optional('/storage') : [];
       return toClusterFacts({ status, resources, storages, haResources, haGroups, haRules, managerStatus });
     });
   }
 
-  /** Configuration with what is pending counted as set. Rejects with `HttpFailure`. */
+  /** Reads a guest's configuration, including pending changes. Rejects with `HttpFailure`. */
   guestConfig(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<GuestConfig> {
     return this.#once(`config ${node} ${kind} ${vmid}`, () => readGuestConfig(this.#api, node, kind, vmid));
   }
 
-  /** What is in force and what waits for the next start. Rejects with `HttpFailure`. */
+  /** Reads a guest's current and pending configuration. Rejects with `HttpFailure`. */
   guestState(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<GuestState> {
     return this.#once(`state ${node} ${kind} ${vmid}`, () => readGuestState(this.#api, node, kind, vmid));
   }
 
-  /** Whether a guest runs right now. Rejects with `HttpFailure`. */
+  /** Reads a guest's current status. Rejects with `HttpFailure`. */
   guestStatus(node: string, kind: 'qemu' | 'lxc', vmid: number): ReturnType<typeof readGuestStatus> {
     return this.#once(`status ${node} ${kind} ${vmid}`, () => readGuestStatus(this.#api, node, kind, vmid));
   }
 
-  /** Whether nobody has this VMID, guests included that the token may not see. Rejects with `HttpFailure`. */
+  /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */
   isNumberFree(vmid: number): Promise<boolean> {
     return this.#once(`number ${vmid}`, () => isNumberFree(this.#api, vmid));
   }
 
   /**
-   * Whether HA on this node deletes a rule with its last resource, which it does from pve-ha-manager 5.0.7 on; `null` when the
-   * token may not see the versions (Sys.Audit). Rejects with `HttpFailure` when the node does not answer.
+   * Returns whether HA on this node deletes a rule along with its last resource, as it does since pve-ha-manager
+   * 5.0.7; `null` when the token cannot read package versions (Sys.Audit). Rejects with `HttpFailure` when the node
+   * does not respond.
    */
   deletesEmptyRules(node: string): Promise<boolean | null> {
     const path = `/nodes/${encodeURIComponent(node)}/apt/versions`;
@@ -95,7 +98,7 @@ export class ClusterProbe {
       try {
         const data = await this.#api.get(path);
         const { rows } = parsePveRows(packageRow, Array.isArray(data) ? data : []);
-        // `Version` is what could be installed.
+        // `OldVersion` is the installed version, and `Version` the available one.
         const installed = rows.find((row) => row.Package === 'pve-ha-manager')?.OldVersion ?? null;
         return installed === null ? null : !isOlder(installed, '5.0.7');
       } catch (error) {
@@ -105,7 +108,7 @@ export class ClusterProbe {
     });
   }
 
-  /** Whether a guest's disks can be linked to by clones; `null` when Proxmox does not say. */
+  /** Returns whether a guest supports linked clones; `null` when Proxmox does not report it. */
   canClone(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<boolean | null> {
     return this.#once(`clone ${node} ${kind} ${vmid}`, () => canDo(this.#api, 'clone', { node, kind, vmid }));
   }
@@ -115,7 +118,7 @@ export class ClusterProbe {
     return this.#once(`clones of ${template.vmid}`, () => linkedClones(this.#api, template));
   }
 
-  /** Guests that have a replication job. Rejects with `HttpFailure`. */
+  /** Returns the VMIDs that have a replication job. Rejects with `HttpFailure`. */
   replicated(): Promise<ReadonlySet<number>> {
     return this.#once('replication', async () => {
       const jobs = readReplications(await this.#api.get('/cluster/replication'));
@@ -123,7 +126,7 @@ export class ClusterProbe {
     });
   }
 
-  /** What the token may do, by path; `null` when that cannot be read. */
+  /** Returns the token's privileges by path; `null` when they cannot be read. */
   async rights(): Promise<PvePermissions | null> {
     return parsePermissions(await this.#once('rights', () => this.#optional('/access/permissions')));
   }
@@ -135,12 +138,12 @@ export class ClusterProbe {
     return Number.isNaN(major) ? null : major;
   }
 
-  /** What the token may do with tags. Rejects with `HttpFailure`. */
+  /** Returns the tag restrictions that apply to the token. Rejects with `HttpFailure`. */
   tagRules(): Promise<TagRules> {
     return this.#once('tags', () => readTagRules(this.#api));
   }
 
-  /** Bridges of a node that guests can use; `null` when they cannot be read. */
+  /** Returns the bridges that guests can use on a node; `null` when they cannot be read. */
   bridges(node: string): Promise<readonly string[] | null> {
     const path = `/nodes/${encodeURIComponent(node)}/network?type=any_bridge`;
     return this.#once(path, async () => {
@@ -155,13 +158,13 @@ export class ClusterProbe {
     });
   }
 
-  /** Largest packet that a bridge of a node takes, bytes; `null` when that is not reported. */
+  /** Returns the MTU of a bridge on a node; `null` when it is not reported. */
   async bridgeMtu(node: string, bridge: string): Promise<number | null> {
     const path = `/nodes/${encodeURIComponent(node)}/network`;
     return bridgeMtu(bridge, await this.#once(path, () => this.#optional(path)));
   }
 
-  /** Files of one kind of content. Rejects with `HttpFailure`. */
+  /** Lists a storage's files of one content type. Rejects with `HttpFailure`. */
   storageFiles(
     node: string,
     storage: string,
@@ -181,7 +184,7 @@ export class ClusterProbe {
     return this.#api.get(path);
   }
 
-  /** A model that this version does not have is an empty list; a list that fails is not known. */
+  /** Returns an empty list for an endpoint that this Proxmox version lacks, and `undefined` for any other failure. */
   async #optional(path: string): Promise<unknown> {
     try {
       return await this.#api.get(path);
@@ -196,14 +199,14 @@ export class ClusterProbe {
     const asked = this.#asked.get(key);
     if (asked !== undefined) return asked as Promise<T>;
     const loading = load();
-    // Whoever asks gets the failure; started ahead of its asker it must not count as unhandled.
+    // Callers still get the rejection, but a prefetch must not cause an unhandled one.
     loading.catch(() => undefined);
     this.#asked.set(key, loading);
     return loading;
   }
 }
 
-/** Compares numbers between dots: 5.0.10 is newer than 5.0.7. */
+/** Compares versions numerically, so that 5.0.10 is newer than 5.0.7. */
 function isOlder(version: string, than: string): boolean {
   return compareNatural(version, than) < 0;
 }
@@ -217,11 +220,7 @@ export async function readGuestConfig(
 ): Promise<GuestConfig> {
   const parsed = configSchema.safeParse(await api.get(`${guestPath(node, kind, vmid)}/config`));
   if (!parsed.success)
-    throw new HttpFailure(
-      'unexpectedShape',
-      node,
-      `the configuration of ${kind}/${vmid} has another form than expected`,
-    );
+    throw new HttpFailure('unexpectedShape', node, clusterProbeMessages.invalidGuestConfig({ kind, vmid }));
   const { digest, ...rest } = parsed.data;
   const values = Object.fromEntries(
     Object.entries(rest).flatMap(([key, value]) =>

@@ -1,10 +1,11 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ClusterApi } from '../intentCluster.ts';
+import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
 /**
- * Whether no guest of the cluster has this VMID. A guest that is not among the cluster's resources proves nothing: a row
- * that makes no sense is left out, and Proxmox leaves out what our token may not see. `/cluster/nextid` knows every guest,
- * whoever asks. Rejects with `HttpFailure` when it cannot be known.
+ * Returns whether no guest in the cluster has this VMID. Absence from the resource list proves nothing, because
+ * invalid rows are dropped and Proxmox omits guests that the token cannot see. `/cluster/nextid` considers all
+ * guests. Rejects with `HttpFailure` when the answer is unknown.
  */
 export async function isNumberFree(api: Pick<ClusterApi, 'get'>, vmid: number): Promise<boolean> {
   try {
@@ -15,9 +16,5 @@ export async function isNumberFree(api: Pick<ClusterApi, 'get'>, vmid: number): 
     if (error.code === 'httpError' && error.httpStatus === 400) return false;
     throw error;
   }
-  throw new HttpFailure(
-    'unexpectedShape',
-    'the cluster',
-    `whether the number ${vmid} is taken was answered in another form than expected`,
-  );
+  throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidVmidCheck({ vmid }));
 }

@@ -1,6 +1,7 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type PveSnapshot, parseSnapshots } from '../../../pve/guestSnapshots.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
 interface GuestPlace {
   readonly node: string;
@@ -8,13 +9,13 @@ interface GuestPlace {
   readonly vmid: number;
 }
 
-/** The snapshots of a guest as Proxmox lists them. */
+/** Reads the snapshots of a guest. Rejects with `HttpFailure`. */
 export async function readSnapshots(
   api: ClusterApi,
   { node, kind, vmid }: GuestPlace,
 ): Promise<readonly PveSnapshot[]> {
   const snapshots = parseSnapshots(await api.get(`${guestPath(node, kind, vmid)}/snapshot`));
   if (snapshots === null)
-    throw new HttpFailure('unexpectedShape', 'the cluster', 'its snapshots came in an unknown form');
+    throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidSnapshots());
   return snapshots;
 }

@@ -5,14 +5,17 @@ import { type PveGuestStatus, pveGuestStatus } from '../../../pve/guestDetail.ts
 import { type PendingConfig, parsePending } from '../../../pve/guestPending.ts';
 import { pveFlag } from '../../../pve/values.ts';
 import { type ClusterApi, guestPath } from '../intentCluster.ts';
+import { clusterProbeMessages } from './clusterProbeMessages.ts';
 import { isNumberFree } from './guestNumber.ts';
+
+/** Reads the location, status and configuration of a single guest. */
 
 /** A guest's configuration now and after its next start. */
 export type GuestState = PendingConfig;
 
 /**
- * Reads what is in force and what waits for the next start. Proxmox saves a change before it applies it, so a change that was
- * refused or that a running guest cannot take is still here. Rejects with `HttpFailure`.
+ * Reads a guest's current and pending configuration. Proxmox saves a change before it applies it, so a change that
+ * failed or cannot be hot-plugged appears as pending. Rejects with `HttpFailure`.
  */
 export async function readGuestState(
   api: ClusterApi,
@@ -22,14 +25,10 @@ export async function readGuestState(
 ): Promise<GuestState> {
   const state = parsePending(await api.get(`${guestPath(node, kind, vmid)}/pending`));
   if (state !== null) return state;
-  throw new HttpFailure(
-    'unexpectedShape',
-    node,
-    `the configuration of ${kind}/${vmid} has another form than expected`,
-  );
+  throw new HttpFailure('unexpectedShape', node, clusterProbeMessages.invalidGuestConfig({ kind, vmid }));
 }
 
-/** Where the cluster has a guest, by its list; `null` when it shows none of that number. Rejects with `HttpFailure`. */
+/** Finds a guest in the cluster's resource list; `null` when it is not listed. Rejects with `HttpFailure`. */
 export async function findGuest(api: ClusterApi, vmid: number): Promise<PveGuestRow | null> {
   const data = await api.get('/cluster/resources?type=vm');
   const { guests } = parseResources(Array.isArray(data) ? data : []);
@@ -44,16 +43,12 @@ export async function locateGuest(
   const row = await findGuest(api, vmid);
   if (row?.node != null) return { ...row, node: row.node };
   if (row === null && (await isNumberFree(api, vmid))) return null;
-  throw new HttpFailure(
-    'unexpectedShape',
-    'the cluster',
-    `it has a guest ${vmid} that it does not show; the token may lack VM.Audit on it`,
-  );
+  throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.guestHidden({ vmid }));
 }
 
 /**
- * How a guest is, asked of the guest itself: `/cluster/resources` is up to 10 s old, and 5 minutes after a node was lost.
- * Rejects with `HttpFailure`.
+ * Reads a guest's status from its node, because `/cluster/resources` can be 10s old, or 5 minutes after a node
+ * failure. Rejects with `HttpFailure`.
  */
 export async function readGuestStatus(
   api: ClusterApi,
@@ -63,16 +58,15 @@ export async function readGuestStatus(
 ): Promise<PveGuestStatus> {
   const parsed = pveGuestStatus.safeParse(await api.get(`${guestPath(node, kind, vmid)}/status/current`));
   if (parsed.success) return parsed.data;
-  throw new HttpFailure(
-    'unexpectedShape',
-    node,
-    `the status of ${kind}/${vmid} has another form than expected`,
-  );
+  throw new HttpFailure('unexpectedShape', node, clusterProbeMessages.invalidGuestStatus({ kind, vmid }));
 }
 
 const featureAnswer = z.object({ hasFeature: pveFlag });
 
-/** Whether the storages of a guest can do this; `null` when Proxmox does not say, and then its task will. */
+/**
+ * Returns whether a guest's storages support a feature; `null` when Proxmox does not report it, which leaves the
+ * check to the task.
+ */
 export async function canDo(
   api: ClusterApi,
   feature: 'clone' | 'snapshot',

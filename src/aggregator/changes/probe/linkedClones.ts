@@ -1,8 +1,11 @@
 import * as z from 'zod';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parsePveRows } from '../../../pve/values.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { storageOf, volumesOf } from '../guest/volumes.ts';
 import type { ClusterApi } from '../intentCluster.ts';
+
+/** Finds the linked clones that prevent the deletion of a template. */
 
 const contentRow = z.object({ volid: z.string().min(1) });
 
@@ -15,8 +18,8 @@ export interface TemplateDisks {
 }
 
 /**
- * VMIDs of the linked clones of a template, whose volumes are named after those that they build on: Proxmox does not remove it
- * before them. Clones that the token may not see are missing.
+ * Returns the VMIDs of a template's linked clones, whose volume names include the base volume. Clones that the token
+ * cannot see are not included.
  */
 export async function linkedClones(
   api: ClusterApi,
@@ -35,12 +38,12 @@ export async function linkedClones(
       }
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      // Proxmox looks as well, before it removes anything.
+      // Proxmox also checks this before it removes anything.
     }
   return [...found].sort((a, b) => a - b);
 }
 
-/** Why a template stays as long as it has linked clones. */
+/** Explains that a template cannot be deleted while it has linked clones. */
 export function neededBy(vmid: number, clones: readonly number[]): string {
-  return `Template ${vmid} has linked clones, whose disks build on its own: ${clones.join(', ')}. Delete those first.`;
+  return changeServiceMessages.templateHasClones({ vmid, clones: clones.join(', ') });
 }

@@ -2,7 +2,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { isStandalone, parseClusterStatus } from '../../../pve/clusterStatus.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
-/** Quorum and lost nodes, as Corosync reports them right now. */
+/** Quorum and offline nodes, as Corosync currently reports them. */
 export interface Membership {
   /** `null` if not reported. A node without a cluster counts as quorate. */
   readonly isQuorate: boolean | null;

@@ -4,19 +4,19 @@ import { isRow, type RawRow } from '../../../pve/values.ts';
 import { tagsIn } from '../guest/tags.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 
-/** What the options of a datacenter let a token do with tags. */
+/** The tag restrictions that the datacenter options impose on a token. */
 export interface TagRules {
-  /** Whether it may set tags that nobody listed. */
+  /** Whether the token may set tags that are not listed. */
   readonly isFree: boolean;
-  /** Tags that are kept to administrators. */
+  /** Tags that are reserved for administrators. */
   readonly registered: ReadonlySet<string>;
-  /** Tags that it may set in any case. */
+  /** Tags that the token may always set. */
   readonly allowed: ReadonlySet<string>;
-  /** Whether it may set all of them (`Sys.Modify`). */
+  /** Whether the token may set any tag (`Sys.Modify`). */
   readonly isAdministrator: boolean;
 }
 
-/** Reads them. Rejects with `HttpFailure`. */
+/** Reads the tag restrictions. Rejects with `HttpFailure`. */
 export async function readTagRules(api: Pick<ClusterApi, 'get'>): Promise<TagRules> {
   const data = await api.get('/cluster/options');
   const options: RawRow = isRow(data) ? data : {};
@@ -36,7 +36,7 @@ export async function readTagRules(api: Pick<ClusterApi, 'get'>): Promise<TagRul
   };
 }
 
-/** Tags as a list or as Proxmox writes them into a file. */
+/** Parses tags given as an array or as a configuration string. */
 function listed(value: unknown): ReadonlySet<string> {
   return new Set(Array.isArray(value) ? value.map(String) : typeof value === 'string' ? tagsIn(value) : []);
 }

@@ -3,10 +3,14 @@ import type { Clock } from '../../../base/clock.ts';
 import { redactText } from '../../../base/redact.ts';
 import type { AuditCompletion, AuditJournal } from '../../audit/auditJournal.ts';
 import type { RunItemRecord } from '../../store/runRepository.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import type { ChangeEnd } from '../judgeOutcome.ts';
 import type { RunControl } from './runEngine.ts';
+import { runEngineMessages } from './runEngineMessages.ts';
+
+/** Executes run items under an audit log entry. */
 
 export interface JournaledItemOptions extends Pick<RunControl, 'patiently' | 'save'> {
   readonly journal: AuditJournal;
@@ -16,17 +20,17 @@ export interface JournaledItemOptions extends Pick<RunControl, 'patiently' | 'sa
   readonly clock: Clock;
 }
 
-/** What the journal says of an item. */
+/** The fields that describe an item in the audit log. */
 export interface ItemDeed {
   readonly action: string;
   readonly target: string;
   readonly details: Readonly<Record<string, unknown>>;
 }
 
-/** Gets the UPID as soon as Proxmox names it, and the progress afterwards. */
+/** Receives the UPID as soon as Proxmox returns it, and the progress afterward. */
 export type OnTask = (upid: string, progress: number | null) => Promise<void>;
 
-/** An item as it ended, with a message that holds no secret. */
+/** Returns an item as finished, with secrets removed from its message. */
 export function endItem(
   item: RunItemRecord,
   clock: Clock,
@@ -51,7 +55,7 @@ const journalResults: Readonly<Partial<Record<RunItemRecord['status'], AuditComp
   skipped: 'skipped',
 };
 
-/** What the journal says of an item that ended. */
+/** Returns the audit log completion for a finished item. */
 export function completionOf({ status, upid, outcome, message }: RunItemRecord): AuditCompletion {
   return {
     result: journalResults[status] ?? 'outcome_unknown',
@@ -60,7 +64,10 @@ export function completionOf({ status, upid, outcome, message }: RunItemRecord):
   };
 }
 
-/** Does what changes Proxmox for an item: written down before, and completed after. Without the first nothing is sent. */
+/**
+ * Runs the work of an item between the start and the completion of its audit log entry. Nothing is sent if the entry
+ * cannot be written.
+ */
 export async function doJournaled(
   begun: RunItemRecord,
   { details, ...deed }: ItemDeed,
@@ -85,7 +92,7 @@ export async function doJournaled(
       clock,
       'failed',
       'journal_unavailable',
-      'The audit journal could not be written, so nothing was changed. Ask the administrator of this server.',
+      changeServiceMessages.auditLogUnavailable(),
     );
   }
   let item: RunItemRecord = { ...begun, audit_entry_id: entry };
@@ -102,7 +109,7 @@ export async function doJournaled(
   try {
     await patiently(() => journal.complete(entry, completionOf(ended)));
   } catch {
-    return { ...ended, message: `${ended.message} The audit journal could not be completed.` };
+    return { ...ended, message: `${ended.message} ${runEngineMessages.auditEntryIncomplete()}` };
   }
   return ended;
 }

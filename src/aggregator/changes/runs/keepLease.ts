@@ -2,12 +2,15 @@ import { type Clock, delay } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { OwnRun, RunStore } from '../../store/runRepository.ts';
+import { runEngineMessages } from './runEngineMessages.ts';
 
-/** A lease is renewed well before it ends; three missed renewals let others take over. */
+/** Renews the lease by which a process owns a run. */
+
+/** Duration of a lease. After three missed renewals, another process may take over. */
 export const leaseMs = 30_000;
 const renewEveryMs = 10_000;
 
-/** A run that made no progress for longer pauses: by then its plan may be stale, and its user may have left. */
+/** A run that is interrupted for longer than this is paused, because its plan may be stale and its user may have left. */
 export const maxInterruptionMs = 5 * 60_000;
 
 export interface LeaseOptions {
@@ -25,12 +28,12 @@ export async function renewLease(
   await runs.pauseIfInactive(
     run.run_uuid,
     nowMs - maxInterruptionMs,
-    `The run was interrupted for more than ${maxInterruptionMs / 60_000} minutes.`,
+    runEngineMessages.interruptedTooLong({ minutes: maxInterruptionMs / 60_000 }),
   );
   return runs.change(run, { lease_expires_at_ms: nowMs + leaseMs, active_at_ms: nowMs });
 }
 
-/** Says that the owner of a run is alive, until it is disposed. */
+/** Renews the lease of a run periodically until disposed. */
 export function keepLease(run: OwnRun, { runs, clock, logger }: LeaseOptions): Disposable {
   let isOver = false;
   const loop = async (): Promise<void> => {
@@ -38,7 +41,7 @@ export function keepLease(run: OwnRun, { runs, clock, logger }: LeaseOptions): D
       await delay(clock, renewEveryMs);
       if (isOver) return;
       await renewLease(run, { runs, clock }).catch((error: unknown) => {
-        logger.warn('the lease of a run could not be renewed', { run: run.run_uuid, error });
+        logger.warn('could not renew the lease of a run', { run: run.run_uuid, error });
       });
     }
   };

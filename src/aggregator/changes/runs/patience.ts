@@ -1,21 +1,21 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 
-/** Does work that may be done again from its start, until the store answers. */
+/** Runs idempotent work, and retries it until the store is available. */
 export type Patiently = <T>(work: () => Promise<T>) => Promise<T>;
 
 export interface PatienceOptions {
   readonly clock: Clock;
-  /** Whether work failed because the store's server did not answer. */
+  /** Whether an error means that the database server did not respond. */
   readonly isStoreAway: (error: unknown) => boolean;
   readonly isStopped: () => boolean;
 }
 
-/** Pause between tries, milliseconds. */
+/** Delay between attempts. */
 const pauseMs = 500;
 
 /**
- * What was begun is not given up because a database restarts: nobody else could go on with it meanwhile. Whether the run is
- * still ours is asked with the first answer.
+ * Creates the retry function that lets a run survive a database restart. No other process could continue the run in
+ * the meantime anyway. Ownership of the run is checked once the store responds again.
  */
 export function patience({ clock, isStoreAway, isStopped }: PatienceOptions): Patiently {
   return async (work) => {

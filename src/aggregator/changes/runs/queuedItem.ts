@@ -2,7 +2,7 @@ import type { RunItemRecord } from '../../store/runRepository.ts';
 
 type Known = 'run_uuid' | 'item_index' | 'op' | 'vmid' | 'name' | 'node';
 
-/** An item of a run before anything was done for it. */
+/** Creates a run item in the `queued` state. */
 export function queuedItem(item: Pick<RunItemRecord, Known> & Partial<RunItemRecord>): RunItemRecord {
   return {
     ...{ netbox_id: null, kind: null, options_json: null, sent_json: null },

@@ -11,19 +11,22 @@ import { IntentRefusal } from '../intentRefusal.ts';
 import { RunInterrupted, RunLost, RunStoreFailure } from '../runErrors.ts';
 import { leaseMs, renewLease } from './keepLease.ts';
 import { patience } from './patience.ts';
+import { runEngineMessages } from './runEngineMessages.ts';
 import { planEvent } from './runView.ts';
 import { type RunWork, RunWorker } from './runWorker.ts';
+
+/** Manages the lifecycle of runs. */
 
 export interface RunEngineOptions {
   readonly store: IntentStore;
   readonly journal: AuditJournal;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Names this process among those that share the store. */
+  /** Identifies this process among those that share the store. */
   readonly owner: string;
-  /** Whether something failed because the store's server did not answer; a run waits for that. */
+  /** Whether an error means that the database server did not respond. A run waits for it to return. */
   readonly isStoreAway: (error: unknown) => boolean;
-  /** Called with the uuid of a run after each of its changes. */
+  /** Called with the ID of a run after each change to it. */
   readonly onDidChangeRun: (uuid: string) => void;
 }
 
@@ -31,13 +34,13 @@ export interface NewRun {
   readonly uuid: string;
   readonly cluster: IntentCluster;
   readonly actor: IntentActor;
-  /** Tells the same request, sent again, from another one under the same name. */
+  /** Distinguishes a repeated request from a different one with the same run ID. */
   readonly requestHash: string;
   readonly planHash: string | null;
   readonly items: readonly RunItemRecord[];
-  /** Name of the run in the journal. */
+  /** The action name of the run in the audit log. */
   readonly action: string;
-  /** How many items are under way at a time. */
+  /** Maximum number of concurrent items. */
   readonly atOnce: number;
   /** Whether the run continues with its remaining items after an interruption. */
   readonly canContinue?: boolean;
@@ -47,7 +50,12 @@ export interface NewRun {
 
 export type { RunControl } from './runWorker.ts';
 
-/** Keeps runs: writes them down before they begin, keeps them alive, lets them be cancelled, and ends them. */
+const finishedRunFormats = {
+  cancel: runEngineMessages.cannotCancel,
+  pause: runEngineMessages.cannotPause,
+  resume: runEngineMessages.cannotResume,
+} as const;
+/** Stores, starts, pauses, cancels and takes over runs. */
 export class RunEngine {
   readonly #options: RunEngineOptions;
   readonly #running = new Map<string, Promise<void>>();
@@ -57,13 +65,16 @@ export class RunEngine {
     this.#options = options;
   }
 
-  /** The run that the same request began before; `null` when there is none. Rejects with 409 for one of another request. */
+  /**
+   * Returns the run that the same request started earlier, or `null`. Rejects with 409 if another request used the
+   * ID.
+   */
   async begunBefore(uuid: string, requestHash: string): Promise<RunWithItems | null> {
     const found = await this.#options.store.runs.find(uuid);
     return found === null ? null : sameRequest(found, requestHash);
   }
 
-  /** Begins a run, or finds the one that this request began a moment ago. */
+  /** Starts a run, or returns the run that an identical concurrent request just started. */
   async begin(wanted: NewRun, work: RunWork): Promise<RunWithItems> {
     const { store, clock, journal } = this.#options;
     const { uuid, cluster, actor, requestHash, planHash, items } = wanted;
@@ -99,9 +110,13 @@ export class RunEngine {
       remaining_json: null,
     };
     if (!(await store.runs.create(run, items, planEvent({ run, items })))) {
-      await journal.complete(entry, { result: 'skipped', outcome: { note: 'the run exists already' } });
+      await journal.complete(entry, {
+        result: 'skipped',
+        outcome: { note: runEngineMessages.runExists({ uuid }) },
+      });
       const other = await store.runs.find(uuid);
-      if (other === null) throw new IntentRefusal(409, 'run_uuid_reused', `Run ${uuid} exists already.`);
+      if (other === null)
+        throw new IntentRefusal(409, 'run_uuid_reused', runEngineMessages.runExists({ uuid }));
       return sameRequest(other, requestHash);
     }
     void this.#start({ run, items }, work);
@@ -121,7 +136,10 @@ export class RunEngine {
     if (found?.run.lease_owner === own.lease_owner) await this.#start(found, work);
   }
 
-  /** Resolves once a run that this process works on has ended, or after so many milliseconds; at once for any other. */
+  /**
+   * Resolves when this process has finished a run or the timeout has passed; immediately if it is not working on the
+   * run.
+   */
   async settledWithin(uuid: string, atMostMs: number): Promise<void> {
     const running = this.#running.get(uuid);
     if (running === undefined) return;
@@ -133,24 +151,24 @@ export class RunEngine {
     await Promise.race([running, late]).finally(() => timer?.dispose());
   }
 
-  /** Resolves once this process works on no run any more. */
+  /** Resolves when this process has no runs in progress. */
   async allSettled(): Promise<void> {
     while (this.#running.size > 0) await Promise.all(this.#running.values());
   }
 
-  /** Whether this process is at work on a run, whatever its lease says. */
+  /** Returns whether this process is working on a run, regardless of its lease. */
   isWorkingOn(uuid: string): boolean {
     return this.#running.has(uuid);
   }
 
-  /** Leaves out what has not begun. Needs no switch: it only prevents. */
+  /** Cancels the items that have not started. This works without write access, because it only prevents changes. */
   cancel(uuid: string, actor: IntentActor): Promise<RunWithItems> {
     return this.#change(uuid, actor, 'cancel', () =>
       this.#options.store.runs.note(uuid, { cancel_requested: 1 }),
     );
   }
 
-  /** Begins nothing more until {@link resume}; what is under way comes to its end. */
+  /** Starts no further items until {@link resume}. Items in progress run to completion. */
   pause(uuid: string, actor: IntentActor): Promise<RunWithItems> {
     return this.#change(uuid, actor, 'pause', () => this.#options.store.runs.note(uuid, { is_paused: 1 }));
   }
@@ -171,9 +189,9 @@ export class RunEngine {
   ): Promise<RunWithItems> {
     const { journal, store } = this.#options;
     const found = await store.runs.find(uuid);
-    if (found === null) throw new IntentRefusal(404, 'run_unknown', `There is no run ${uuid}.`);
+    if (found === null) throw new IntentRefusal(404, 'run_unknown', runEngineMessages.runUnknown({ uuid }));
     if (found.run.state === 'done')
-      throw new IntentRefusal(409, 'run_ended', `Run ${uuid} has ended; there is nothing left to ${what}.`);
+      throw new IntentRefusal(409, 'run_ended', finishedRunFormats[what]({ uuid }));
     const entry = await journal.begin({
       actor: actor.actor,
       keyId: actor.keyId,
@@ -188,7 +206,7 @@ export class RunEngine {
     return (await store.runs.find(uuid)) ?? found;
   }
 
-  /** Stops beginning items and following tasks; resolves when the work under way has come to a stop. */
+  /** Stops starting items and following tasks, and resolves when the work in progress has stopped. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
     await Promise.all(this.#running.values());
@@ -205,10 +223,10 @@ export class RunEngine {
         if (error instanceof RunLost) return logger.warn(error.message, { run: uuid });
         if (error instanceof RunStoreFailure) logger.warn(error.message, { run: uuid, error: error.cause });
         else if (!(error instanceof RunInterrupted))
-          logger.error('a run ended in a defect; it is taken up again', { run: uuid, error });
+          logger.error('a run failed with an internal error; it will be recovered', { run: uuid, error });
         await store.runs.change(found.run, { lease_expires_at_ms: 0 });
       })
-      .catch((error: unknown) => logger.error('a run could not be given up', { run: uuid, error }))
+      .catch((error: unknown) => logger.error('could not release the lease of a run', { run: uuid, error }))
       .finally(() => this.#running.delete(uuid));
     this.#running.set(uuid, running);
     return running;
@@ -220,7 +238,7 @@ function sameRequest(found: RunWithItems, requestHash: string): RunWithItems {
     throw new IntentRefusal(
       409,
       'run_uuid_reused',
-      `Run ${found.run.run_uuid} was begun with other changes, by another key or for another cluster. Nothing was changed. Use a new run_uuid.`,
+      runEngineMessages.uuidReused({ uuid: found.run.run_uuid }),
     );
   return found;
 }

@@ -4,8 +4,11 @@ import { type IntentRun, type RunItem, remainingGuestsSchema } from '../../../co
 import type { AuditCompletion } from '../../audit/auditJournal.ts';
 import { pick, seconds } from '../../database/rowOnWire.ts';
 import type { Overall, RunEvent, RunItemRecord, RunWithItems } from '../../store/runRepository.ts';
+import { runEngineMessages } from './runEngineMessages.ts';
 
-/** A run in the wire's form. */
+/** Converts stored runs to API replies, events and audit log results. */
+
+/** Converts a run to its API representation. */
 export function toWireRun({ run, items }: RunWithItems): IntentRun {
   const isPaused = run.is_paused === 1 && run.state !== 'done';
   return {
@@ -42,12 +45,12 @@ export function migrationTargetOf({ op, options_json: json }: RunItemRecord): st
     : null;
 }
 
-/** The first event of a run: what it is going to do. */
+/** Returns the first event of a run, which lists its items. */
 export function planEvent(run: RunWithItems): RunEvent {
   return { name: 'plan_summary', data_json: JSON.stringify({ run: toWireRun(run) }) };
 }
 
-/** How an item of a run stands. */
+/** Returns the event that reports the current state of an item. */
 export function progressEvent(item: RunItemRecord): RunEvent {
   return {
     name: 'apply_progress',
@@ -55,12 +58,12 @@ export function progressEvent(item: RunItemRecord): RunEvent {
   };
 }
 
-/** The last event of a run. */
+/** Returns the last event of a run. */
 export function doneEvent(run: RunWithItems): RunEvent {
   return { name: 'done', data_json: JSON.stringify({ run: toWireRun(run) }) };
 }
 
-/** Result of a whole run (contract, overall): an item that asked for a deletion did what it can. */
+/** Returns the overall result of a run. An item that created a deletion request counts as successful. */
 export function overallOf(items: readonly Pick<RunItemRecord, 'status'>[]): Overall {
   if (items.length === 0) return 'no_op';
   const good = new Set(['succeeded', 'skipped', 'delete-pending-approval']);
@@ -68,7 +71,7 @@ export function overallOf(items: readonly Pick<RunItemRecord, 'status'>[]): Over
   return items.every(({ status }) => status === 'failed') ? 'failed' : 'partial';
 }
 
-/** What is true of the guests of a run that ended, in one word for the journal; `null` where nothing was changed. */
+/** Summarizes the outcomes of a finished run for the audit log; `null` if nothing was changed. */
 export function outcomeOf(items: readonly Pick<RunItemRecord, 'status' | 'outcome'>[]): Outcome | null {
   const has = (outcome: Outcome): boolean => items.some((item) => item.outcome === outcome);
   if (has('unknown')) return 'unknown';
@@ -79,7 +82,7 @@ export function outcomeOf(items: readonly Pick<RunItemRecord, 'status' | 'outcom
   return has('waits_for_restart') ? 'waits_for_restart' : 'done';
 }
 
-/** What the journal says of a run that ended. */
+/** Returns the audit log completion for a finished run. */
 export function runCompletion(
   items: readonly Pick<RunItemRecord, 'status' | 'outcome'>[],
   overall: Overall = overallOf(items),
@@ -90,7 +93,7 @@ export function runCompletion(
   return { result, outcome: { overall, outcome } };
 }
 
-/** What an item says that asked for a deletion. */
+/** Returns the message of an item that created a deletion request. */
 export function filedText(requestId: number): string {
-  return `Deletion request ${requestId} was filed; a second person decides.`;
+  return runEngineMessages.deletionRequested({ id: requestId });
 }

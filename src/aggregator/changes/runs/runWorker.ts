@@ -8,34 +8,37 @@ import { endWith } from '../judgeOutcome.ts';
 import { RunInterrupted, RunLost, RunStoreFailure } from '../runErrors.ts';
 import { keepLease, maxInterruptionMs, renewLease } from './keepLease.ts';
 import type { Patiently } from './patience.ts';
+import { runEngineMessages } from './runEngineMessages.ts';
 import { doneEvent, overallOf, progressEvent, runCompletion } from './runView.ts';
 
-/** What the work on an item may ask of its run. */
+/** Executes the items of a run. */
+
+/** The functions that a run provides to the work on its items. */
 export interface RunControl {
-  /** Waits for a store that does not answer. */
+  /** Retries work until the store is available. */
   readonly patiently: Patiently;
   readonly save: (item: RunItemRecord) => Promise<void>;
-  /** Whether a user cancelled the run. */
+  /** Whether a user canceled the run. */
   readonly isCancelled: () => Promise<boolean>;
-  /** Whether this process is ending. */
+  /** Whether this process is shutting down. */
   readonly isStopped: () => boolean;
   /** Renews the lease of the run; rejects with `RunLost` when another process took it over. */
   readonly stillOwn: () => Promise<void>;
 }
 
-/** Does one item and returns its end; rejects only for defects, and with `RunLost` and `RunInterrupted`. */
+/** Executes one item and returns it finished. Rejects only with `RunLost`, `RunInterrupted` or an internal error. */
 export type DoItem = (item: RunItemRecord, control: RunControl) => Promise<RunItemRecord>;
 
 /** How the items of one run are executed. */
 export interface RunWork {
   readonly doItem: DoItem;
-  /** For a run that was taken over: returns an item's end, or the item as queued when it is safe to run. */
+  /** For a run that was taken over: returns the finished item, or the item as queued when it is safe to run. */
   readonly recoverItem?: DoItem;
   /** Why no item can be run or recovered at the moment; `null` when nothing prevents it. */
   readonly blocker?: () => Promise<string | null>;
   /** Whether an item that failed before anything was sent waits and is tried again. */
   readonly shouldRetry?: (failed: RunItemRecord, hasTimedOut: boolean) => boolean;
-  /** What to record about the run as a whole once every item has ended. */
+  /** Returns what to record about the whole run once every item has finished. */
   readonly conclude?: () => Promise<{ readonly remaining_json: string | null; readonly isComplete: boolean }>;
 }
 
@@ -122,8 +125,7 @@ export class RunWorker {
     const ofItems = overallOf(items);
     const overall = !isComplete && ofItems === 'succeeded' ? 'partial' : ofItems;
     const { audit_entry_id: entry } = run;
-    const note =
-      this.#work.recoverItem === undefined ? {} : { message: 'The run was interrupted and taken over.' };
+    const note = this.#work.recoverItem === undefined ? {} : { message: runEngineMessages.takenOver() };
     if (entry !== null)
       await this.#stored(() => journal.complete(entry, { ...runCompletion(items, overall), ...note }));
     const end = { state: 'done', overall, remaining_json, ended_at_ms: clock.now() } as const;
@@ -152,7 +154,7 @@ export class RunWorker {
       ...item,
       status: 'cancelled',
       reason: 'cancelled',
-      message: 'Left out before it began.',
+      message: runEngineMessages.canceledBeforeStart(),
       ended_at_ms,
     };
   }
@@ -171,7 +173,7 @@ export class RunWorker {
     return recoverItem(item, this.#control);
   }
 
-  /** Waits while the run is paused. Returns `false` when the item is to be left out. */
+  /** Waits while the run is paused. Returns `false` when the item must be canceled. */
   async #mayStart(item: RunItemRecord): Promise<boolean> {
     const canContinue = this.#run.key_id !== null;
     // Renewing detects a long interruption of this process, such as a store outage or a suspended machine.
@@ -183,7 +185,8 @@ export class RunWorker {
       // A run that another process ended may still be marked as paused; the next write reports it as lost.
       if (run?.cancel_requested === 1 || run?.state === 'done') return false;
       if (run?.is_paused !== 1) return true;
-      if (run.pause_reason !== null) await this.#notify(item, `Paused. ${run.pause_reason}`);
+      if (run.pause_reason !== null)
+        await this.#notify(item, runEngineMessages.paused({ reason: run.pause_reason }));
       await delay(this.#options.clock, recheckMs);
     }
   }
@@ -195,11 +198,14 @@ export class RunWorker {
     let sinceMs: number | null = null;
     return async (why) => {
       this.#throwIfStopped();
-      await this.#notify(item, `Waiting. ${why}`);
+      await this.#notify(item, runEngineMessages.waiting({ reason: why }));
       sinceMs ??= clock.monotonicMs();
       if ((await this.#current())?.is_paused === 1) sinceMs = null;
       else if (clock.monotonicMs() - sinceMs > maxInterruptionMs) {
-        const pause_reason = `The run waited for more than ${maxInterruptionMs / 60_000} minutes. ${why}`;
+        const pause_reason = runEngineMessages.waitedTooLong({
+          minutes: maxInterruptionMs / 60_000,
+          reason: why,
+        });
         await this.#stored(() => store.runs.change(this.#run, { is_paused: 1, pause_reason }));
         this.#hasTimedOut = true;
         sinceMs = null;
@@ -218,7 +224,7 @@ export class RunWorker {
   async #attempt(item: RunItemRecord): Promise<RunItemRecord> {
     const { clock, logger } = this.#options;
     const { run_uuid: uuid } = this.#run;
-    // With its task and its journal entry, as far as it came.
+    // Tracks the last saved state, so that an internal error does not lose the item's task and audit log entry.
     let saved = item;
     const save = async (now: RunItemRecord): Promise<void> => {
       await this.#control.save(now);
@@ -229,10 +235,9 @@ export class RunWorker {
     } catch (error) {
       if (error instanceof RunLost || error instanceof RunInterrupted) throw error;
       if (isStoreFailure(error)) throw new RunStoreFailure(uuid, error);
-      // A defect in one change affects only that change.
-      logger.error('a change ended in a defect', { run: uuid, index: item.item_index, error });
-      const message =
-        'This ended in a defect of this server. Look at the guest and its tasks before you try again.';
+      // An internal error in one change affects only that change.
+      logger.error('a change failed with an internal error', { run: uuid, index: item.item_index, error });
+      const message = runEngineMessages.internalError();
       const end = endWith('unclear', 'nothing', message, 'internal_error');
       return { ...saved, ...end, progress: null, ended_at_ms: clock.now() };
     }

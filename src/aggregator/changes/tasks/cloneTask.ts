@@ -3,6 +3,8 @@ import type { ClusterApi } from '../intentCluster.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
 import { readLogLines } from './taskLog.ts';
 
+/** Identifies the task of a clone whose response was lost. */
+
 /** The guest that a clone creates. */
 export interface CloneTarget {
   readonly node: string;

@@ -2,11 +2,14 @@ import type { Clock } from '../../../base/clock.ts';
 import { nodeTimeBefore } from '../clusterTime.ts';
 import type { IntentCluster } from '../intentCluster.ts';
 import { type ListedTask, listLoggedTasks, listRecentTasks, type TaskQuery } from './listTasks.ts';
+import { taskRunnerMessages } from './taskRunnerMessages.ts';
 import { parseUpid } from './upid.ts';
 
-/** What is recorded about a call right before it is sent. */
+/** Searches for the task that an unconfirmed call may have started. */
+
+/** The data recorded right before a call is sent. */
 export interface SentCall {
-  /** By our clock. */
+  /** By the aggregator's clock. */
   readonly sentMs: number;
   /** The matching tasks that already existed; `null` if they are not known. */
   readonly earlierTasks: readonly string[] | null;
@@ -59,7 +62,7 @@ export async function findTaskCandidates(
   if (sentS === null)
     return {
       upids: recent.map(({ upid }) => upid),
-      uncertainty: `the clock of ${query.node} cannot be compared with ours (the token may lack Sys.Audit, or our clock was set back)`,
+      uncertainty: taskRunnerMessages.clocksNotComparable({ node: query.node }),
     };
   const candidates = recent.filter(({ endS }) => earlierTasks !== null || endS === null || endS >= sentS);
   if (candidates.length === 0) {
@@ -70,7 +73,7 @@ export async function findTaskCandidates(
   return {
     upids: candidates.map(({ upid }) => upid),
     // Such a task would be ours if the node's clock was set forward since.
-    uncertainty: recent.length > 0 ? 'a similar task seems to have ended just before the call' : null,
+    uncertainty: recent.length > 0 ? taskRunnerMessages.similarTaskEnded() : null,
   };
 }
 

@@ -3,7 +3,10 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveTaskStatus } from '../../../pve/tasks.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { taskProgress, withCause } from './taskLog.ts';
+import { taskRunnerMessages } from './taskRunnerMessages.ts';
 import { taskPath } from './upid.ts';
+
+/** Polls a Proxmox task until it ends. */
 
 /**
  * How a Proxmox task ended. `abandoned`: its worker died, so Proxmox does not know how far it got. `unknown`: it could not be
@@ -18,9 +21,9 @@ export type TaskEnd =
 export interface FollowOptions {
   readonly clock: Clock;
   readonly pollMs: number;
-  /** How long the node may fail to answer before the end counts as unknown. */
+  /** How long the node may be unreachable before the result counts as unknown. */
   readonly timeoutMs: number;
-  /** Called after each poll with the progress, if the log reports one. Rejecting ends the following. */
+  /** Called after each poll with the progress, if the log reports any. If it rejects, polling stops. */
   readonly onPoll?: (progress: number | null) => Promise<void>;
 }
 
@@ -38,7 +41,7 @@ export async function followTask(api: ClusterApi, upid: string, options: FollowO
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       if (clock.monotonicMs() - answeredMs >= options.timeoutMs)
-        return { state: 'unknown', message: `its task could not be followed: ${error.message}` };
+        return { state: 'unknown', message: taskRunnerMessages.taskUnreachable({ error: error.message }) };
     }
     await options.onPoll?.(progress);
     await delay(clock, options.pollMs);
@@ -61,6 +64,6 @@ export async function readTaskEnd(
   const warnings = exitStatus === null ? null : /^WARNINGS(?::\s*(\d+))?/.exec(exitStatus);
   if (warnings !== null) return { state: 'ok', warnings: Number(warnings[1] ?? 1) };
   if (exitStatus === null || withoutEnd.test(exitStatus))
-    return { state: 'abandoned', message: 'the worker of its task died' };
+    return { state: 'abandoned', message: taskRunnerMessages.workerDied() };
   return { state: 'failed', message: await withCause(api, upid, exitStatus) };
 }

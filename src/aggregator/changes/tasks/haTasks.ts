@@ -1,7 +1,10 @@
+import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { nodeTimeBefore } from '../clusterTime.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { readTaskEnd } from './followTask.ts';
 import { listRecentTasks } from './listTasks.ts';
+
+/** Finds the tasks that HA runs on behalf of an operation, and why they failed. */
 
 /** Why an accepted operation will not reach its intended state. */
 export interface GivenUp {
@@ -37,5 +40,5 @@ export async function failedHaTask(
   const end = await readTaskEnd(api, task.upid);
   return end === null || end.state === 'ok'
     ? null
-    : { upid: task.upid, message: `Its task on ${node} failed: ${end.message}.` };
+    : { upid: task.upid, message: changeServiceMessages.haTaskFailed({ node, error: end.message }) };
 }

@@ -3,7 +3,10 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveTaskRow } from '../../../pve/tasks.ts';
 import { parsePveRows, pveText } from '../../../pve/values.ts';
 import type { ClusterApi } from '../intentCluster.ts';
+import { clusterProbeMessages } from '../probe/clusterProbeMessages.ts';
 import { parseUpid } from './upid.ts';
+
+/** Lists the Proxmox tasks of a guest. */
 
 /** Selects tasks of one guest on one node. */
 export interface TaskQuery {
@@ -37,7 +40,7 @@ async function list(
 ): Promise<ListedTask[]> {
   const data = await api.get(`/nodes/${encodeURIComponent(node)}/tasks?vmid=${vmid}&${filter}`);
   if (!Array.isArray(data))
-    throw new HttpFailure('unexpectedShape', node, 'its task list has an unexpected format');
+    throw new HttpFailure('unexpectedShape', node, clusterProbeMessages.invalidTaskList());
   return parsePveRows(pveTaskRow, data)
     .rows.filter(({ type }) => types.includes(type))
     .map(({ upid, starttime, endtime }) => ({ upid, startS: starttime, endS: endtime }))

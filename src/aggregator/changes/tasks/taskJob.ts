@@ -4,7 +4,9 @@ import type { SentCall } from './findTask.ts';
 import type { TaskEnd } from './followTask.ts';
 import type { TaskQuery } from './listTasks.ts';
 
-/** What is known about a call once it was sent. */
+/** The interfaces between the task runner and the changes that it sends and verifies. */
+
+/** The state of a call after it was sent. */
 export type Dispatch =
   /** `upid` is `null` for a call that starts no task. `isAdopted`: the task was looked up, not named in the reply. */
   | { readonly state: 'accepted'; readonly upid: string | null; readonly isAdopted: boolean }
@@ -13,7 +15,7 @@ export type Dispatch =
   /** The reply was lost (`lost`), or the aggregator stopped around the time of the call (`interrupted`). */
   | { readonly state: 'lost' | 'interrupted'; readonly reason: string; readonly sent: SentCall };
 
-/** What Proxmox reported about a call in the end. The job compares this with the actual state. */
+/** The final result of a call according to Proxmox. The job compares this with the actual state. */
 export type CallResult =
   | (TaskEnd & {
       readonly isAdopted?: boolean;
@@ -27,8 +29,8 @@ export type CallResult =
   | { readonly state: 'no_task'; readonly message: string };
 
 /**
- * A verification without a result yet. `pending`: ask again. `progressing`: ask again and restart the timeout. `retry`: look for
- * the task, or follow it, again.
+ * A verification without a result yet. `pending`: check again. `progressing`: check again and restart the timeout.
+ * `retry`: search for the task, or follow it, again.
  */
 export type Undecided = 'pending' | 'progressing' | 'retry';
 
@@ -43,7 +45,7 @@ export interface Waiting {
 export interface TaskJob<Result extends object> {
   /** The task that the call starts; `null` if Proxmox finishes the work before it replies. */
   readonly task: TaskQuery | null;
-  /** Picks the call's own task among those that may be. Default: the only one. Rejects with `HttpFailure`. */
+  /** Picks the call's own task among the candidates. Default: the only candidate. Rejects with `HttpFailure`. */
   identify?(upids: readonly string[]): Promise<string | null>;
   /** Whether the effect is already visible, which ends the search for a lost task. Rejects with `HttpFailure`. */
   isEffectVisible?(): Promise<boolean>;
@@ -59,12 +61,12 @@ export interface TaskJob<Result extends object> {
   readonly searchMs?: number | undefined;
 }
 
-/** The connection between a job and whatever records it. */
+/** The cluster of a job, and the callbacks that record its progress. */
 export interface TaskContext {
   readonly cluster: IntentCluster;
   /** Whether this process is shutting down. The runner then rejects with `RunInterrupted`, and the task continues in Proxmox. */
   readonly isStopped: () => boolean;
-  /** Whether a user cancelled the run. */
+  /** Whether a user canceled the run. */
   readonly isCancelled?: () => Promise<boolean>;
   /** Records the call right before it is sent. Rejecting prevents the call. */
   readonly onSending?: (sent: SentCall) => Promise<void>;

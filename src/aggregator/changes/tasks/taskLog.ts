@@ -5,6 +5,8 @@ import { parsePveRows } from '../../../pve/values.ts';
 import type { ClusterApi } from '../intentCluster.ts';
 import { taskPath } from './upid.ts';
 
+/** Extracts progress and error causes from the log of a Proxmox task. */
+
 const pageSize = 500;
 const maxPages = 100;
 

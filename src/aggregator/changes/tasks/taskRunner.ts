@@ -13,7 +13,10 @@ import {
   type TaskContext,
   type TaskJob,
 } from './taskJob.ts';
+import { taskRunnerMessages } from './taskRunnerMessages.ts';
 import { nodeOfUpid } from './upid.ts';
+
+/** Sends write calls to Proxmox and verifies their results. */
 
 export interface TaskRunnerOptions {
   readonly clock: Clock;
@@ -118,7 +121,7 @@ export class TaskRunner {
       throw error;
     }
     if (task === null) return { state: 'accepted', upid: null, isAdopted: false };
-    if (nodeOfUpid(reply) === null) return { state: 'lost', reason: 'Proxmox named no task', sent };
+    if (nodeOfUpid(reply) === null) return { state: 'lost', reason: taskRunnerMessages.noTaskId(), sent };
     await context.onTask(String(reply), null);
     return { state: 'accepted', upid: String(reply), isAdopted: false };
   }
@@ -143,16 +146,19 @@ export class TaskRunner {
         if (found?.upid != null) return { state: 'accepted', upid: found.upid, isAdopted: true };
         if ((await job.isEffectVisible?.()) === true) return { state: 'unknown', message: reason };
         answeredMs = clock.monotonicMs();
-        // One poll is not enough: the first reply may have been under way while the task started.
+        // One poll is not enough, because the task may have started while the first response was in transit.
         if (elapsedMs >= searchMs && (poll > 0 || searchMs === 0)) {
           if (found === null) return { state: 'unknown', message: reason };
           if (found.uncertainty !== null)
-            return { state: 'unknown', message: `${reason}, and ${found.uncertainty}` };
+            return {
+              state: 'unknown',
+              message: taskRunnerMessages.withUncertainty({ reason, uncertainty: found.uncertainty }),
+            };
           return isInterrupted || searchMs >= maxStartDelayMs
             ? { state: 'no_task', message: reason }
             : {
                 state: 'unknown',
-                message: `${reason}, and Proxmox has no task for it yet`,
+                message: taskRunnerMessages.noTaskYet({ reason }),
                 isTaskMissing: true,
               };
         }
@@ -160,7 +166,10 @@ export class TaskRunner {
         if (!(error instanceof HttpFailure)) throw error;
         const timeoutMs = Math.max(searchMs, this.#timeoutOf(job));
         if (clock.monotonicMs() - answeredMs >= timeoutMs)
-          return { state: 'unknown', message: `${reason}, and its tasks cannot be read (${error.message})` };
+          return {
+            state: 'unknown',
+            message: taskRunnerMessages.tasksUnreadable({ reason, error: error.message }),
+          };
       }
       await this.#pause(context, isInterrupted ? slowPollFactor : 1);
     }
@@ -174,7 +183,7 @@ export class TaskRunner {
       if (first === undefined) return { upid: null, uncertainty };
       const upid =
         job.identify === undefined ? (others.length === 0 ? first : null) : await job.identify(upids);
-      if (upid === null) return { upid, uncertainty: 'no task can be identified as its own' };
+      if (upid === null) return { upid, uncertainty: taskRunnerMessages.taskAmbiguous() };
       await context.onTask(upid, null);
       return { upid, uncertainty: null };
     });
@@ -248,7 +257,7 @@ export class TaskRunner {
   }
 }
 
-/** Resolves to `null` if Proxmox fails to answer. */
+/** Resolves to `null` if the request to Proxmox fails. */
 function orNull<T>(reply: Promise<T>): Promise<T | null> {
   return reply.catch((error: unknown) => {
     if (error instanceof HttpFailure) return null;

@@ -8,28 +8,31 @@ import type { DeletionRecord } from '../../../store/deletionRepository.ts';
 import type { IntentCluster } from '../../intentCluster.ts';
 import { judgeOutcome } from '../../judgeOutcome.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
+import { approvedActionMessages } from './approvedActionMessages.ts';
 
-/** Why something cannot be done to a guest as it is now: a reason for programs and a whole sentence. */
+/** The interface of actions that require approval by a second person. */
+
+/** Why an action is not possible for a guest now, as a code and a sentence. */
 export interface Obstacle {
   readonly code: string;
   readonly message: string;
 }
 
-/** What is known about the end of a call besides the guest itself. */
+/** What is known about an unsuccessful call, apart from the state of the guest. */
 export type Evidence =
-  /** Its task ended with an error. */
+  /** The task failed. */
   | { readonly kind: 'task_failed'; readonly message: string }
-  /** Its task cannot be followed any more. */
+  /** The task can no longer be followed. */
   | { readonly kind: 'task_lost'; readonly message: string }
-  /** The answer to the call was lost, and Proxmox has no task for it. */
+  /** The response was lost, and Proxmox has no task for the call. */
   | { readonly kind: 'no_task'; readonly message: string };
 
-/** A task that ended well. */
+/** Details of a task that succeeded. */
 export interface GoodEnd {
   readonly warnings: number;
   /** Seconds since the call, at the moment it is read. */
   readonly sinceS: number;
-  /** Seconds since the end of its task was seen. */
+  /** Seconds since the task was seen to have finished. */
   readonly sinceEndS: number;
 }
 
@@ -39,36 +42,41 @@ export interface ActionEnd {
 }
 
 /**
- * Something dangerous that is done to a guest only after a second person agreed. Asking, deciding, the last look, sending once
- * and following the task are the same for all; what differs stands here.
+ * An irreversible action that requires approval. Requesting, approving, the final check, sending and following the
+ * task are the same for all actions; this interface holds the differences.
  */
 export interface GuardedAction {
   readonly name: RequestAction;
-  /** What happens to the guest, as in "Nothing was destroyed." */
-  readonly done: string;
-  /** Permission to ask for it and to carry it out. */
+  /** The action as a noun, such as "deletion". */
+  readonly label: string;
+  /** The sentence that reports that the action did not take place. */
+  readonly notPerformedText: string;
+  /** Returns the permission needed to request and execute the action. */
   permission(kind: 'qemu' | 'lxc'): string;
-  /** What Proxmox wants its token to have on the guest: one of these privileges. */
+  /** The API token needs one of these privileges on the guest. */
   readonly privileges: readonly string[];
-  /** Types of its tasks in Proxmox. */
+  /** Types of the Proxmox tasks that perform the action. */
   readonly taskTypes: Readonly<Record<'qemu' | 'lxc', readonly string[]>>;
-  /** Lock that Proxmox leaves on a guest when it stops halfway. */
+  /** The lock that Proxmox leaves on a guest when the action is interrupted. */
   readonly lock: string;
-  /** Whether the guest carries a mark in Proxmox while its request is open. */
+  /** Whether the guest is tagged in Proxmox while the request is open. */
   readonly isMarked: boolean;
-  /** What it needs to know beside the guest, as Proxmox has it now. Rejects with `HttpFailure`. */
+  /** Reads the snapshot that the action targets, if it has one. Rejects with `HttpFailure`. */
   findTarget(cluster: IntentCluster, wish: ActionWish): Promise<RequestTarget | null>;
-  /** What stands against asking for it. */
+  /** Returns what prevents requesting the action. */
   obstacleToAsk(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<Obstacle | null>;
-  /** What stands against doing it now. */
+  /** Returns what prevents executing the action now. */
   obstacle(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<Obstacle | null>;
-  /** What it means beyond the guest itself, for who decides; `null` when that cannot be read. */
+  /** Lists the side effects for the approver; `null` when they cannot be read. */
   consequences(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<TakenAlong[] | null>;
-  /** Orders it for a guest as it was a moment ago. Answers with the task's UPID; rejects with `HttpFailure`. */
+  /** Sends the call and returns the task's UPID. Rejects with `HttpFailure`. */
   send(record: DeletionRecord, live: LiveGuest, cluster: IntentCluster): Promise<unknown>;
-  /** What is true after a task that ended well; `null` while that is still to be seen. */
+  /** Returns the result after a successful task; `null` while it is not yet known. */
   endWell(record: DeletionRecord, end: GoodEnd, cluster: IntentCluster): Promise<ActionEnd | null>;
-  /** What is true after anything else, from the guest as it is now; `null` for a guest that is gone. */
+  /**
+   * Derives the result of an unsuccessful call from the guest's current state. `live` is `null` if the guest no
+   * longer exists.
+   */
   judge(
     record: DeletionRecord,
     live: LiveGuest | null,
@@ -77,22 +85,31 @@ export interface GuardedAction {
   ): ActionEnd | Promise<ActionEnd>;
 }
 
-/** What somebody asks for. */
+/** The target of a new request. */
 export interface ActionWish {
   readonly vmid: number;
   readonly node: string;
   readonly kind: 'qemu' | 'lxc';
-  /** Name of the snapshot that a rollback goes back to. */
+  /** Name of the snapshot that a rollback restores. */
   readonly snapshot?: string;
 }
 
-/** What a request is about, also before it is filed. */
+/** The target of a request, which is also available before the request is stored. */
 export type ActionSubject = Pick<DeletionRecord, 'cluster' | 'vmid' | 'kind' | 'node' | 'target'>;
 
-/** An end that nobody knows, with where to look. */
-export function unknownEnd(record: DeletionRecord, done: string, why: string): ActionEnd {
+/** Returns an unknown result whose message says where to check. `reason` is a clause, and `detail` a whole sentence. */
+export function unknownEnd(
+  { vmid, cluster, node }: DeletionRecord,
+  { label }: Pick<GuardedAction, 'label'>,
+  reason: string,
+  detail?: string,
+): ActionEnd {
   return {
     outcome: judgeOutcome('unclear', 'nothing'),
-    message: `Whether guest ${record.vmid} of ${record.cluster} was ${done} is not known: ${why}. Look at the guest, its disks and its tasks on ${record.node} in Proxmox before you ask again.`,
+    message: [
+      approvedActionMessages.resultUnknown({ action: label, vmid, cluster, reason }),
+      ...(detail === undefined ? [] : [detail]),
+      approvedActionMessages.checkBeforeRetry({ node }),
+    ].join(' '),
   };
 }

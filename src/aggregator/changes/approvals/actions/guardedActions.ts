@@ -1,21 +1,26 @@
 import type { RequestAction } from '../../../../contract/intent/deletionRequest.ts';
 import type { Need } from '../../preflight/rightsFindings.ts';
+import { approvedActionMessages } from './approvedActionMessages.ts';
 import { destroyGuest } from './destroyGuest.ts';
 import type { GuardedAction } from './guardedAction.ts';
 import { rollBackGuest } from './rollBackGuest.ts';
 
-/** Everything that needs a second person. */
+/** All actions that require approval. */
 export const guardedActions: Readonly<Record<RequestAction, GuardedAction>> = {
   destroy: destroyGuest,
   rollback: rollBackGuest,
 };
 
-/** What the token of a cluster needs for it. */
-export function needOf({ privileges, done }: GuardedAction, vmid: number): Need {
-  return { privileges, paths: [`/vms/${vmid}`], what: `guest ${vmid} to be ${done}` };
+/** Returns the privileges that the cluster's API token needs for an action. */
+export function needOf({ privileges, label }: GuardedAction, vmid: number): Need {
+  return {
+    privileges,
+    paths: [`/vms/${vmid}`],
+    what: approvedActionMessages.privilegePurpose({ action: label, vmid }),
+  };
 }
 
-/** The action of a request. */
+/** Returns the action of a request. */
 export function actionOf({ action }: { readonly action: RequestAction }): GuardedAction {
   return guardedActions[action];
 }

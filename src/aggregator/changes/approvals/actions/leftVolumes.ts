@@ -8,16 +8,16 @@ import type { LiveGuest } from '../guestSnapshot.ts';
 
 const contentRow = z.object({ volid: z.string().min(1) });
 
-/** What a failed destroy left of the disks that the guest's configuration still names. */
+/** The configured disks of a guest after a failed destroy, split by whether they still exist. */
 export interface LeftVolumes {
   readonly gone: readonly string[];
   readonly left: readonly string[];
 }
 
 /**
- * Looks for the disks of a guest on its storages, by the names that its configuration gives them. Proxmox removes a guest's disks
- * before it changes the configuration, so a destroy that breaks off in between leaves one that looks whole. `null` when that cannot
- * be reported: Proxmox lists disks only for who may allocate on their storage.
+ * Checks which of a guest's configured disks still exist on their storages. Proxmox removes the disks before the
+ * configuration, so an interrupted destroy can leave a guest that looks intact. Returns `null` when this cannot be
+ * checked: Proxmox lists the disks only for a token with Datastore.Allocate on the storage.
  */
 export async function leftVolumes(api: ClusterApi, live: LiveGuest): Promise<LeftVolumes | null> {
   const { vmid, kind, config } = live.snapshot;

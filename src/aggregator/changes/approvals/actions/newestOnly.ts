@@ -6,18 +6,20 @@ import { type GuestVolume, storageOf, volumesOf } from '../../guest/volumes.ts';
 import { type ClusterApi, guestPath } from '../../intentCluster.ts';
 import type { ActionSubject } from './guardedAction.ts';
 
+/** Detects disks that can only be rolled back to their latest snapshot. */
+
 const storageRow = z.object({
   storage: z.string().min(1),
   type: pveText,
   'snapshot-as-volume-chain': pveFlag,
 });
 
-/** Kinds of storage on which a disk goes back to its newest snapshot only. */
+/** Storage types that support a rollback only to the latest snapshot. */
 const linearTypes: ReadonlySet<string | null> = new Set(['zfspool', 'zfs', 'lvm']);
 
 /**
- * The first disk of a snapshot that cannot go back over a newer one. `null` for none, and where it cannot be read: Proxmox looks as
- * well, before it changes anything.
+ * Returns the first disk of a snapshot that cannot be rolled back past a newer snapshot. Returns `null` if there is
+ * none or the check fails, which is safe because Proxmox also checks before it changes anything.
  */
 export async function newestOnly(
   { kind, node, vmid, target }: ActionSubject,

@@ -4,12 +4,14 @@ import { parsePveRows } from '../../../../pve/values.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { taskPath } from '../../tasks/upid.ts';
 
+/** Finds the disks that a destroy task could not remove. */
+
 /** A destroy writes a few lines for each disk. */
 const logLines = 1_000;
 
 /**
- * Disks that the task of a destroy could not remove, by its log: not all versions of Proxmox count that as a warning, and then the
- * task ends with `OK`. `null` when the log cannot be read.
+ * Returns the disks that a destroy task could not remove, according to its log; `null` when the log cannot be read.
+ * Some Proxmox versions do not count this as a warning and end the task with `OK`.
  */
 export async function notRemoved(api: ClusterApi, upid: string): Promise<readonly string[] | null> {
   try {

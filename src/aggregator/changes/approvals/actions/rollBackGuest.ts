@@ -1,7 +1,7 @@
-import { plural } from '../../../../base/format.ts';
 import type { TakenAlong } from '../../../../contract/intent/deletionRequest.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { readableConfig } from '../../../../pve/guestDetail.ts';
+import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { storageOf } from '../../guest/volumes.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { guestPath } from '../../intentCluster.ts';
@@ -9,13 +9,16 @@ import { sendRollback } from '../../irreversible/sendRollback.ts';
 import { judgeOutcome } from '../../judgeOutcome.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { hasGeneration, replacement } from '../replacement.ts';
+import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionEnd, type GuardedAction, unknownEnd } from './guardedAction.ts';
 import { newestOnly } from './newestOnly.ts';
 import { leftAfterStart, notRunning, refusedStart } from './startAfterRollback.ts';
 
+/** The guarded action that rolls a guest back to a snapshot. */
+
 /**
- * Keys of a configuration that a snapshot does not turn back, or that only Proxmox reads. The description in there is the
- * snapshot's own.
+ * Configuration keys that a rollback does not restore, or that are internal to Proxmox. In a snapshot's
+ * configuration, `description` describes the snapshot.
  */
 const keptKeys: ReadonlySet<string> = new Set([
   'digest',
@@ -31,16 +34,28 @@ const keptKeys: ReadonlySet<string> = new Set([
 ]);
 
 function settingChange(key: string, now: string | undefined, then: string | undefined): string {
-  if (then !== undefined) return `${key}: ${now ?? 'not set'} becomes ${then}.`;
+  if (then !== undefined)
+    return now === undefined
+      ? approvedActionMessages.settingRestored({ key, restored: then })
+      : approvedActionMessages.settingChanges({ key, current: now, restored: then });
   return /^(?:scsi|virtio|sata|ide|mp)\d+$/.test(key)
-    ? `${key}: ${now} was added since and is kept as an unused disk.`
-    : `${key}: ${now} is taken away.`;
+    ? approvedActionMessages.diskDetached({ key, current: now ?? '' })
+    : approvedActionMessages.settingRemoved({ key, current: now ?? '' });
 }
 
-/** Turns disks and configuration of a guest back to a snapshot. What was written since is lost. */
+function powerChange(isRunning: boolean, hasMemory: boolean): string {
+  if (isRunning)
+    return hasMemory
+      ? approvedActionMessages.runningWillResume()
+      : approvedActionMessages.runningWillRestart();
+  return hasMemory ? approvedActionMessages.stoppedWillResume() : approvedActionMessages.stoppedWillStayOff();
+}
+
+/** Restores the disks and configuration of a guest from a snapshot. Data written since then is lost. */
 export const rollBackGuest: GuardedAction = {
   name: 'rollback',
-  done: 'rolled back',
+  label: approvedActionMessages.rollback(),
+  notPerformedText: approvedActionMessages.notRolledBack(),
   permission: (kind) => permissionFor('update', kind),
   privileges: ['VM.Snapshot', 'VM.Snapshot.Rollback'],
   taskTypes: { qemu: ['qmrollback'], lxc: ['vzrollback'] },
@@ -59,31 +74,37 @@ export const rollBackGuest: GuardedAction = {
 
   obstacleToAsk: (subject, live, cluster) => rollBackGuest.obstacle(subject, live, cluster),
 
-  /** Looks whether the snapshot is the one that was asked for: its name may have been given again. */
+  /** Checks that the snapshot is still the requested one, because its name may have been reused. */
   async obstacle(subject, _live, { api }) {
     const { cluster, vmid, target } = subject;
     const named = target?.name ?? '';
     const snapshots = await readSnapshots(api, subject);
     const found = snapshots.find(({ name }) => name === named);
-    const of = `of guest ${vmid} of ${cluster}`;
+    const params = { snapshot: named, vmid, cluster };
     if (found === undefined)
-      return { code: 'snapshot_gone', message: `There is no snapshot ${named} ${of}. Choose another one.` };
+      return { code: 'snapshot_gone', message: approvedActionMessages.snapshotMissing(params) };
     if (target?.taken_at != null && found.snaptime !== target.taken_at)
       return {
         code: 'snapshot_changed',
-        message: `Snapshot ${named} ${of} was taken anew since. Reject this request and ask again.`,
+        message: approvedActionMessages.snapshotRecreated(params),
       };
     if (found.snapstate !== null)
       return {
         code: 'snapshot_incomplete',
-        message: `Snapshot ${named} ${of} is not whole (${found.snapstate}). Choose another one.`,
+        message: approvedActionMessages.snapshotIncomplete({ ...params, state: found.snapstate }),
       };
     const newer = snapshots.filter(({ snaptime }) => (snaptime ?? 0) > (found.snaptime ?? 0));
     const stuck = newer.length === 0 ? null : await newestOnly(subject, api);
     if (stuck !== null)
       return {
         code: 'snapshot_not_newest',
-        message: `${stuck.key} ${of} lies on ${storageOf(stuck)}, where a disk goes back to its newest snapshot only. Delete ${newer.map(({ name }) => name).join(', ')} first, or choose the newest one.`,
+        message: approvedActionMessages.snapshotNotLatest({
+          disk: stuck.key,
+          vmid,
+          cluster,
+          storage: storageOf(stuck),
+          newer: newer.map(({ name }) => name).join(', '),
+        }),
       };
     return null;
   },
@@ -99,17 +120,12 @@ export const rollBackGuest: GuardedAction = {
     }
     const now = live.snapshot.config;
     const keys = [...new Set([...Object.keys(now), ...Object.keys(then)])].sort();
-    const runs = live.status === 'running';
-    const after =
-      target?.with_memory === true ? 'goes on from the memory of the snapshot' : 'is started again';
     return [
-      { subject: 'data', id: null, message: 'What was written to its disks since the snapshot is lost.' },
+      { subject: 'data', id: null, message: approvedActionMessages.dataLost() },
       {
         subject: 'state',
         id: null,
-        message: runs
-          ? `The guest runs. It is switched off for this, without a shutdown, and ${after}.`
-          : `The guest does not run${target?.with_memory === true ? `, and ${after}` : ' and stays off'}.`,
+        message: powerChange(live.status === 'running', target?.with_memory === true),
       },
       ...keys
         .filter((key) => !keptKeys.has(key) && now[key] !== then[key])
@@ -124,7 +140,7 @@ export const rollBackGuest: GuardedAction = {
   },
 
   send(record, live, { api }) {
-    if (record.target === null) throw new Error('a rollback names its snapshot');
+    if (record.target === null) throw new Error('A rollback request must have a snapshot');
     return sendRollback(api, record, record.target.name, live.status === 'running');
   },
 
@@ -132,49 +148,56 @@ export const rollBackGuest: GuardedAction = {
     const left = record.was_running === 1 ? await leftAfterStart(record, end, api) : [];
     if (left === null) return null;
     const toRead =
-      end.warnings === 0
-        ? left
-        : [...left, `Its task ended with ${plural(end.warnings, 'warning')}: read the task's log.`];
+      end.warnings === 0 ? left : [...left, changeServiceMessages.taskWarnings({ count: end.warnings })];
     return toRead.length === 0
       ? { outcome: judgeOutcome('all', 'well'), message: null }
       : {
           outcome: judgeOutcome('all', 'warnings'),
-          message: ['The guest was rolled back.', ...toRead].join(' '),
+          message: [approvedActionMessages.rolledBack(), ...toRead].join(' '),
         };
   },
 
   judge(record, live, evidence): ActionEnd {
     const { vmid, target } = record;
-    const unknown = (why: string): ActionEnd => unknownEnd(record, rollBackGuest.done, why);
-    const why = evidence.kind === 'no_task' ? `the answer was lost (${evidence.message})` : evidence.message;
-    if (live === null) return unknown(`${why}, and the guest is gone`);
+    const why =
+      evidence.kind === 'no_task'
+        ? approvedActionMessages.responseLost({ error: evidence.message })
+        : evidence.message;
+    const unknown = (detail?: string): ActionEnd => unknownEnd(record, rollBackGuest, why, detail);
+    if (live === null) return unknown(approvedActionMessages.guestGone());
     if (replacement(record, live, { mayBeRolledBack: true }) !== null)
-      return unknown(`${why}, and VMID ${vmid} looks like another guest now`);
+      return unknown(approvedActionMessages.vmidReused({ vmid }));
     if (live.lock === rollBackGuest.lock)
       return evidence.kind === 'no_task'
-        ? unknown(`${why}, and the guest is being rolled back or was left in the middle of it`)
+        ? unknown(approvedActionMessages.rollbackIncomplete())
         : {
             outcome: judgeOutcome('part', 'error'),
-            message: `Proxmox: ${why}. Guest ${vmid} is ${live.status ?? 'in an unknown state'} and locked (rollback), and some of its disks may be those of ${target?.name}. Unlock it in Proxmox and roll back again.`,
+            message: approvedActionMessages.partlyRolledBack({
+              error: why,
+              vmid,
+              status: live.status ?? changeServiceMessages.unknownState(),
+              snapshot: target?.name ?? '',
+            }),
           };
-    // Proxmox gives a machine a new generation id at the end of a rollback, and starts it only after that.
+    // Proxmox assigns a new VM generation ID at the end of a rollback, and only then starts the VM.
     if (replacement(record, live) !== null || (evidence.kind === 'task_failed' && refusedStart.test(why)))
       return {
         outcome: judgeOutcome('all', 'warnings'),
-        message: `The guest was rolled back, and something failed after it: ${why}. ${
-          live.status === 'running' ? 'It runs.' : notRunning(record, live.status)
-        }`,
+        message: [
+          approvedActionMessages.failedAfterRollback({ error: why }),
+          live.status === 'running' ? approvedActionMessages.guestRunning() : notRunning(record, live.status),
+        ].join(' '),
       };
-    // A machine without such an id may have been turned back and not have started from the memory of the snapshot.
+    // A VM without a generation ID may have been rolled back and then failed to resume from the saved RAM.
     const isUnreported =
       record.kind === 'qemu' && target?.with_memory === true && !hasGeneration(record.snapshot);
-    if (evidence.kind === 'task_lost' || isUnreported) return unknown(why);
+    if (evidence.kind === 'task_lost' || isUnreported) return unknown();
     return {
       outcome: judgeOutcome('none', evidence.kind === 'no_task' ? 'nothing' : 'error'),
       message:
         evidence.kind === 'no_task'
-          ? `The answer was lost (${evidence.message}), and Proxmox has no task for it: nothing was rolled back.`
-          : `Proxmox: ${why}. Nothing was rolled back.`,
+          ? `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${approvedActionMessages.notRolledBack()}`
+          : `${changeServiceMessages.proxmoxError({ error: why })} ${approvedActionMessages.notRolledBack()}`,
     };
   },
 };

@@ -1,13 +1,16 @@
 import { backup as declared } from '../../../../contract/operate/guest/backup.ts';
 import { readLogLines } from '../../tasks/taskLog.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
 import { guestVerb, misfit } from '../guestVerb.ts';
 import { listStorages } from '../storageChoices.ts';
+
+/** The live checks of the backup operation. */
 
 /** The log of a backup begins with its command line. */
 const commandLines = 5;
 
 export const backup = guestVerb(declared, {
-  afterCancel: 'No backup was made.',
+  afterCancel: guestStepMessages.backupCanceled(),
 
   async identify(upids, _guest, { storage }, api) {
     const matching: string[] = [];
@@ -25,7 +28,7 @@ export const backup = guestVerb(declared, {
     (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
       ? {
           code: 'ha_managed',
-          message: `Proxmox cannot stop guest ${guest.vmid} for a backup, because HA keeps it running. Use the mode snapshot, or shut it down first.`,
+          message: guestStepMessages.stopBackupUnderHa({ vmid: guest.vmid }),
         }
       : null),
 

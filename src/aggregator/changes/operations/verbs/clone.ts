@@ -5,10 +5,12 @@ import { rightsFindings } from '../../preflight/rightsFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { isNumberFree } from '../../probe/guestNumber.ts';
 import { identifyCloneTask } from '../../tasks/cloneTask.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
 import { guestVerb, misfit } from '../guestVerb.ts';
 
+/** The clone operation, with its live checks and its verification. */
 export const clone = guestVerb(declared, {
-  afterCancel: 'Check its storages for disks of the unfinished clone.',
+  afterCancel: guestStepMessages.cloneCanceled(),
 
   async isSo({ node, kind }, { name }, api, sent) {
     if (sent === null) return false;
@@ -36,12 +38,12 @@ export const clone = guestVerb(declared, {
     if (linked === true && !guest.isTemplate)
       return {
         code: 'guest_is_no_template',
-        message: `Only templates have linked clones; guest ${vmid} is none.`,
+        message: guestStepMessages.linkedCloneNeedsTemplate({ vmid }),
       };
     if (kind === 'lxc' && guest.status === 'running')
       return {
         code: 'guest_running',
-        message: `Container ${vmid} is running, and Proxmox cannot clone a running container. Shut it down first.`,
+        message: guestStepMessages.cloneOfRunningContainer({ vmid }),
       };
     const [{ values: standing }, newid] = await Promise.all([
       readGuestConfig(api, node, kind, vmid),

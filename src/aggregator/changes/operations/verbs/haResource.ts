@@ -1,9 +1,11 @@
+import { guestOperationMessages } from '../../../../contract/operate/guest/guestOperationMessages.ts';
 import type { HaResourceVerbOptions } from '../../../../contract/operate/haVerbs.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../intentCluster.ts';
 import { haProgress, isHaWorking, whyHaGaveUp } from '../haProgress.ts';
 import { disarmedOf } from '../haStatusSnapshot.ts';
+import { haStepMessages } from '../haStepMessages.ts';
 import { whyMoveFailed } from '../moveResult.ts';
 import { readOperatedGuest } from '../operatedGuest.ts';
 import { haResources, type OperatedResource, wishOf } from '../operatedResource.ts';
@@ -12,7 +14,9 @@ import { hasComment } from './haComment.ts';
 import { keepingSecrets } from './keepSecrets.ts';
 import { migrate } from './migrate.ts';
 
-/** What HA says of a resource that is as requested. */
+/** The operations that add, remove, configure and move HA resources. */
+
+/** The HA states that satisfy each requested state. */
 const fulfils: Readonly<Record<string, readonly string[]>> = {
   started: ['started'],
   stopped: ['stopped'],
@@ -28,18 +32,18 @@ const resourceVerb = {
   progress: ({ haState }: OperatedResource) => haProgress(haState),
 } as const;
 
-/** After the manager has dropped a resource, its node may still carry out the last order for one more round. */
+/** After the manager has dropped a resource, its node may still carry out the last command for one more round. */
 function hasNodeLetGo({ ha, node, isNodeDown }: OperatedResource, first: OperatedResource): boolean {
   const roundAt = ha.lrmTimes.get(node) ?? null;
   return isNodeDown || disarmedOf(ha) !== null || roundAt === null || roundAt !== first.ha.lrmTimes.get(node);
 }
 
-/** Whether HA does as requested, and the guest as well. */
+/** Returns whether both the HA state and the guest match the requested state. */
 async function isAsWished(resource: OperatedResource, api: ClusterApi): Promise<boolean> {
   const { entry, haState, vmid, isNodeDown } = resource;
   const wish = entry === null ? null : wishOf(entry);
   if (wish === null || haState === null || fulfils[wish]?.includes(haState) !== true) return false;
-  // The status says `ignored` as soon as the configuration does.
+  // The status shows `ignored` as soon as the configuration does.
   if (wish === 'ignored') return !resource.isInManager || disarmedOf(resource.ha) !== null;
   if (isNodeDown) return true;
   const guest = await readOperatedGuest(api, vmid);
@@ -48,13 +52,13 @@ async function isAsWished(resource: OperatedResource, api: ClusterApi): Promise<
 
 function notManaged({ entry, vmid }: OperatedResource): VerbObstacle | null {
   return entry === null
-    ? { code: 'not_ha_managed', message: `HA does not manage guest ${vmid}. Add it to HA first.` }
+    ? { code: 'not_ha_managed', message: haStepMessages.guestNotManaged({ vmid }) }
     : null;
 }
 
 type Settings = HaResourceVerbOptions<'change_ha_resource'>;
 
-/** Settings as Proxmox takes them; an empty group or comment is taken away with `delete`. */
+/** Converts settings to Proxmox parameters. An empty group or comment is removed separately, with `delete`. */
 function settingsParams({ max_restart, max_relocate, group, failback, comment }: Settings): PveParams {
   return {
     ...(max_restart === undefined ? {} : { max_restart }),
@@ -67,18 +71,16 @@ function settingsParams({ max_restart, max_relocate, group, failback, comment }:
 
 export const addToHa: Verb<OperatedResource, HaResourceVerbOptions<'add_to_ha'>> = {
   ...resourceVerb,
-  done: () => 'HA manages it now.',
-  already: () => 'HA manages it already.',
+  done: () => haStepMessages.added(),
+  already: () => haStepMessages.alreadyManaged(),
   isNoted: ({ entry }) => entry !== null,
   whyGivenUp: (resource, _options, api, sent) => whyHaGaveUp(resource, resource.haState, api, sent),
   isSo: (resource, _options, api, sent) =>
     sent === null ? resource.entry !== null : isAsWished(resource, api),
   obstacle: ({ isTemplate, vmid }) =>
-    isTemplate
-      ? { code: 'guest_is_template', message: `Guest ${vmid} is a template. HA has nothing to start there.` }
-      : null,
+    isTemplate ? { code: 'guest_is_template', message: haStepMessages.templateNotAllowed({ vmid }) } : null,
   async call({ sid, vmid }, { state, ...settings }, { api }) {
-    // HA would stop a guest that runs and is added as stopped, and start one that is off.
+    // Default to the current power state, because HA would otherwise start or stop the guest.
     const runs = state === undefined && (await readOperatedGuest(api, vmid))?.status !== 'stopped';
     return {
       path: '/cluster/ha/resources',
@@ -89,11 +91,11 @@ export const addToHa: Verb<OperatedResource, HaResourceVerbOptions<'add_to_ha'>>
 
 export const removeFromHa: Verb<OperatedResource, HaResourceVerbOptions<'remove_from_ha'>> = {
   ...resourceVerb,
-  done: () => 'HA leaves it alone now.',
-  already: () => 'HA does not manage it.',
+  done: () => haStepMessages.removed(),
+  already: () => haStepMessages.notManaged(),
   isNoted: ({ entry }) => entry === null,
   isSoWhenGone: true,
-  // While HA is disarmed nobody takes the row of the resource away.
+  // While HA is disarmed, the resource's status row is not removed.
   isSo: ({ entry, haState, ha }) => entry === null && (haState === null || disarmedOf(ha) !== null),
   isSettled: hasNodeLetGo,
   obstacle: () => null,
@@ -102,11 +104,11 @@ export const removeFromHa: Verb<OperatedResource, HaResourceVerbOptions<'remove_
 
 export const setHaState: Verb<OperatedResource, HaResourceVerbOptions<'set_ha_state'>> = {
   ...resourceVerb,
-  done: ({ state }) => `HA has it ${state}.`,
-  already: ({ state }) => `HA has it ${state} already.`,
+  done: ({ state }) => haStepMessages.stateSet({ state }),
+  already: ({ state }) => haStepMessages.stateAlreadySet({ state }),
   isNoted: ({ entry }, { state }) => entry !== null && wishOf(entry) === state,
   whyGivenUp: (resource, { state }, api, sent) =>
-    // The error that it is to leave is there until the next round of the manager.
+    // The error state that disabling clears persists until the manager's next round.
     state === 'disabled' ? null : whyHaGaveUp(resource, resource.haState, api, sent),
   isSettled: (resource, first, { state }) => state !== 'ignored' || hasNodeLetGo(resource, first),
   isSo: (resource, { state }, api) =>
@@ -123,7 +125,7 @@ export const setHaState: Verb<OperatedResource, HaResourceVerbOptions<'set_ha_st
   }),
 };
 
-/** A setting with its default where nobody set it; one that cannot be read is like none. */
+/** Returns a setting, or its default when unset. An unreadable setting is `null` and matches nothing. */
 function setTo<T>(value: T | null | undefined, byDefault: T): T | null {
   return value === undefined ? byDefault : value;
 }
@@ -145,8 +147,8 @@ function hasSettings(
 
 export const changeHaResource: Verb<OperatedResource, Settings> = keepingSecrets({
   ...resourceVerb,
-  done: () => 'Its HA settings are changed.',
-  already: () => 'Its HA settings are so already.',
+  done: () => haStepMessages.settingsChanged(),
+  already: () => haStepMessages.settingsUnchanged(),
   isNoted: hasSettings,
   isSo: (resource, options, _api, sent) => hasSettings(resource, options, sent),
   obstacle: notManaged,
@@ -170,13 +172,13 @@ function moveByHa(
 ): Verb<OperatedResource, HaResourceVerbOptions<'migrate_with_ha'>> {
   return {
     ...resourceVerb,
-    done: ({ target }) => `Moved to ${target}.`,
-    already: ({ target }) => `Already on ${target}.`,
+    done: ({ target }) => guestOperationMessages.migrated({ target }),
+    already: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
     // A second relocation would restart the guest again.
     isIdempotent: order === 'migrate',
     whyGivenUp: (resource, { target }, api, sent) =>
       whyMoveFailed(resource, resource.haState, target, api, sent),
-    wayOut: ({ haState }) => (haState === 'error' ? 'It is not running.' : null),
+    wayOut: ({ haState }) => (haState === 'error' ? haStepMessages.notRunning() : null),
     async isSo({ node, haState, vmid }, { target }, api, sent) {
       if (node !== target || isHaWorking(haState)) return false;
       if (sent === null) return true;
@@ -190,15 +192,15 @@ function moveByHa(
       const first = notManaged(resource);
       if (first !== null) return first;
       if (entry !== null && wishOf(entry) === 'ignored')
-        return { code: 'ha_ignored', message: `HA is told to ignore guest ${vmid}. Migrate it without HA.` };
+        return { code: 'ha_ignored', message: haStepMessages.ignored({ vmid }) };
       if (isHaWorking(haState))
         return {
           code: 'ha_busy',
-          message: `HA is at work on guest ${vmid} (${haState}) and would drop another order. Wait until that has ended.`,
+          message: haStepMessages.busy({ vmid, state: String(haState) }),
         };
       const guest = await readOperatedGuest(api, vmid);
       return guest === null
-        ? { code: 'guest_gone', message: `There is no guest ${vmid} any more. Remove it from HA.` }
+        ? { code: 'guest_gone', message: haStepMessages.guestGone({ vmid }) }
         : migrate.obstacle(guest, options, api);
     },
     call: ({ sid }, { target }) => ({

@@ -6,14 +6,18 @@ import {
   splitList,
 } from '../../../../pve/haConfig.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
+import { haStepMessages } from '../haStepMessages.ts';
 import { haGroups, haRules, type OperatedSection } from '../operatedHaSection.ts';
+import { operationStepMessages } from '../operationStepMessages.ts';
 import type { VerbObstacle } from '../verb.ts';
 import { keepingSecrets } from './keepSecrets.ts';
 import { type SectionVerbs, sectionVerbs } from './sectionVerbs.ts';
 
+/** The operations on HA groups and rules. */
+
 type Nodes = HaGroupOptions['nodes'];
 
-/** `pve1:2,pve2`: priority 0 is not written. */
+/** Formats nodes as `pve1:2,pve2`. Priority 0 is omitted. */
 function nodesText(nodes: Nodes): string {
   return nodes.map(({ name, priority = 0 }) => (priority === 0 ? name : `${name}:${priority}`)).join(',');
 }
@@ -29,7 +33,7 @@ function sameNodes(text: string | null, nodes: Nodes): boolean {
   );
 }
 
-/** Flags and texts as Proxmox takes them: what is on or said is set, what was so and is not any more is taken away. */
+/** Converts flags and texts to Proxmox parameters. Those that were set and no longer are go into `delete`. */
 function switchParams(
   wanted: Readonly<Record<string, boolean | string | undefined>>,
   entry: Readonly<Record<string, unknown>> | null,
@@ -48,25 +52,26 @@ function switchParams(
   };
 }
 
-/** Names that the cluster or its HA does not have. */
+/** Returns a blocker for the first node or HA resource that does not exist. */
 function strangers(
   { facts }: OperatedSection<unknown>,
   nodes: Nodes,
   resources: readonly string[] = [],
 ): VerbObstacle | null {
   const node = nodes.find(({ name }) => !facts.nodes.some((known) => known.name === name));
-  if (node !== undefined) return { code: 'node_unknown', message: `This cluster has no node ${node.name}.` };
+  if (node !== undefined)
+    return { code: 'node_unknown', message: operationStepMessages.noSuchNode({ node: node.name }) };
   const sid = resources.find((one) => facts.ha.resources?.some((known) => known.sid === one) === false);
   return sid === undefined
     ? null
-    : { code: 'not_ha_managed', message: `HA does not manage ${sid}. Add it to HA first.` };
+    : { code: 'not_ha_managed', message: haStepMessages.resourceNotManaged({ sid }) };
 }
 
 const groups: SectionVerbs<PveHaGroup, HaGroupOptions> = sectionVerbs({
   word: 'group',
   on: haGroups,
   path: '/cluster/ha/groups',
-  notOffered: 'This cluster has HA rules, and no groups any more.',
+  notOffered: haStepMessages.groupsUnsupported(),
   isSame: (entry, { nodes, restricted = false, nofailback = false }) =>
     sameNodes(entry.nodes, nodes) && entry.restricted === restricted && entry.nofailback === nofailback,
   params: ({ nodes, restricted, nofailback, comment }, entry) => ({
@@ -81,7 +86,10 @@ const groups: SectionVerbs<PveHaGroup, HaGroupOptions> = sectionVerbs({
       ? null
       : {
           code: 'group_used',
-          message: `Group ${name} still has ${first.sid}${members.length > 1 ? ` and ${members.length - 1} more` : ''}. Take them out of it first.`,
+          message:
+            members.length > 1
+              ? haStepMessages.groupHasMembers({ name, sid: first.sid, others: members.length - 1 })
+              : haStepMessages.groupHasMember({ name, sid: first.sid }),
         };
   },
 });
@@ -90,7 +98,7 @@ const rules: SectionVerbs<PveHaRule, HaRuleOptions> = sectionVerbs({
   word: 'rule',
   on: haRules,
   path: '/cluster/ha/rules',
-  notOffered: 'This cluster has HA groups, not rules: those come with Proxmox VE 9.',
+  notOffered: haStepMessages.rulesUnsupported(),
   isSame: (entry, options) =>
     entry.type === options.type &&
     splitList(entry.resources).sort().join() === [...options.resources].sort().join() &&
@@ -117,7 +125,7 @@ const rules: SectionVerbs<PveHaRule, HaRuleOptions> = sectionVerbs({
       ? strangers(rule, options.type === 'node-affinity' ? options.nodes : [], options.resources)
       : {
           code: 'other_type',
-          message: `Rule ${rule.name} has another type (${rule.entry.type}), which cannot change. Delete it and create a new one.`,
+          message: haStepMessages.ruleTypeFixed({ name: rule.name, type: String(rule.entry.type) }),
         },
   keeps: () => null,
 });

@@ -1,16 +1,19 @@
 import type { HaStackVerbOptions } from '../../../../contract/operate/haVerbs.ts';
+import { haStepMessages } from '../haStepMessages.ts';
 import { haStacks, type OperatedHaStack } from '../operatedHaStack.ts';
 import type { Verb, VerbObstacle } from '../verb.ts';
 
+/** The operations that arm and disarm HA. */
+
 const notOffered: VerbObstacle = {
   code: 'not_offered',
-  message: 'HA of this cluster cannot be disarmed: HA manager 5.1.3 and newer can.',
+  message: haStepMessages.disarmUnsupported(),
 };
 
 export const armHa: Verb<OperatedHaStack, HaStackVerbOptions<'arm_ha'>> = {
   on: haStacks,
-  done: () => 'Armed: failed nodes are fenced and their guests restarted.',
-  already: () => 'HA is armed already.',
+  done: () => haStepMessages.armed(),
+  already: () => haStepMessages.alreadyArmed(),
   taskTypes: [],
   isSo: ({ arming }) => arming === 'armed' || arming === 'standby',
   obstacle: (stack) => (stack.arming === null ? notOffered : null),
@@ -19,10 +22,10 @@ export const armHa: Verb<OperatedHaStack, HaStackVerbOptions<'arm_ha'>> = {
 
 export const disarmHa: Verb<OperatedHaStack, HaStackVerbOptions<'disarm_ha'>> = {
   on: haStacks,
-  done: ({ mode }) => `Disarmed (${mode}): nothing is fenced or recovered until somebody arms it.`,
-  already: ({ mode }) => `HA is disarmed already (${mode}).`,
+  done: ({ mode }) => haStepMessages.disarmed({ mode }),
+  already: ({ mode }) => haStepMessages.alreadyDisarmed({ mode }),
   taskTypes: [],
-  // It waits for moves and recoveries to end.
+  // Disarming waits for migrations and recoveries to finish.
   progress: ({ arming }) => (arming === 'disarming' ? { taskTypes: [] } : null),
   isSo: ({ arming, disarmMode }, { mode }) => arming === 'disarmed' && disarmMode === mode,
   obstacle(stack, { mode }) {
@@ -31,7 +34,7 @@ export const disarmHa: Verb<OperatedHaStack, HaStackVerbOptions<'disarm_ha'>> = 
     return disarmMode !== null && disarmMode !== mode
       ? {
           code: 'ha_disarmed',
-          message: `HA is ${arming} already, and in the mode ${disarmMode}. Arm it before you choose another.`,
+          message: haStepMessages.disarmedInOtherMode({ state: arming, mode: disarmMode }),
         }
       : null;
   },

@@ -5,8 +5,9 @@ import type { Verb } from '../verb.ts';
 type Commented = Subject & { readonly entry: { readonly comment: string | null } | null };
 
 /**
- * Wraps a verb that changes an HA comment. Clients see comments redacted and send them back with their edits, so the verb gets
- * the comment with its secrets restored, and is refused where a placeholder would overwrite one.
+ * Wraps an operation that changes an HA comment. Clients see comments redacted and send them back with their edits,
+ * so the operation gets the comment with its secrets restored. It is blocked if a placeholder would overwrite a
+ * secret.
  */
 export function keepingSecrets<
   Of extends Commented,

@@ -3,12 +3,15 @@ import { migrate as declared } from '../../../../contract/operate/guest/migrate.
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import { guestVerb, leftLocked, misfit } from '../guestVerb.ts';
 import { haProgress, isHaWorking, readHaState } from '../haProgress.ts';
+import { migrationCheckMessages } from '../migrationCheckMessages.ts';
 import { readMigration } from '../migrationTargets.ts';
 import { afterFailedMove, isLeftOff, whyMoveFailed } from '../moveResult.ts';
+import { operationStepMessages } from '../operationStepMessages.ts';
 
+/** The migrate operation, with its live checks and its list of target nodes. */
 export const migrate = guestVerb(declared, {
   isIdempotent: true,
-  afterCancel: 'A partial copy of its local disks may be left on the target node: check the storages there.',
+  afterCancel: migrationCheckMessages.canceled(),
 
   async isSo(guest, { target }, api, sent) {
     if (guest.node !== target || guest.lock === 'migrate') return false;
@@ -33,7 +36,7 @@ export const migrate = guestVerb(declared, {
       return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, vmid) };
     const haState = await readHaState(guest, api);
     if (haState === 'migrate' || haState === 'relocate')
-      return { code: 'ha_busy', message: `HA is already moving guest ${vmid}. Wait until that has ended.` };
+      return { code: 'ha_busy', message: migrationCheckMessages.haAlreadyMoving({ vmid }) };
     const unfit = misfit(declared, guest);
     if (unfit !== null) return unfit;
     const { obstacle, targets } = await readMigration(api, guest, { target });
@@ -42,7 +45,10 @@ export const migrate = guestVerb(declared, {
     if (to?.obstacle === null) return null;
     return {
       code: 'target_not_allowed',
-      message: to === undefined ? `This cluster has no node ${target}.` : `Node ${target} ${to.obstacle}.`,
+      message:
+        to === undefined
+          ? operationStepMessages.noSuchNode({ node: target })
+          : migrationCheckMessages.targetBlocked({ node: target, blocker: to.obstacle }),
     };
   },
 
@@ -57,12 +63,14 @@ export const migrate = guestVerb(declared, {
     async target(guest, { api }) {
       const { obstacle, targets, hasLocalDisks } = await readMigration(api, guest);
       const how = [
-        ...(guest.kind === 'qemu' && guest.status !== 'stopped' ? ['keeps running'] : []),
-        ...(hasLocalDisks ? ['disks are copied'] : []),
+        ...(guest.kind === 'qemu' && guest.status !== 'stopped'
+          ? [migrationCheckMessages.liveMigration()]
+          : []),
+        ...(hasLocalDisks ? [migrationCheckMessages.copiesDisks()] : []),
       ];
       return {
         obstacle: obstacle?.message ?? null,
-        // Those with the most memory left first, those that cannot take it last.
+        // Sort by free memory, with blocked nodes last.
         choices: [...targets]
           .sort(
             (a, b) =>
@@ -81,8 +89,8 @@ export const migrate = guestVerb(declared, {
 });
 
 function memoryWords(freeBytes: number | null): string {
-  if (freeBytes === null) return 'memory not reported';
+  if (freeBytes === null) return migrationCheckMessages.memoryUnknown();
   return freeBytes < 0
-    ? `${formatBytes(-freeBytes)} of memory short`
-    : `${formatBytes(freeBytes)} of memory free afterwards`;
+    ? migrationCheckMessages.memoryShort({ size: formatBytes(-freeBytes) })
+    : migrationCheckMessages.memoryFree({ size: formatBytes(freeBytes) });
 }

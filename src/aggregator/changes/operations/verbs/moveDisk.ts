@@ -4,19 +4,23 @@ import { moveDisk as declared } from '../../../../contract/operate/guest/moveDis
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
 import { configuredParts } from '../../../../pve/guestParts.ts';
 import { parsePropertyString } from '../../../../pve/propertyString.ts';
+import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { type ClusterApi, guestPath } from '../../intentCluster.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
 import { guestVerb, misfit } from '../guestVerb.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
 import { listStorages } from '../storageChoices.ts';
 import type { VerbObstacle } from '../verb.ts';
 
+/** The operation that moves a disk to another storage. */
+
 interface Disk {
   readonly key: string;
   readonly sizeBytes: number;
   readonly storage: string | null;
-  /** "nas:vm-105-disk-0" */
+  /** A volume ID such as "nas:vm-105-disk-0". */
   readonly volume: string;
   /** A VM's disk that is declared to be attached to several guests. */
   readonly isMarkedShared: boolean;
@@ -41,7 +45,7 @@ async function readDisks(api: ClusterApi, guest: OperatedGuest): Promise<readonl
   }));
 }
 
-/** Volumes of a configuration, by the keys of their disks. */
+/** Returns the volumes of a configuration by disk key. */
 function volumesOf(config: unknown): ReadonlyMap<string, string> {
   return new Map(
     Object.entries(config ?? {}).map(([key, value]) => {
@@ -51,7 +55,7 @@ function volumesOf(config: unknown): ReadonlyMap<string, string> {
   );
 }
 
-/** Snapshots that would lose a disk with its original, by its volume. */
+/** Maps each volume that a snapshot uses to the name of that snapshot. */
 async function readUses(api: ClusterApi, guest: OperatedGuest): Promise<ReadonlyMap<string, string>> {
   const uses = new Map<string, string>();
   for (const { name } of await readSnapshots(api, guest)) {
@@ -61,12 +65,15 @@ async function readUses(api: ClusterApi, guest: OperatedGuest): Promise<Readonly
   return uses;
 }
 
-/** Proxmox moves volumes of containers only while nobody writes to them. */
+/** Proxmox can only move the volumes of a stopped container. */
 function inUse({ kind, status, vmid }: OperatedGuest): VerbObstacle | null {
   return kind === 'lxc' && status !== 'stopped'
     ? {
         code: 'guest_running',
-        message: `Container ${vmid} is ${status ?? 'in an unknown state'}, and its volumes move only while it is off. Shut it down first.`,
+        message: guestStepMessages.containerNotStopped({
+          vmid,
+          status: status ?? changeServiceMessages.unknownState(),
+        }),
       }
     : null;
 }
@@ -104,7 +111,7 @@ async function isAttachedElsewhere(
 
 export const moveDisk = guestVerb(declared, {
   isIdempotent: true,
-  afterCancel: 'The disk stays where it was. Check the target storage for a partial copy.',
+  afterCancel: guestStepMessages.diskMoveCanceled(),
 
   isSo: async (guest, { disk, storage }, api) =>
     guest.lock === null &&
@@ -115,22 +122,28 @@ export const moveDisk = guestVerb(declared, {
     if (first !== null) return first;
     const disk = (await readDisks(api, guest)).find((one) => one.key === key);
     if (disk === undefined)
-      return { code: 'disk_unknown', message: `Guest ${guest.vmid} has no disk ${key}.` };
+      return {
+        code: 'disk_unknown',
+        message: guestStepMessages.diskUnknown({ vmid: guest.vmid, disk: key }),
+      };
     if (isKept !== true && (isShared(disk, guest.vmid) || (await isAttachedElsewhere(api, guest, disk))))
       return {
         code: 'disk_shared',
-        message: `Disk ${key} of guest ${guest.vmid} belongs to, or is shared with, another guest, and moving it would delete the original. Move it with the option keep_original.`,
+        message: guestStepMessages.diskShared({ disk: key, vmid: guest.vmid }),
       };
     const snapshot = isKept === true ? undefined : (await readUses(api, guest)).get(disk.volume);
     if (snapshot !== undefined)
       return {
         code: 'disk_in_snapshot',
-        message: `Snapshot ${snapshot} of guest ${guest.vmid} uses ${key}, so its original cannot go. Delete the snapshot first.`,
+        message: guestStepMessages.diskInSnapshot({ snapshot, vmid: guest.vmid, disk: key }),
       };
     const { choices } = await listTargets(api, guest);
     return choices.some(({ value }) => value === storage)
       ? null
-      : { code: 'storage_not_allowed', message: `Node ${guest.node} has no storage ${storage} for disks.` };
+      : {
+          code: 'storage_not_allowed',
+          message: guestStepMessages.storageNotForDisks({ node: guest.node, storage }),
+        };
   },
 
   choices: {
@@ -138,13 +151,17 @@ export const moveDisk = guestVerb(declared, {
       const obstacle = inUse(guest)?.message ?? null;
       const [disks, uses] = await Promise.all([readDisks(api, guest), readUses(api, guest)]);
       return {
-        obstacle:
-          obstacle ?? (disks.length === 0 ? 'It has no disk, or one whose size is not reported.' : null),
+        obstacle: obstacle ?? (disks.length === 0 ? guestStepMessages.noDisks() : null),
         choices: disks.map(({ key, sizeBytes, storage, volume }) => ({
           value: key,
-          detail: `${formatBytes(sizeBytes)} on ${storage ?? 'its node'}`,
+          detail:
+            storage === null
+              ? guestStepMessages.diskOnHost({ size: formatBytes(sizeBytes) })
+              : guestStepMessages.diskOnStorage({ size: formatBytes(sizeBytes), storage }),
           is_doubtful: false,
-          obstacle: uses.has(volume) ? `is used by snapshot ${uses.get(volume)}: delete that first` : null,
+          obstacle: uses.has(volume)
+            ? guestStepMessages.diskChoiceInSnapshot({ snapshot: uses.get(volume) ?? '' })
+            : null,
         })),
       };
     },
@@ -155,7 +172,9 @@ export const moveDisk = guestVerb(declared, {
         obstacle,
         choices: choices
           .map((choice) =>
-            choice.value === disk?.storage ? { ...choice, obstacle: 'has it already' } : choice,
+            choice.value === disk?.storage
+              ? { ...choice, obstacle: guestStepMessages.storageChoiceCurrent() }
+              : choice,
           )
           .sort((a, b) => Number(a.obstacle !== null) - Number(b.obstacle !== null)),
       };

@@ -1,11 +1,14 @@
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import { nodes, type OperatedNode } from '../operatedNode.ts';
+import { operationStepMessages } from '../operationStepMessages.ts';
 import type { VerbCall } from '../sendVerb.ts';
 import type { Verb, VerbObstacle } from '../verb.ts';
 
+/** The operations that reboot, shut down and wake a node. */
+
 type Plain = Verb<OperatedNode, Readonly<Record<string, never>>>;
 
-/** A node shuts its guests down first, and checks its memory when it starts. */
+/** Generous, because a node shuts its guests down first and may test its memory when it boots. */
 const timeoutMs = 15 * 60_000;
 
 function call({ node }: OperatedNode, path: string, params: PveParams = {}): VerbCall {
@@ -15,12 +18,12 @@ function call({ node }: OperatedNode, path: string, params: PveParams = {}): Ver
 function offline({ node, isOnline }: OperatedNode): VerbObstacle | null {
   return isOnline === true
     ? null
-    : { code: 'node_offline', message: `Node ${node} is not online and cannot be asked.` };
+    : { code: 'node_offline', message: operationStepMessages.nodeNotOnline({ node }) };
 }
 
 export const rebootNode: Plain = {
   on: nodes,
-  done: () => 'Rebooted.',
+  done: () => operationStepMessages.nodeRebooted(),
   taskTypes: [],
   timeoutMs,
   isSo: ({ isOnline, uptimeS }, _options, _api, sent) =>
@@ -31,7 +34,7 @@ export const rebootNode: Plain = {
 
 export const shutDownNode: Plain = {
   on: nodes,
-  done: () => 'Shut down.',
+  done: () => operationStepMessages.nodeShutDown(),
   taskTypes: [],
   timeoutMs,
   isSo: ({ isOnline }) => isOnline === false,
@@ -41,7 +44,7 @@ export const shutDownNode: Plain = {
 
 export const wakeNode: Plain = {
   on: nodes,
-  done: () => 'Awake.',
+  done: () => operationStepMessages.nodeWoken(),
   taskTypes: [],
   timeoutMs,
   isSo: ({ isOnline }) => isOnline === true,

@@ -8,11 +8,14 @@ import { haSid } from '../../preflight/haConsequences.ts';
 import { readGuestConfig } from '../../probe/clusterProbe.ts';
 import { failedHaTask, startTasks } from '../../tasks/haTasks.ts';
 import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
 import { guestVerb, misfit } from '../guestVerb.ts';
 import { haProgress, isHaWorking, readHaState, whyHaGaveUp } from '../haProgress.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
 import { wishOf } from '../operatedResource.ts';
 import type { SentOperation, Verb } from '../verb.ts';
+
+/** The operations that change the power state of a guest, including guests managed by HA. */
 
 const runs = ({ status }: OperatedGuest): boolean => status === 'running';
 const isOff = ({ status }: OperatedGuest): boolean => status === 'stopped';
@@ -20,7 +23,7 @@ const isOff = ({ status }: OperatedGuest): boolean => status === 'stopped';
 /** HA reads a stop request in its next round; two rounds are allowed for. */
 const haCommandDelayS = 20;
 
-/** What a node allows its guests when it shuts down. The API's default for HA guests is 60s. */
+/** The shutdown timeout that a node uses for its guests. The API's default for HA guests is only 60s. */
 const haShutdownTimeoutS = 180;
 
 async function hasRunningTask(guest: OperatedGuest, api: ClusterApi, ...types: string[]): Promise<boolean> {
@@ -88,10 +91,10 @@ export const start = guestVerb(declared.start, {
         ? null
         : {
             code: 'guest_stopping',
-            message: `Guest ${guest.vmid} is shutting down. Start it when it is off.`,
+            message: guestStepMessages.shuttingDown({ vmid: guest.vmid }),
           };
     return guest.status === 'paused'
-      ? { code: 'guest_paused', message: `Guest ${guest.vmid} is paused. Resume it.` }
+      ? { code: 'guest_paused', message: guestStepMessages.pausedCannotStart({ vmid: guest.vmid }) }
       : misfit(declared.start, guest);
   },
 });
@@ -104,7 +107,7 @@ export const shutdown = guestVerb(declared.shutdown, {
     if (guest.status === 'paused')
       return {
         code: 'guest_paused',
-        message: `Guest ${guest.vmid} is paused and cannot shut down. Resume or stop it.`,
+        message: guestStepMessages.pausedCannotShutDown({ vmid: guest.vmid }),
       };
     return isOff(guest) ? null : misfit(declared.shutdown, guest);
   },
@@ -128,7 +131,7 @@ export const stop = guestVerb(declared.stop, {
 });
 
 export const reboot = guestVerb(declared.reboot, {
-  wayOut: (guest) => (isOff(guest) ? 'Start it.' : null),
+  wayOut: (guest) => (isOff(guest) ? guestStepMessages.startAfterFailedReboot() : null),
   isSo: (guest, _options, _api, sent) =>
     sent !== null && runs(guest) && guest.uptimeS !== null && guest.uptimeS <= sent.sinceS + 1,
   progress: throughHa.progress,

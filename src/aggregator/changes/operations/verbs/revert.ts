@@ -2,38 +2,44 @@ import { revert as declared } from '../../../../contract/operate/guest/revert.ts
 import { pendingKeys } from '../../../../pve/guestPending.ts';
 import { pendingSettings } from '../../../model/pendingSettings.ts';
 import { readGuestState } from '../../probe/guestState.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
 import { guestVerb } from '../guestVerb.ts';
 import type { OperatedGuest } from '../operatedGuest.ts';
 import type { SentOperation } from '../verb.ts';
 
-/** Whether a guest was started since it was ordered: what waited may have been applied then, rather than taken back. */
+/** The operation that discards pending configuration changes. */
+
+/** Returns whether the guest has started since the call, which would have applied its pending changes instead. */
 function hasStarted({ status, uptimeS }: OperatedGuest, sent: SentOperation | null): boolean {
   return sent !== null && status !== 'stopped' && uptimeS !== null && uptimeS < sent.sinceS - 1;
 }
 
 const isDisk = /^(?:scsi|virtio|ide|sata|efidisk|tpmstate)\d+$/;
 
+function revertDetail(key: string, current: string | null, pending: string | null): string {
+  if (current === null)
+    return (isDisk.test(key) ? guestStepMessages.revertNewDisk : guestStepMessages.revertAddition)({
+      pending: pending ?? '',
+    });
+  return pending === null
+    ? guestStepMessages.revertRemoval({ current })
+    : guestStepMessages.revertChange({ current, pending });
+}
 export const revert = guestVerb(declared, {
   async isSo(guest, { settings }, api, sent) {
     const waiting = pendingKeys(await readGuestState(api, guest.node, guest.kind, guest.vmid));
     return !settings.some((key) => waiting.includes(key)) && !hasStarted(guest, sent);
   },
-  // What it takes back waits no longer, so an order was never taken while that still waits.
+  // A revert takes effect immediately, so a change that is still pending proves that the call was not accepted.
   isNoted: (guest, _options, sent) => (hasStarted(guest, sent) ? null : false),
   choices: {
     async settings({ node, kind, vmid }, { api }) {
       const pending = pendingSettings(await readGuestState(api, node, kind, vmid));
       return {
-        obstacle: pending.length === 0 ? 'Nothing waits for its next start.' : null,
+        obstacle: pending.length === 0 ? guestStepMessages.noPendingChanges() : null,
         choices: pending.map(({ key, now, next }) => ({
           value: key,
-          detail: [
-            now === null ? 'stays unset' : `stays ${now}`,
-            next === null ? 'is not removed' : `not ${next}`,
-            ...(now === null && isDisk.test(key)
-              ? ['the new disk is left as an unused disk of the guest: remove it in Proxmox']
-              : []),
-          ].join(', '),
+          detail: revertDetail(key, now, next),
           is_doubtful: false,
           obstacle: null,
         })),

@@ -1,11 +1,14 @@
 import { haSectionName } from '../../../../contract/operate/haVerbs.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
+import { haStepMessages } from '../haStepMessages.ts';
 import type { OperatedSection } from '../operatedHaSection.ts';
 import type { SubjectKind } from '../subject.ts';
 import type { SentOperation, Verb, VerbObstacle } from '../verb.ts';
 import { hasComment } from './haComment.ts';
 
-/** The content of the file when somebody decided. */
+/** The shared implementation of the create, change and delete operations for HA groups and rules. */
+
+/** The digest of the configuration that the user saw. */
 export interface Seen {
   readonly digest?: string | null | undefined;
 }
@@ -14,7 +17,7 @@ interface Commented {
   readonly comment?: string | null | undefined;
 }
 
-/** What differs between groups and rules. */
+/** The parts that differ between groups and rules. */
 export interface SectionWords<Entry, Options extends Seen> {
   readonly word: 'group' | 'rule';
   readonly on: SubjectKind<OperatedSection<Entry>>;
@@ -22,11 +25,11 @@ export interface SectionWords<Entry, Options extends Seen> {
   readonly notOffered: string;
   /** Compares everything but the comment. */
   isSame(entry: Entry, options: Options): boolean;
-  /** Everything that it is to have. `entry`: what it has now, which has to be taken away by name. */
+  /** Returns the complete parameters. `entry` is the current section, whose dropped settings must be deleted by name. */
   params(options: Options, entry: Entry | null): PveParams;
-  /** Why it cannot be as wanted. */
+  /** Returns why the options are invalid for this cluster. */
   misfit(section: OperatedSection<Entry>, options: Options): VerbObstacle | null;
-  /** Why it cannot be deleted. */
+  /** Returns why the section cannot be deleted. */
   keeps(section: OperatedSection<Entry>): VerbObstacle | null;
 }
 
@@ -36,7 +39,7 @@ export interface SectionVerbs<Entry, Options> {
   readonly remove: Verb<OperatedSection<Entry>, Seen>;
 }
 
-/** Creating, changing and deleting sections of one of HA's files. */
+/** Builds the create, change and delete operations for one type of HA section. */
 export function sectionVerbs<Entry extends Commented, Options extends Seen & Commented>(
   words: SectionWords<Entry, Options>,
 ): SectionVerbs<Entry, Options> {
@@ -48,16 +51,16 @@ export function sectionVerbs<Entry extends Commented, Options extends Seen & Com
       ? null
       : {
           code: 'name_invalid',
-          message: `${name} is no name of a ${word}: it begins with a letter and has letters, digits, dash and underscore.`,
+          message: haStepMessages.sectionNameInvalid({ name, section: word }),
         };
   };
-  // What was foreseen rests on the whole file, so a change of any section counts.
+  // The user's preview was based on the whole file, so a change to any section counts.
   const overtaken = ({ digest }: Section, seen: Seen): VerbObstacle | null =>
     seen.digest == null || seen.digest === digest
       ? null
       : {
           code: 'changed_since',
-          message: `Somebody has changed the HA ${word}s since you looked at them. Look again, then decide.`,
+          message: haStepMessages.sectionsChanged({ section: word }),
         };
   const isWritten = ({ entry }: Section, options: Options, sent: SentOperation | null): boolean =>
     entry !== null && words.isSame(entry, options) && hasComment(entry.comment, options.comment ?? '', sent);
@@ -74,15 +77,15 @@ export function sectionVerbs<Entry extends Commented, Options extends Seen & Com
   return {
     create: {
       ...common,
-      done: () => 'Created.',
-      already: () => 'It is there already, and just so.',
+      done: () => haStepMessages.sectionCreated(),
+      already: () => haStepMessages.sectionAlreadyCreated(),
       obstacle: (section, options) =>
         closed(section) ??
         (section.entry === null
           ? null
           : {
               code: 'name_taken',
-              message: `There is a ${word} ${section.name} already. Choose another name.`,
+              message: haStepMessages.sectionNameTaken({ section: word, name: section.name }),
             }) ??
         overtaken(section, options) ??
         words.misfit(section, options),
@@ -90,27 +93,30 @@ export function sectionVerbs<Entry extends Commented, Options extends Seen & Com
     },
     change: {
       ...common,
-      done: () => 'Changed.',
-      already: () => 'It is so already.',
+      done: () => haStepMessages.sectionChanged(),
+      already: () => haStepMessages.sectionUnchanged(),
       obstacle: (section, options) =>
         closed(section) ??
         (section.entry === null
-          ? { code: 'section_missing', message: `There is no ${word} ${section.name} any more.` }
+          ? {
+              code: 'section_missing',
+              message: haStepMessages.sectionMissing({ section: word, name: section.name }),
+            }
           : null) ??
         overtaken(section, options) ??
         words.misfit(section, options),
       call: ({ name, entry, digest }, options) => ({
         method: 'PUT',
         path: itemPath(name),
-        // With it Proxmox refuses the change when somebody is faster.
+        // The digest makes Proxmox reject the update after a concurrent change.
         params: { ...words.params(options, entry), ...(digest === null ? {} : { digest }) },
       }),
     },
     remove: {
       on,
       taskTypes: [],
-      done: () => 'Deleted.',
-      already: () => `There is no such ${word}.`,
+      done: () => haStepMessages.sectionDeleted(),
+      already: () => haStepMessages.sectionAlreadyDeleted({ section: word }),
       isIdempotent: true,
       isSo: isGone,
       isNoted: isGone,

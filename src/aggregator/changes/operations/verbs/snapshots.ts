@@ -2,12 +2,15 @@ import { formatAge } from '../../../../base/format.ts';
 import * as declared from '../../../../contract/operate/guest/snapshots.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { canDo } from '../../probe/guestState.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
 import { guestVerb, misfit } from '../guestVerb.ts';
+
+/** The operations that create and delete snapshots. */
 
 const reservedNames = { qemu: /^(?:current|pending)$/i, lxc: /^(?:current|vzdump)$/ } as const;
 
 export const snapshot = guestVerb(declared.snapshot, {
-  // Before it is ordered, a snapshot of this name is another one.
+  // Before the call, a snapshot with this name is a conflict, not the result.
   isSo: async (guest, { name }, api, sent) =>
     sent !== null &&
     (await readSnapshots(api, guest)).some((one) => one.name === name && one.snapstate === null),
@@ -19,20 +22,20 @@ export const snapshot = guestVerb(declared.snapshot, {
     if (reservedNames[kind].test(name))
       return {
         code: 'name_reserved',
-        message: `Proxmox reserves the snapshot name ${name}. Choose another name.`,
+        message: guestStepMessages.snapshotNameReserved({ name }),
       };
     if (withMemory === true && kind === 'lxc')
-      return { code: 'not_for_containers', message: 'Snapshots of containers have no memory.' };
+      return { code: 'not_for_containers', message: guestStepMessages.containerSnapshotMemory() };
     const [taken, can] = await Promise.all([readSnapshots(api, guest), canDo(api, 'snapshot', guest)]);
     if (taken.some((one) => one.name === name))
       return {
         code: 'snapshot_exists',
-        message: `Guest ${vmid} has a snapshot ${name} already. Choose another name.`,
+        message: guestStepMessages.snapshotExists({ vmid, name }),
       };
     return can === false
       ? {
           code: 'snapshot_not_supported',
-          message: `The storage of guest ${vmid} takes no snapshots. Back it up instead.`,
+          message: guestStepMessages.snapshotsUnsupported({ vmid }),
         }
       : null;
   },
@@ -46,12 +49,14 @@ export const deleteSnapshot = guestVerb(declared.deleteSnapshot, {
         (a, b) => (b.snaptime ?? 0) - (a.snaptime ?? 0),
       );
       return {
-        obstacle: snapshots.length === 0 ? 'It has no snapshots.' : null,
+        obstacle: snapshots.length === 0 ? guestStepMessages.noSnapshots() : null,
         choices: snapshots.map(({ name, snaptime, description, vmstate }) => ({
           value: name,
           detail: [
-            snaptime === null ? 'at an unknown time' : `${formatAge(nowMs - snaptime * 1000)} ago`,
-            ...(vmstate === true ? ['with memory'] : []),
+            snaptime === null
+              ? guestStepMessages.snapshotTimeUnknown()
+              : guestStepMessages.snapshotAge({ age: formatAge(nowMs - snaptime * 1000) }),
+            ...(vmstate === true ? [guestStepMessages.snapshotWithMemory()] : []),
             ...(description?.trim() ? [description.trim()] : []),
           ].join(' · '),
           is_doubtful: false,

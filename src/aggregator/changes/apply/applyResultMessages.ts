@@ -1,0 +1,64 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Rejections of an apply request, and the results of its changes. */
+export const applyResultMessages = defineMessages('applyResult', {
+  planUnknown: 'Plan {plan} for {cluster} was not found. Nothing was changed. Create a new plan.',
+  planOfOtherActor:
+    'Plan {plan} for {cluster} was created by {actor}. Nothing was changed. Create your own plan.',
+  planExpired: 'Plan {plan} for {cluster} expired {seconds}s ago. Nothing was changed. Create a new plan.',
+  planMismatch: 'Plan {plan} was created for different changes. Nothing was changed. Create a new plan.',
+  clusterChangedSincePlan:
+    '{cluster} has changed since plan {plan} was created. Nothing was changed. Create a new plan.',
+  guestChangedSincePlan:
+    'The guest has changed since the plan was created. Nothing was changed. Create a new plan.',
+  blocked: 'Blocked.',
+  keyRevoked: 'The key that {actor} used to start this run is no longer valid. Nothing was changed.',
+
+  created: 'Created.',
+  createdWithWarnings: 'Created with {count} {count:warning|warnings}. See the task log.',
+  createdWithoutSettings: 'The guest was created, but its settings were not applied.',
+  guestCreated: 'The guest was created.',
+  creationFailed: 'Proxmox reported: {error}. No guest was created.',
+  vmidTakenByOther: 'Proxmox reported: {error}. VMID {vmid} belongs to another guest ({name}).',
+  unnamed: 'unnamed',
+  leftoverGuest:
+    'Proxmox reported: {error}. Guest {vmid} now exists on {node}. It may be incomplete or belong to another user. Check the guest and its tasks before you try again.',
+  leftoverLockedGuest:
+    'Proxmox reported: {error}. Guest {vmid} exists on {node}, but is incomplete and locked ({lock}). Remove it once its tasks have finished, then try again.',
+  leftoverUnknown:
+    'Proxmox reported: {error}. Cannot check whether guest {vmid} was partly created: {readError}. Check {node} before you try again.',
+  ownerUnreadable: 'Cannot verify that this change created guest {vmid}: {error}.',
+  nameMismatch: 'Guest {vmid} is named {actual} instead of {expected}, so another user may have created it.',
+  stillLocked: 'Guest {vmid} is still locked ({lock}).',
+
+  changed: 'Changed {keys}.',
+  pendingRestart: '{keys} will take effect at the next start of the guest.',
+  notChanged: 'Not changed: {keys}.',
+  updateFailed: 'Proxmox reported: {error}. Nothing was changed.',
+  changeNotVisible:
+    'Proxmox accepted the change to {keys}, but the configuration does not reflect it. Another user may have reverted it. Create a new plan.',
+  diskResized: 'Resized {disk} to {size}.',
+  diskResizedWithWarnings: 'Resized {disk} to {size}, with warnings. See the task log.',
+  resizeFailed: 'Proxmox reported: {error}. {disk} was not resized.',
+
+  resultUnknown: 'The result of this change is unknown.',
+  cause: 'Cause: {reason}.',
+  guestUnchanged: 'The guest was still unchanged after {seconds}s.',
+  settingsUnchanged: 'After {seconds}s, {keys} had not changed.',
+  acceptedButUnreadable:
+    'Proxmox accepted the change, but the aggregator could not read whether it is active or pending.',
+  diskSizeUnchanged: '{disk} still has its previous size.',
+  diskSizeUnreadable: 'The size of {disk} could not be read afterward.',
+
+  interrupted: 'The aggregator stopped while this change was in progress.',
+  secretNotComparable: 'Cannot verify {keys}, because the value may contain a secret.',
+  interruptedNotApplied: 'The change to {keys} was not applied to guest {vmid}. Create a new plan.',
+  interruptedNotCreated: 'Guest {vmid} was not created. Create a new plan.',
+  guestUnreadable: 'Guest {vmid} cannot be read.',
+  creatorUnknown: 'Guest {vmid} exists, but the task that created it cannot be identified.',
+  existenceUnreadable: 'Cannot check whether guest {vmid} exists: {error}.',
+  changeNotRecorded: 'The details of the change were not recorded.',
+  stepNotStarted: 'The run was interrupted before this step started. Try again.',
+  changeNotStarted: 'The run was interrupted before this change started. Create a new plan.',
+  recovering: 'The run was interrupted during this step. Checking the result.',
+});

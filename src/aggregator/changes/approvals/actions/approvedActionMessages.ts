@@ -1,0 +1,65 @@
+import { defineMessages } from '../../../../base/messageCatalog.ts';
+
+/** Blockers, side effects and results of deletions and rollbacks. */
+export const approvedActionMessages = defineMessages('approvedAction', {
+  deletion: 'deletion',
+  rollback: 'rollback',
+  notDeleted: 'The guest was not deleted.',
+  notRolledBack: 'The guest was not rolled back.',
+  privilegePurpose: 'the {action} of guest {vmid}',
+  resultUnknown: 'The result of the {action} of guest {vmid} in {cluster} is unknown: {reason}.',
+  checkBeforeRetry:
+    'Check the guest, its disks and its tasks on {node} in Proxmox before you create a new request.',
+  responseLost: 'no response was received ({error})',
+  responseLostWithoutTask: 'No response was received ({error}), and Proxmox has no task for the request.',
+  guestGone: 'The guest no longer exists.',
+  guestStillListed: 'The cluster still lists the guest.',
+  vmidReused: 'VMID {vmid} now appears to belong to another guest.',
+
+  guestProtected:
+    'Guest {vmid} in {cluster} is protected from removal. Disable its protection in Proxmox first.',
+  guestNotStopped: 'Guest {vmid} in {cluster} is {status}. Stop it first.',
+  deleted: 'The guest was deleted.',
+  deletedWithWarnings: 'The guest was deleted with {count} {count:warning|warnings}.',
+  disksMayRemain: 'Some disks may remain. See the task log.',
+  disksRemain:
+    'Proxmox could not remove {disks}. See the task log, and remove the remaining disks on {node}.',
+  deletedWithoutResponse: 'No response was received ({error}), but the guest no longer exists.',
+  deletedWithError:
+    'The guest was deleted, but the task failed. Proxmox reported: {error}. See the task log for anything left behind.',
+  deletionIncomplete: 'The deletion is still running or stopped partway.',
+  configRemains:
+    'Proxmox reported: {error}. The disks of guest {vmid} were deleted, but its configuration remains on {node}. Remove the guest in Proxmox.',
+  disksUnknown: 'The aggregator cannot check whether all disks still exist.',
+  allDisksDeleted:
+    'Proxmox reported: {error}. All disks of guest {vmid} on {node} were deleted ({deleted}), but its configuration remains. Remove the guest in Proxmox.',
+  someDisksDeleted:
+    'Proxmox reported: {error}. Some disks of guest {vmid} on {node} were deleted ({deleted}). The others ({remaining}) and its configuration remain. Remove the guest in Proxmox.',
+
+  snapshotMissing: 'Guest {vmid} in {cluster} has no snapshot {snapshot}. Choose another snapshot.',
+  snapshotRecreated:
+    'Snapshot {snapshot} of guest {vmid} in {cluster} was recreated after the request. Reject this request and create a new one.',
+  snapshotIncomplete:
+    'Snapshot {snapshot} of guest {vmid} in {cluster} is incomplete ({state}). Choose another snapshot.',
+  snapshotNotLatest:
+    '{disk} of guest {vmid} in {cluster} is on {storage}, which can only roll back to the latest snapshot. Delete {newer} first, or choose the latest snapshot.',
+  dataLost: 'All data written to the disks since the snapshot will be lost.',
+  runningWillRestart: 'The running guest will be powered off without a shutdown, then started again.',
+  runningWillResume:
+    'The running guest will be powered off without a shutdown, then resumed from the RAM saved in the snapshot.',
+  stoppedWillResume: 'The guest is not running. It will be resumed from the RAM saved in the snapshot.',
+  stoppedWillStayOff: 'The guest is not running and will stay off.',
+  settingChanges: '{key} will change from {current} to {restored}.',
+  settingRestored: '{key} will be set to {restored}.',
+  diskDetached: '{key} ({current}) was added after the snapshot and will become an unused disk.',
+  settingRemoved: '{key} ({current}) will be removed.',
+  rolledBack: 'The guest was rolled back.',
+  rollbackIncomplete: 'The rollback is still running or stopped partway.',
+  partlyRolledBack:
+    'Proxmox reported: {error}. Guest {vmid} is {status} and locked (rollback), and some of its disks may have been rolled back to {snapshot}. Unlock it in Proxmox and roll back again.',
+  failedAfterRollback: 'The guest was rolled back, but a later step failed: {error}.',
+  guestRunning: 'It is running.',
+  guestStatus: 'It is {status}.',
+  notRestarted: 'It was running before and is now {status}. Start it.',
+  restartUnknown: 'It was running before, but its current state cannot be read: {error}.',
+});

@@ -1,0 +1,81 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Rejections and history notes of approval requests. */
+export const approvalRequestMessages = defineMessages('approvalRequest', {
+  notAllowed: 'Not allowed.',
+  invalidState: 'The request is not in the required state.',
+  notApproved: 'The request has not been approved.',
+  cannotDecide: 'Approving or rejecting requests requires the {permission} permission.',
+  cannotExecute: 'Executing this request requires the {permission} or {decidePermission} permission.',
+  ownRequest: 'You created this request, so another person must approve it.',
+  keyIssuedByRequester:
+    'Your key was issued by the requester. Ask another administrator to rotate it, or use a different key.',
+  keyIndirectlyIssuedByRequester:
+    'Your key was issued by {issuer}, whose own key came from the requester. Ask the server administrator to run "keys rotate" on the server, or use a different key.',
+  keyNotIssuedOnServer:
+    'This aggregator accepts requests and approvals only from keys that were issued on the server, and {issuer} may know yours. Ask the server administrator to run "keys rotate --id {keyId}".',
+  notPending: 'Only a pending request can be approved. The state of this request is "{state}".',
+  notRejectable: 'This request can no longer be rejected. Its state is "{state}".',
+  notExecutable: 'Only an approved request can be executed. The state of this request is "{state}".',
+  approverMissing: 'No approver is recorded for this request.',
+  selfApprovalRevoked: 'The requester approved this request, and self-approval is no longer allowed.',
+
+  notCreated: 'No request was created.',
+  guestMissing: 'Guest {vmid} does not exist in {cluster}.',
+  guestMismatch: 'Guest {vmid} in {cluster} is {actualKind} on {actualNode}, not {kind} on {node}.',
+  alreadyRequested: 'Guest {vmid} in {cluster} already has an open {action} request ({id}).',
+  otherRequestOpen: 'Guest {vmid} in {cluster} already has an open request.',
+  requestUnknown: 'Request {id} does not exist.',
+  concurrentChange: 'Request {id} was changed concurrently. Its state is now "{state}".',
+  targetMismatch: 'Request {id} is for the {expected}, not the {actual}. Nothing was changed.',
+  deletionTarget: 'deletion of {kind} {vmid} on {node}',
+  rollbackTarget: 'rollback of {kind} {vmid} on {node} to snapshot {snapshot}',
+  rollbackTargetWithoutSnapshot: 'rollback of {kind} {vmid} on {node}',
+  deletionTargetWithSnapshot: 'deletion of {kind} {vmid} on {node} (snapshot {snapshot})',
+  expiredUndecided: 'Request {id} expired before it was approved.',
+  expiredUnexecuted: 'Request {id} was approved, but expired before it was executed.',
+  rejectedOnExpiry: 'It was rejected automatically (TTL).',
+  createNewRequest: 'Create a new request.',
+  rejectRequest: 'Reject this request.',
+  changedSinceRequest:
+    'Guest {vmid} in {cluster} has changed since the request ({keys}). The request was not approved. Review the differences, reject this request and create a new one.',
+  changedSinceApproval: 'Guest {vmid} in {cluster} has changed since the approval.',
+  reviewAndRecreate: 'Review the differences, reject this request and create a new one.',
+
+  guestUnreadable:
+    'Cannot read guest {vmid} in {cluster}: {error}. Nothing was changed. Try again when it is reachable.',
+  materialDifferences:
+    'Changed since the request: {keys}. This request can only be rejected. Create a new request for the guest in its current state.',
+  minorDifferences: 'Changed since the request: {keys}. Review the differences before you decide.',
+  guestMoved: 'Guest {vmid} in {cluster} moved from {from} to {to}.',
+  guestMovedNote: 'The guest moved from {from} to {to}.',
+  reviewAgain: 'Review the request again.',
+  vmidReused: 'VMID {vmid} in {cluster} now belongs to another guest.',
+  guestRestored: 'Guest {vmid} in {cluster} was rolled back or restored after the request.',
+  tagLost:
+    'CT {vmid} in {cluster} no longer has the tag of this request. It was recreated or restored, or the tag was removed.',
+  quorumUnconfirmed: 'Cannot confirm that {cluster} has quorum.',
+  guestLocked: 'Guest {vmid} in {cluster} is locked ({lock}).',
+  waitForLock: 'Wait for the lock to be released.',
+  haEffectUnknown: 'The effect on HA is unknown.',
+
+  executionExpired: 'Execution was requested at least {minutes} minutes ago. Execute the request again.',
+  executorKeyRevoked: '{actor} started the execution but no longer has a key that permits it.',
+  otherUserCanExecute: 'Another user can execute the request.',
+  resumedAfterRestart: 'Resumed after a restart of the aggregator.',
+  stoppedBeforeSending:
+    'The aggregator stopped before it sent the request to Proxmox. The request remains approved.',
+  auditLogUnavailable: 'Request {id} was not executed, because the audit log could not be written.',
+  rejectedByProxmox: 'Proxmox rejected the request: {error}.',
+  executionFailed:
+    'The {action} of guest {vmid} in {cluster} failed. Proxmox reported: {error}. The request remains approved.',
+
+  snapshotNeeded:
+    'Snapshot {snapshot} is needed by rollback request {id} from {requester}. Execute or reject that request first.',
+  snapshotInUse:
+    'Snapshot {snapshot} is needed by rollback request {id} from {requester}. Wait for the rollback to finish.',
+  snapshotChoiceNeeded: 'is needed by an open rollback request',
+  replicationJobRemoved: 'Replication job {id} to {target} will be removed.',
+  backupJobRemoved: 'Backup job {id} contains only this guest and will be removed.',
+  backupJobReduced: 'Backup job {id} will keep {remaining} of its {total} guests.',
+});

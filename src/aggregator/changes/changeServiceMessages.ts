@@ -1,0 +1,38 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts shared by plans, runs, operations and approval requests. */
+export const changeServiceMessages = defineMessages('changeService', {
+  nothingChanged: 'Nothing was changed.',
+  nothingToDo: 'Nothing to do.',
+  proxmoxError: 'Proxmox reported: {error}.',
+  unexpectedError: 'unexpected error',
+  unknownState: 'in an unknown state',
+  notSet: 'not set',
+  checkGuest: 'Check the guest and its tasks before you try again.',
+  taskWarnings: 'The task finished with {count} {count:warning|warnings}. See the task log.',
+  guestGone: 'Guest {vmid} no longer exists in {cluster}.',
+  haTaskFailed: 'The task on {node} failed: {error}.',
+  templateHasClones:
+    'Template {vmid} has linked clones that depend on its disks: {clones}. Delete them first.',
+  guestIsContainer: 'Guest {vmid} is a container.',
+  guestIsVm: 'Guest {vmid} is a VM.',
+  clusterRemoved: 'Cluster {cluster} is no longer configured on the aggregator.',
+  clusterUnreadable: 'Cannot read {cluster}: {error}.',
+  retryWhenReachable: 'Try again when the cluster is reachable.',
+  clusterRequired: 'Specify the cluster with `cluster` or `endpoint_id`.',
+  clusterUnknown: 'The aggregator has no cluster {cluster}. Available clusters: {available}.',
+  endpointUnknown: 'The aggregator has no cluster with endpoint {id}. Available clusters: {available}.',
+  writesDisabled: 'The aggregator is read-only. Enabling write access requires the `admin` permission.',
+  clusterReadOnly: '{cluster} is read-only. Enabling write access requires the `admin` permission.',
+  permissionMissing:
+    'Your key lacks the {permission} permission. Ask an administrator for a key that has it.',
+  auditLogUnavailable:
+    'The audit log could not be written, so nothing was changed. Contact the administrator of the aggregator.',
+  orphanedEntry: 'The result of this action was never recorded.',
+  orphanedEntryNotDone: 'The result of this action was never recorded. The action was not performed.',
+  orphanedEntryDone: 'The result of this action was never recorded. The action was performed.',
+  orphanedEntryUnknown: 'The result of this action was never recorded. Check the state of its target.',
+  taskLogUnreadable:
+    'Cannot read the task log from {cluster}: {error}. The task itself is not affected. Try again later, or open the log in Proxmox.',
+  taskLogTimeout: 'no response within {seconds}s',
+});

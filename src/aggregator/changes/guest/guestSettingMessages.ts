@@ -1,0 +1,56 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Plan findings about the devices, addresses and other settings in a payload. */
+export const guestSettingMessages = defineMessages('guestSetting', {
+  notNetworkDevice: '{key} is not a network interface. Use a name such as net0.',
+  notVmDisk: '{key} is not a VM disk. Use a name such as scsi0.',
+  notContainerVolume: '{key} is not a container volume. Use a name such as mp0.',
+  duplicate: '{key} is specified twice. Remove one of them.',
+  optionIgnored: '{key}: {option} has no effect in combination with the other options. Remove it.',
+  unknownModel: '{key}: {model} is not a network interface model. Use one of {models}.',
+  notAnOption: '{key}: {text} is not a valid option. Use the form name=value.',
+  unknownOption: '{key}: the option {option} is not supported.',
+  emptyOption: '{key}: {option} is empty. Enter a value or remove the option.',
+  invalidOption: '{key}: {text} is invalid. {option} must be {expected}.',
+  duplicateOption: '{key}: {option} is specified twice. Remove one of them.',
+  duplicateCloudInitDrive:
+    '{first} and {second} are both cloud-init drives, but a guest can have only one. Remove one of them.',
+  duplicateInterfaceName: '{key} and {other} are both named {name} in the container. Rename one of them.',
+
+  sizeAmongOptions: '{disk} has size={size} among its options. Use size_gib to resize a disk.',
+  formatFixed:
+    '{disk} has the format {format}, which can only be changed by moving the disk. Move it in Proxmox, or remove the format option.',
+  moveUnsupported:
+    '{disk} is on {storage}, and a plan cannot move it to {target}. Move it in Proxmox, then create a new plan.',
+  replaceUnsupported:
+    '{disk} contains {volume}, and a plan cannot replace it with {target}. Change it in Proxmox, then create a new plan.',
+  noStorage: 'no storage',
+  noVolume: 'no volume',
+  cloudInitDrive: 'a cloud-init drive',
+  emptyDrive: 'an empty drive',
+  sizeUnknown: 'Proxmox did not report the size of {disk}, so it cannot be compared.',
+  sizeFixed: 'The size of {disk} is set by Proxmox. Remove the size.',
+  vmdkNotResizable:
+    '{disk} has the format vmdk, which Proxmox cannot resize. Convert it to another format in Proxmox first.',
+  cannotShrink:
+    '{disk} is {size} GiB, and Proxmox cannot shrink disks. Enter at least {size}, or remove the size.',
+
+  nameKept:
+    'Guest {vmid} keeps the name {name}, because its NetBox name "{netBoxName}" is not valid in Proxmox.',
+  cpusNotDivisible:
+    '{cpus} vCPUs cannot be divided among the {sockets} sockets of guest {vmid}. Choose a multiple of {sockets}.',
+  hiddenPassword: 'set (hidden)',
+  hiddenUserData: 'user data (hidden)',
+
+  dnsServerByName:
+    '{server} is a hostname, which the guest cannot resolve without a DNS server. Use its IP address.',
+  invalidDnsServer: '{server} is not a valid DNS server address. Use an IP address such as 10.0.0.53.',
+  incompletePublicKey: 'Public key {position} is incomplete. Copy the whole line from its .pub file.',
+  invalidIpConfigPart: '{text} is not a valid IP setting. Start it with ip=, gw=, ip6= or gw6=.',
+  prefixMissing: '{address} needs a prefix length, as in {example}.',
+  invalidAddress: '{address} is not a valid address in CIDR notation, such as {example}.',
+  invalidGateway: '{address} is not a valid gateway address. Enter it without a prefix length.',
+  gatewayWithoutAddress: 'Gateway {gateway} requires a static address in {option}.',
+  gatewayWithDynamicAddress: 'Gateway {gateway} requires a static address in {option}, not {address}.',
+  forbiddenCall: 'The aggregator blocked an unsupported call to Proxmox: {call}',
+});

@@ -1,0 +1,57 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Blockers, recovery hints and option choices of the operations on a guest. */
+export const guestStepMessages = defineMessages('guestStep', {
+  isTemplate: 'Guest {vmid} is a template.',
+  wrongState: 'Guest {vmid} is {status}.',
+  leftLocked: 'See the task log, then unlock the guest in Proxmox before you try again.',
+  shuttingDown: 'Guest {vmid} is shutting down. Start it once it has stopped.',
+  pausedCannotStart: 'Guest {vmid} is paused. Resume it instead.',
+  pausedCannotShutDown: 'Guest {vmid} is paused and cannot shut down. Resume or stop it.',
+  startAfterFailedReboot: 'Start the guest again.',
+
+  noBackupStorage: 'Node {node} has no backup storage that the API token can see.',
+  noVmDiskStorage: 'Node {node} has no storage for VM disks that the API token can see.',
+  noContainerStorage: 'Node {node} has no storage for container volumes that the API token can see.',
+  storageFree: '{free} free',
+  storageTooSmall: '{free} free, {needed} needed',
+
+  backupCanceled: 'No backup was created.',
+  stopBackupUnderHa:
+    'Proxmox cannot stop guest {vmid} for a backup, because HA keeps it running. Use snapshot mode, or shut the guest down first.',
+
+  cloneCanceled: 'Check the storages for disks left by the unfinished clone.',
+  linkedCloneNeedsTemplate: 'Linked clones require a template, and guest {vmid} is not one.',
+  cloneOfRunningContainer:
+    'CT {vmid} is running, and Proxmox cannot clone a running container. Shut it down first.',
+
+  diskMoveCanceled: 'The disk was not moved. Check the target storage for a partial copy.',
+  containerNotStopped:
+    'CT {vmid} is {status}, and its volumes can only be moved while it is stopped. Shut it down first.',
+  diskUnknown: 'Guest {vmid} has no disk {disk}.',
+  diskShared:
+    'Disk {disk} of guest {vmid} belongs to, or is shared with, another guest, and moving it would delete the original. Move it with the keep_original option.',
+  diskInSnapshot:
+    'Snapshot {snapshot} of guest {vmid} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
+  storageNotForDisks: 'Node {node} has no storage {storage} for guest disks.',
+  noDisks: 'The guest has no disks with a known size.',
+  diskOnStorage: '{size} on {storage}',
+  diskOnHost: '{size} on the host',
+  diskChoiceInSnapshot: 'is used by snapshot {snapshot}, which must be deleted first',
+  storageChoiceCurrent: 'already contains this disk',
+
+  noPendingChanges: 'The guest has no pending changes.',
+  revertChange: 'Keep {current} instead of {pending}',
+  revertRemoval: 'Keep {current} instead of removing it',
+  revertAddition: 'Leave unset instead of {pending}',
+  revertNewDisk: 'Do not attach {pending}. It will remain as an unused disk until you remove it in Proxmox.',
+
+  snapshotNameReserved: 'Proxmox reserves the snapshot name {name}. Choose another name.',
+  containerSnapshotMemory: 'Container snapshots cannot include RAM.',
+  snapshotExists: 'Guest {vmid} already has a snapshot named {name}. Choose another name.',
+  snapshotsUnsupported: 'The storage of guest {vmid} does not support snapshots. Create a backup instead.',
+  noSnapshots: 'The guest has no snapshots.',
+  snapshotTimeUnknown: 'time unknown',
+  snapshotAge: '{age} ago',
+  snapshotWithMemory: 'includes RAM',
+});

@@ -1,0 +1,52 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Rejections and results that are common to all operations, and those of node operations. */
+export const operationStepMessages = defineMessages('operationStep', {
+  guestLabel: 'guest {vmid}',
+  nodeLabel: 'node {node}',
+  unnamedSubject: 'the target',
+  guestStatus: 'The guest is {state} on {node}.',
+  lockedGuestStatus: 'The guest is {state} on {node} and locked ({lock}).',
+  nodeStatus: 'The node is {state}.',
+
+  keyRevoked: 'The key of {actor} is no longer valid.',
+  permissionMissing: 'The key of {actor} lacks the {permission} permission.',
+  subjectGone: 'Cannot find {subject} in {cluster}.',
+  renamed: 'The name of {subject} in {cluster} is now {name}, not {expected}.',
+  nameRemoved: 'The name of {subject} in {cluster} is no longer {expected}.',
+  confirmIdentity: 'Check that it is the guest you meant.',
+  subjectUnreadable: 'Cannot read {subject} in {cluster}: {error}.',
+  clusterUnreachable: '{cluster} is unreachable: {error}.',
+  nodeUnknown: '{cluster} has no node {node}.',
+  noSuchNode: 'This cluster has no node {node}.',
+  noChoices: 'The {operation} operation has no list of choices for {option}.',
+  invalidOptions: 'Invalid options for {operation}: {problem}. Nothing was changed.',
+  invalidOption: 'Invalid option {option} for {operation}: {problem}. Nothing was changed.',
+  subjectMissing: 'The {operation} operation requires a target (vmid, node or name). Nothing was changed.',
+
+  alreadyInState: 'Already {state}.',
+  shutdownOverruled: 'A Stop interrupted the shutdown. The guest is off, but it did not shut down cleanly.',
+  taskReportedError: 'However, the task failed.',
+  failedPartway: 'The operation failed partway: {error}.',
+  canceled: 'Canceled.',
+  incomplete: 'Proxmox reported success, but the operation is incomplete.',
+  responseLost: 'No response was received ({error}), and Proxmox has no record of the request.',
+  notSent: 'The aggregator stopped before Proxmox received this step. Nothing was changed.',
+  resultUnknown: 'The result of this operation is unknown.',
+  cause: 'Cause: {reason}.',
+  noEffectYet: 'Proxmox accepted the request {seconds}s ago, but it has had no effect yet.',
+  subjectVanished: 'Cannot find {subject} anymore.',
+  resultUnreadable: 'Cannot read {subject}: {error}.',
+  checkBeforeRetry: 'Check the current state and the task list before you try again.',
+
+  hintConfigLocked: 'Another task is running on the guest. Wait for it to finish.',
+  hintBackupLimit:
+    'No backup was deleted. Delete an old one in Proxmox, choose another storage, or create a protected backup, which does not count toward the limit.',
+  hintWideCharacter: 'Proxmox cannot store some characters in this comment. Use ASCII characters only.',
+  hintWakeOnLan: "Set the MAC address in the node's options in Proxmox, or power the node on manually.",
+
+  nodeNotOnline: 'Node {node} is not online and cannot receive commands.',
+  nodeRebooted: 'Rebooted.',
+  nodeShutDown: 'Shut down.',
+  nodeWoken: 'Powered on.',
+});

@@ -1,0 +1,162 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Findings and summaries of a plan. */
+export const planFindingMessages = defineMessages('planFinding', {
+  noQuorum: '{cluster} has no quorum and cannot be changed. Create a new plan once quorum is restored.',
+  quorumUnknown: '{cluster} did not report whether it has quorum. Try again later.',
+  duplicateVmid: 'Change {position} of this plan also targets VMID {vmid}. Remove one of them.',
+  dependencyUnreadable:
+    'Some data that this change depends on could not be read: {error}. Try again when Proxmox responds.',
+  noChange: 'The guest already has the desired configuration.',
+  permitted: 'Ready to apply.',
+  summary: '{create} to create, {update} to update, {remove} to delete after approval',
+  summaryWithBlocked:
+    '{create} to create, {update} to update, {remove} to delete after approval, {blocked} blocked',
+
+  notForNewVm: '{field} has no effect on a new VM. Remove it.',
+  notForClonedVm: '{field} has no effect on a cloned VM. Remove it.',
+  notForExistingVm: '{field} has no effect on an existing VM. Remove it.',
+  notForNewContainer: '{field} has no effect on a new container. Remove it.',
+  notForClonedContainer: '{field} has no effect on a cloned container. Remove it.',
+  notForExistingContainer: '{field} has no effect on an existing container. Remove it.',
+  fieldConflict: '{field} conflicts with {other}. Remove one of them.',
+  fieldOverridden: '{field} has no effect, because {other} is also set. Remove one of them.',
+  storageUnused: 'No disk in this change uses the storage field. Remove it.',
+  diskSizeWithoutStorage: 'disk_gb requires a storage. Set the storage field.',
+  ipConfigOverrides:
+    'The other fields of cloud_init.network have no effect, because ipconfig0 is set. Remove them.',
+  networkWithoutAddress: 'cloud_init.network has no effect without an address. Remove it.',
+
+  nodeUnknown: 'The cluster has no node {node}. Available nodes: {available}.',
+  nodeOffline: 'Node {node} is offline. Bring it back online or choose another node.',
+  nodeStateUnknown: 'Proxmox did not report whether {node} is online. Try again later.',
+  nodeInMaintenance: 'Node {node} is in maintenance mode.',
+  targetInMaintenance: 'Node {node} is in maintenance mode. Disable maintenance mode or choose another node.',
+  maintenanceUnknown: 'Proxmox did not report whether {node} is in maintenance mode.',
+  tooManyCpus:
+    'The guest will not start on {node}, because it has {vcpus} vCPUs and the node has only {cpus} CPUs.',
+  memoryUnknown: 'Proxmox did not report the free memory of {node}.',
+  memoryShort: '{node} will be {gib} GiB short of memory when this guest runs.',
+  memoryTight: '{node} will have only {gib} GiB of free memory when this guest runs.',
+
+  bridgesUnknown: 'Proxmox did not report the bridges of {node}, so they were not checked.',
+  bridgeMissing:
+    '{key}: node {node} has no bridge {bridge} that the API token can use. Available bridges: {available}.',
+  templateBridgeMissing:
+    '{key} inherits bridge {bridge} from the template. {node} does not have this bridge, so the guest will not start there. Set another bridge under nics.',
+  mtuUnknown:
+    '{key}: Proxmox did not report the MTU of {bridge} on {node}. An MTU of {mtu} works only if the bridge supports it.',
+  mtuTooLarge:
+    '{key}: the MTU of {mtu} exceeds the MTU of {bridge} on {node} ({max}). Lower it or remove the mtu option.',
+
+  cloudInitForContainer:
+    'Containers use only the SSH keys from cloud_init. The other settings have no effect.',
+  plainTextUserDataPassword:
+    'The user data contains a plain-text password ({paths}). Use a hash or a public key instead.',
+  plainTextRootPassword: 'The root password is sent in plain text. Use a public key instead.',
+  userDataNeedsSnippet:
+    'Proxmox accepts user data only as a snippet file. Upload it to a snippets storage and specify user=STORAGE:snippets/FILE.',
+  userDataNotYaml: 'The user data is not valid YAML ({error}).',
+  noCloudInitDrive:
+    'The cloud-init settings have no effect without a cloud-init drive. Add an entry under disks with the key ide0 and the value "STORAGE:cloudinit".',
+  snippetUnreadable: 'Cannot check whether {volume} exists on {node}: {error}.',
+  snippetsHidden:
+    'Cannot check whether {volume} exists on {node}. The API token sees no snippets on {storage} and may lack Datastore.Allocate.',
+  snippetInvalid:
+    'The user data is not a valid snippet reference. Use user=STORAGE:snippets/FILE, and specify each part only once.',
+  snippetMissing: '{volume} does not exist on {node}. The guest will not start without it.',
+
+  sizeOptionOnNewDisk: '{disk}: specify the size of a new disk as STORAGE:GiB instead of size=.',
+  mountPathMissing: '{disk} needs a mount path in the container, such as mp=/srv.',
+  volumeMissing: '{disk} does not exist yet. Specify its storage and size.',
+  newDiskAsCdrom: '{disk}: a new disk cannot be a CD/DVD drive. Remove media=cdrom.',
+  diskStorageMissing: '{disk} has no storage. Specify one.',
+  diskSizeMissing: '{disk} has no valid size. Specify it in GiB.',
+  existingVolume: '{disk}: a plan cannot attach the existing volume {volume}. Attach it in Proxmox.',
+  notBackedUp: 'Backups will not include {disk}. To include it, set its backup option to true.',
+  notReplicable:
+    '{disk}: guest {vmid} is replicated, but {storage} does not support replication. Choose ZFS or shared storage, or set replicate: false.',
+  storageUnknown: 'Node {node} has no storage {storage}.',
+  storageUnavailable: 'Storage {storage} is not available on {node}.',
+  storageNotForVmDisks: 'Storage {storage} does not allow VM disks. Its content types are {content}.',
+  storageNotForContainers:
+    'Storage {storage} does not allow container volumes. Its content types are {content}.',
+  diskTooLarge: '{size} GiB exceeds the maximum disk size. Sizes are in GiB, not bytes.',
+  freeSpaceUnknown: 'Proxmox did not report the free space of {storage}.',
+  overcommitted:
+    '{size} GiB exceeds the {free} GiB free on {storage} ({node}). The disk will be created, but the guest will stop if the storage fills up.',
+  storageFull: 'Storage {storage} has {free} GiB free on {node}, but this plan needs {needed} GiB.',
+  fileMissing: '{volume} does not exist on {node}.',
+  filesUnreadable: 'Cannot list the files of {storage} on {node}: {error}.',
+
+  vmidTaken: 'VMID {vmid} is used by {name} on {node}. Choose another VMID, or change this to an update.',
+  unnamedGuest: 'an unnamed guest',
+  unknownNode: 'an unknown node',
+  vmidTakenByHiddenGuest:
+    'VMID {vmid} is used by a guest that the API token cannot see. Choose another VMID.',
+  nameMissing: 'A new guest needs a name.',
+  osTemplateMissing: 'A new container needs ostemplate or template_vmid.',
+  rootVolumeMissing:
+    'A container with mount points also needs an explicit root disk. Set storage and disk_gb.',
+
+  templateMissing: 'Template {vmid} does not exist.',
+  templateNodeUnknown: 'Proxmox did not report the node of template {vmid}.',
+  templateUnreadable: 'Cannot read template {vmid}: {error}.',
+  notATemplate: 'Guest {vmid} is not a template. Convert it first.',
+  templateLocked:
+    'Template {vmid} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
+  linkedCloneUnsupported:
+    'The storage of template {vmid} does not support linked clones. Remove full_clone to create a full clone.',
+  templateOnLocalStorage:
+    '{disk} of template {vmid} is on {storage} of {source}, which is not shared with {node}. Create the guest on {source}.',
+  cloneTargetNotShared:
+    'Cloning to another node requires shared storage, but {storage} is local to {node}. Create the guest on {source}, or choose a shared storage.',
+  cloneStorageMissingOnSource:
+    'Template {vmid} is on {source}, which has no storage {storage}. Choose a storage that is available on both nodes.',
+  templateDiskAmbiguous:
+    'Cannot determine which disk of template {vmid} the size applies to. Specify it under disks.',
+  diskFromTemplate:
+    '{disk} is inherited from the template and can only be resized with size_gib. Use another key for a new disk.',
+
+  guestMissing: 'Guest {vmid} was not found. It may have been deleted, or the API token may not see it.',
+  wrongNode: 'Guest {vmid} is on {actual}, not {node}. Correct or remove the node.',
+  guestUnreadable: 'Cannot read guest {vmid}: {error}.',
+  configUnreadable: 'Cannot read the configuration of guest {vmid}: {error}.',
+  diskAmbiguous:
+    'Cannot determine which disk of guest {vmid} disk_gb applies to, because none is in the boot order. Specify it under disks.',
+  guestLocked: 'Guest {vmid} is locked ({lock}). Wait for the lock to be released, then create a new plan.',
+  updatesTemplate: 'Guest {vmid} is a template. Future clones will inherit the change.',
+  templateDiskFixed: 'The disks of a template cannot be resized. Resize the disks of its clones instead.',
+  requiresStop:
+    '{keys} can only be changed while the guest is stopped, but it is {status}. Shut it down, then create a new plan.',
+  alreadyPending: '{keys} {count:is|are} already saved and will take effect at the next start of the guest.',
+  haMembershipUnknown: 'Proxmox did not report whether the guest is managed by HA.',
+  pendingValue: '{current} ({pending} after the next start)',
+  guest: 'Guest {vmid}',
+  template: 'Template {vmid}',
+  memoryBelowBalloon:
+    '{guest} has a minimum memory (balloon) of {balloon} MiB, which exceeds the new memory size. Lower the minimum in Proxmox first.',
+  protectedVolumes:
+    '{guest} is protected, so Proxmox does not allow changes to its volumes. Disable protection first.',
+  tagNotAllowed:
+    'The datacenter options do not allow the API token to add or remove {tags}. Choose other tags, or allow them in Proxmox.',
+
+  cloudInitRunsAgain:
+    'Changing {keys} gives the VM a new cloud-init instance ID. At its next start, cloud-init will repeat its first-boot steps, which by default replace the SSH host keys and upgrade packages.',
+  appliesPendingChanges:
+    'Proxmox will also apply the pending changes of this stopped VM ({keys}). To discard them, revert them first.',
+  memoryBelowUsage:
+    'The container is using {used} of memory. The lower limit applies immediately, so the kernel may kill its processes. Shut it down first, or choose a higher limit.',
+  networkDeviceReplaced:
+    "Proxmox will remove {keys} from the running guest and add it again. This interrupts the guest's connections on that device.",
+
+  requiresApproval: 'Applying this change creates a deletion request, which a second person must approve.',
+  deletionAlreadyRequested: 'Deletion request {id} is already open for this guest.',
+  otherRequestOpen: 'Guest {vmid} has an open {action} request ({id}). That request must be closed first.',
+  guestProtected: 'Guest {vmid} is protected from removal. Disable its protection in Proxmox first.',
+  deletesTemplate: 'Guest {vmid} is a template. Any linked clones depend on it.',
+  stopBeforeDeletion: 'Guest {vmid} is {status}. It must be stopped before the request can be executed.',
+  lockedBeforeDeletion: 'Guest {vmid} is locked ({lock}) and cannot be deleted until the lock is released.',
+  haEffectUnknown: 'The effect on HA is unknown. Try again when the HA configuration can be read.',
+  guestOnNode: '{name} on {node}',
+});

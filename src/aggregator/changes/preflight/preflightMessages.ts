@@ -1,0 +1,21 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Effects of a change on HA, and missing Proxmox privileges. */
+export const preflightMessages = defineMessages('preflight', {
+  haResourceRemoved: 'The HA resource {sid} will also be removed.',
+  haResourceUnchanged: 'The HA resource {sid} is not affected.',
+  groupLosesMember: '{sid} will be removed from HA group {group}. The group remains.',
+  ruleIneffective: 'HA rule {rule} will have only {remaining} resource left and no longer have any effect.',
+  ruleReduced: 'HA rule {rule} will keep {remaining} of its {total} resources.',
+  emptyRuleRemains:
+    'HA rule {rule} will lose its only resource. The rule will remain and apply to the next guest with this VMID. Delete it after the guest.',
+  emptyRuleDeleted: 'HA rule {rule} will lose its only resource and be deleted.',
+  emptyRuleMayRemain:
+    'HA rule {rule} will lose its only resource and be deleted. Before pve-ha-manager 5.0.7, the rule remains and applies to the next guest with this VMID.',
+  privilegeMissing:
+    "The cluster's API token lacks {privileges} on {path}, which is required for {purposes}. Grant the privilege in Proxmox, then try again.",
+  forPrivilegedContainer: 'a privileged container',
+  forCloning: 'cloning',
+  forNewGuest: 'a new guest',
+  forOperation: 'this operation',
+});

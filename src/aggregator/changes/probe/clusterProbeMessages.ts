@@ -1,0 +1,17 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Reasons why a live read from Proxmox gave no usable data. They follow a colon in a longer message. */
+export const clusterProbeMessages = defineMessages('clusterProbe', {
+  guestHidden: 'guest {vmid} exists but is not visible; the API token may lack VM.Audit on it',
+  invalidClusterStatus: 'the cluster status or resource list has an unexpected format',
+  invalidGuestConfig: 'the configuration of {kind}/{vmid} has an unexpected format',
+  invalidGuestStatus: 'the status of {kind}/{vmid} has an unexpected format',
+  invalidVmidCheck: 'the response to the availability check for VMID {vmid} has an unexpected format',
+  invalidSnapshots: 'the snapshot list has an unexpected format',
+  invalidHaStatus: 'the HA status has an unexpected format',
+  invalidResponse: 'the response from {path} has an unexpected format',
+  invalidTaskLog: 'the task log has an unexpected format',
+  invalidTaskList: 'the task list has an unexpected format',
+  haResourcesUnreadable: 'the HA resources cannot be read',
+  noFreeVmid: 'Proxmox returned no free VMID',
+});

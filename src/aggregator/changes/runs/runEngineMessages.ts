@@ -1,0 +1,22 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Progress notes, pause reasons and rejections of runs. */
+export const runEngineMessages = defineMessages('runEngine', {
+  runExists: 'Run {uuid} already exists.',
+  runUnknown: 'Run {uuid} does not exist.',
+  cannotCancel: 'Run {uuid} has already finished and cannot be canceled.',
+  cannotPause: 'Run {uuid} has already finished and cannot be paused.',
+  cannotResume: 'Run {uuid} has already finished and cannot be resumed.',
+  uuidReused:
+    'Run {uuid} was started with different changes, a different key or a different cluster. Nothing was changed. Use a new run_uuid.',
+  deletionRequested: 'Deletion request {id} was created and is waiting for approval.',
+  canceledBeforeStart: 'Canceled before it started.',
+  paused: 'Paused. {reason}',
+  waiting: 'Waiting. {reason}',
+  interruptedTooLong: 'The run was interrupted for more than {minutes} minutes.',
+  waitedTooLong: 'The run waited for more than {minutes} minutes. {reason}',
+  takenOver: 'The run was recovered after an interruption.',
+  internalError:
+    'An internal error occurred in the aggregator. Check the guest and its tasks before you try again.',
+  auditEntryIncomplete: 'The result could not be written to the audit log.',
+});
