@@ -1,15 +1,17 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Banner } from '../src/contract/panels.ts';
+import { defaultTimedText } from '../src/contract/timedText.ts';
 import { drawButtons } from './button.ts';
 import { act } from './host.ts';
 import { actionLink } from './links.ts';
 import { toneIcon } from './stateBadge.ts';
 import { stopwatch, withAge } from './ticking.ts';
+import { webviewMessages } from './webviewMessages.ts';
 
 const shownAtLeast = 2;
 const shownAtMost = 5;
 
-/** The banner region: what fails is there at once, the others behind a button that stays where it is. */
+/** Renders the banners at the top of a page. Critical ones are shown first, and a button expands the rest. */
 export function drawBanners(
   banners: readonly Banner[],
   expanded: boolean,
@@ -20,27 +22,37 @@ export function drawBanners(
   const atOnce = Math.min(Math.max(failing, shownAtLeast), shownAtMost);
   const hidden = banners.length - atOnce;
   const hasAlarms = banners.some(({ guests }) => guests !== undefined);
-  return html`<section class="banners" aria-label=${hasAlarms ? 'What is wrong' : 'Messages'}>
-    ${hasAlarms ? html`<h2>What is wrong</h2>` : nothing}
+  return html`<section class="banners" aria-label=${hasAlarms ? webviewMessages.alarms() : webviewMessages.messages()}>
+    ${hasAlarms ? html`<h2>${webviewMessages.alarms()}</h2>` : nothing}
     ${(expanded ? banners : banners.slice(0, atOnce)).map(drawBanner)}
     ${
       hidden > 0
-        ? html`<vscode-button appearance="secondary" aria-expanded=${expanded} @click=${toggle}>${expanded ? 'Fewer messages' : `+${hidden} more`}</vscode-button>`
+        ? html`<vscode-button appearance="secondary" aria-expanded=${expanded} @click=${toggle}>${expanded ? webviewMessages.showFewer() : webviewMessages.showMore({ count: hidden })}</vscode-button>`
         : nothing
     }
   </section>`;
 }
 
-function drawBanner({ tone, icon, what, sinceMs, why, guests, next, buttons }: Banner): TemplateResult {
+function drawBanner({
+  tone,
+  icon,
+  what,
+  timedWhat,
+  sinceMs,
+  why,
+  guests,
+  next,
+  buttons,
+}: Banner): TemplateResult {
   const links = (guests?.named ?? []).map(
     ({ label, action }, at, { length }) =>
       html`<span class="guest">${actionLink(label, () => act(action))}${at + 1 < length ? ',' : ''}</span> `,
   );
   return html`<div class="banner edge-${tone}">
     ${toneIcon(icon, tone)}
-    <p><strong>${sinceMs === null ? what : withAge(what, stopwatch(sinceMs))}</strong>
+    <p><strong>${sinceMs === null ? what : withAge(timedWhat ?? defaultTimedText(what), stopwatch(sinceMs))}</strong>
       ${why === null ? nothing : html`<span>${why}</span>`}
-      ${links.length === 0 ? nothing : html`<span>Guests: ${links}${guests?.more ? `and ${guests.more} more` : ''}</span>`}
+      ${links.length === 0 ? nothing : html`<span>${webviewMessages.guestsLabel()} ${links}${guests?.more ? webviewMessages.moreGuests({ count: guests.more }) : ''}</span>`}
       ${next === null ? nothing : html`<span class="next">${next}</span>`}</p>
     <div class="actions">${drawButtons(buttons)}</div>
   </div>`;

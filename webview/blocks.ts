@@ -12,11 +12,13 @@ import { rowContext } from './rowContext.ts';
 import { chartLegend, StripChart } from './stripChart.ts';
 import { TableElement } from './table/tableElement.ts';
 
+/** Renders the blocks that make up a page's content. */
+
 customElements.define('live-table', TableElement);
 customElements.define('strip-chart', StripChart);
 customElements.define('percent-chart', PercentChart);
 
-/** @param level of the headings in it. */
+/** Renders one block. `level` is the level of its headings. */
 export function drawBlock(block: Block | TableChange, level = 2): TemplateResult {
   switch (block.kind) {
     case 'text':
@@ -60,7 +62,7 @@ function drawSection(section: SectionBlock, level: number): TemplateResult {
     : html`<details class=${frame} ?open=${!isFolded}><summary>${head}</summary>${content}</details>`;
 }
 
-/** What a reader chose shows until the host says what became of it. */
+/** Renders a dropdown, radio buttons or checkboxes. The user's selection is shown until the extension sends an update. */
 export function drawChoices({ name, legend, form, options }: ChoicesBlock): TemplateResult {
   const choose = (value: string): void => act({ kind: 'input', name, value });
   if (form === 'list')
@@ -82,7 +84,7 @@ function drawList({ caption, columns, rows }: ListBlock): TemplateResult {
   return html`<table class="stacks">
     <caption class="sr">${caption}</caption>
     <thead><tr>${columns.map(({ title }) =>
-      // A column of buttons needs no name.
+      // A column of buttons has no heading.
       title === '' ? html`<td></td>` : html`<th scope="col">${title}</th>`,
     )}</tr></thead>
     <tbody>${rows.map(

@@ -7,7 +7,9 @@ import { act } from './host.ts';
 import { actionLink } from './links.ts';
 import { stateBadge } from './stateBadge.ts';
 
-/** Labels and values; a value that is a state comes with its icon and age, one that leads somewhere is a link. */
+/** Renders cards and their lists of labeled values. */
+
+/** Renders labels and values. A state gets its icon and age, and a value with an action becomes a link. */
 export function drawFacts(facts: readonly Fact[]): TemplateResult {
   return html`<dl class="facts">${facts.map(
     (fact) =>
@@ -16,11 +18,14 @@ export function drawFacts(facts: readonly Fact[]): TemplateResult {
 }
 
 function drawValue({ value, state, action }: Fact): TemplateResult | string {
-  if (state !== undefined) return stateBadge({ ...state, label: value });
+  if (state !== undefined) {
+    const { timedLabel: _, ...untimed } = state;
+    return stateBadge({ ...untimed, label: value });
+  }
   return action === undefined ? value : actionLink(value, () => act(action));
 }
 
-/** @param level of their titles. */
+/** Renders a grid of cards. `level` is the heading level of their titles. */
 export function drawCards({ perRow, cards }: CardsBlock, level: number): TemplateResult {
   return html`<div class="cards per-row-${perRow}">${cards.map((card) => drawCard(card, level))}</div>`;
 }

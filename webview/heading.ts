@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
 
-/** A title of the second or a lower level; `className` may leave it to screen readers. */
+/** Renders an `h2`, `h3` or `h4`. The class `sr` makes it visible only to screen readers. */
 export function heading(level: number, title: unknown, className = ''): TemplateResult {
   if (level === 2) return html`<h2 class=${className}>${title}</h2>`;
   return level === 3

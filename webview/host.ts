@@ -1,7 +1,10 @@
 import type { FromPage, ToPage } from '../src/contract/page.ts';
 import type { PageAction } from '../src/contract/panels.ts';
+import { webviewMessages } from './webviewMessages.ts';
 
-/** What a page keeps over a reload: what it is about, and how its tables are arranged, never data. */
+/** Messaging between a page and the extension host, and the page's persisted state. */
+
+/** The state that survives a reload: the page key and the table layouts, but never data. */
 interface PageMemory {
   readonly about: string;
   readonly layout: Readonly<Record<string, unknown>>;
@@ -10,20 +13,22 @@ interface PageMemory {
 const host = acquireVsCodeApi<PageMemory>();
 let memory: PageMemory = { about: '', layout: host.getState()?.layout ?? {} };
 
+/** Sends a message to the extension. */
 export function send(message: FromPage): void {
   host.postMessage(message);
 }
 
-/** Asks the host for something. */
+/** Requests an action from the extension. */
 export function act(action: PageAction): void {
   send({ type: 'action', action });
 }
 
-/** What was kept of a table; unchecked, for another version may have written it. */
+/** Returns a table's saved layout. The caller must validate it, because another version may have written it. */
 export function keptLayout(id: string): unknown {
   return memory.layout[id];
 }
 
+/** Saves a table's layout. */
 export function keepLayout(id: string, layout: unknown): void {
   remember({ ...memory, layout: { ...memory.layout, [id]: layout } });
 }
@@ -34,8 +39,8 @@ function remember(next: PageMemory): void {
 }
 
 /**
- * Has every message of the host drawn. They come from the same release and are not checked; what cannot be drawn is reported.
- * The picture before it stays then, and says that it is old.
+ * Passes each update from the extension to `show`. Updates come from the same release and are not validated. If
+ * rendering fails, the error is reported and the previous content stays, with a warning that it is out of date.
  */
 export function listen(show: (message: ToPage) => void): void {
   window.addEventListener('message', ({ data }: MessageEvent<ToPage | null>) => {
@@ -52,7 +57,7 @@ export function listen(show: (message: ToPage) => void): void {
   send({ type: 'ready' });
 }
 
-/** Says at the top of the page that it is not what the host knows, or takes that back. */
+/** Shows or removes the warning that the page is out of date. */
 function noteOld(isOld: boolean): void {
   document.getElementById('old')?.remove();
   if (!isOld) return;
@@ -60,7 +65,6 @@ function noteOld(isOld: boolean): void {
   notice.id = 'old';
   notice.className = 'banner edge-unknown';
   notice.setAttribute('role', 'alert');
-  notice.textContent =
-    'This page: new data could not be shown, so what stands here is old. The log of Proxbox says why. Close the page and open it again.';
+  notice.textContent = webviewMessages.renderFailed();
   document.body.prepend(notice);
 }

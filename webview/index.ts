@@ -10,14 +10,17 @@ import { skipLink } from './links.ts';
 import { rowContext } from './rowContext.ts';
 import { setHostClock, startTicking } from './ticking.ts';
 import { registerControls } from './toolkit.ts';
+import { webviewMessages } from './webviewMessages.ts';
 import './theme.css';
 import './page.css';
+
+/** Entry point of the webview that renders every page except the VM screen. */
 
 registerControls();
 
 const app = document.getElementById('app') ?? document.body;
 render(
-  html`${skipLink('blocks', 'Skip to content')}
+  html`${skipLink('blocks', webviewMessages.skipToContent())}
     <main>
       <div id="head"></div>
       <div id="alert" class="sr" role="alert"></div>
@@ -32,7 +35,7 @@ let areBannersUnfolded = false;
 let blocks: readonly ShownBlock[] = [];
 let isAsking = false;
 
-/** A block as it came last; of a table, that may be what differed in it. */
+/** The last version of a block. For a table, this can be a patch. */
 type ShownBlock = Exclude<ToPage['blocks'][number], { readonly kind: 'same' }>;
 
 function show(message: ToPage): void {
@@ -51,7 +54,7 @@ function show(message: ToPage): void {
   if (message.hasMore) askForMore();
 }
 
-/** Asks for the next rows once these are on screen, so that none has to wait for all. */
+/** Requests the next rows after the current ones are painted, so that the first rows appear without waiting for all. */
 function askForMore(): void {
   if (isAsking) return;
   isAsking = true;
@@ -77,9 +80,9 @@ function showHead(head: PageHead): void {
   if (record === undefined) delete document.body.dataset.vscodeContext;
   else document.body.dataset.vscodeContext = rowContext(record, { hasGuest: true, hasNode: true, unfit });
   draw('head', drawHead(head));
-  // What turned bad is said at once, everything else politely.
+  // Screen readers announce critical banners immediately, and everything else politely.
   const bad = head.banners.filter(({ tone }) => tone === 'fail');
-  say('alert', bad.map(({ what, why }) => `${what.replace(/\.?$/, '.')} ${why ?? ''}`).join(' '));
+  say('alert', bad.flatMap(({ what, why }) => (why === null ? [what] : [what, why])).join('\n'));
   say('status', head.summary);
 }
 

@@ -5,8 +5,9 @@ import { act } from './host.ts';
 import { actionLink } from './links.ts';
 import { stateBadge } from './stateBadge.ts';
 import { countdown, markTimer, stopwatch } from './ticking.ts';
+import { webviewMessages } from './webviewMessages.ts';
 
-/** A line of text with what is special about its words. */
+/** Renders a line of rich text: plain strings, emphasis, states, timers and links. */
 export function drawLine(line: Line): TemplateResult | string {
   return typeof line === 'string' ? line : html`${line.map(drawWord)}`;
 }
@@ -26,7 +27,7 @@ function drawWord(word: Word): TemplateResult | string {
   if ('note' in word) return html`<span class="note">${word.note}</span>`;
   if ('link' in word)
     return actionLink(
-      html`${word.link}${word.about === undefined ? nothing : html`<span class="sr"> of ${word.about}</span>`}`,
+      html`${word.link}${word.about === undefined ? nothing : html`<span class="sr"> ${webviewMessages.linkTarget({ target: word.about })}</span>`}`,
       () => act(word.action),
     );
   return html`<time datetime=${new Date(word.atMs).toISOString()}>${dayText(word.atMs)} ${clockText(word.atMs)}</time>`;

@@ -1,14 +1,17 @@
 import { html, type TemplateResult } from 'lit';
 
 /**
- * A link that does something. The editor sees clicks after the page does, and scrolls to the top for an address of "#":
- * it must not hear of them.
+ * Renders a link that runs an action. The click must not propagate, because VS Code would scroll to the top for the
+ * "#" URL.
  */
 export function actionLink(content: unknown, press: () => void): TemplateResult {
   return html`<a href="#" @click=${(event: Event) => take(event, press)}>${content}</a>`;
 }
 
-/** Leads the keyboard past the head of a page. For a link to a place in the page, the editor scrolls and leaves the focus. */
+/**
+ * Renders a link that lets keyboard users skip the page header. It moves the focus itself, because VS Code only
+ * scrolls.
+ */
 export function skipLink(targetId: string, text: string): TemplateResult {
   const skip = (): void => {
     const target = document.getElementById(targetId);

@@ -4,32 +4,34 @@ import { clockText, dayText } from '../src/base/clockText.ts';
 import type { ChartBlock } from '../src/contract/page.ts';
 import 'uplot/dist/uPlot.min.css';
 
+/** The `<percent-chart>` element, a line chart of percentages over time. */
+
 const heightPx = 130;
 
-/** Midnight is marked by its day, or a week would read 00:00 seven times. */
+/** Labels midnight with its date, so that a week does not show 00:00 seven times. */
 function markText(timeS: number): string {
-  const time = clockText(timeS * 1000);
-  return time === '00:00' ? dayText(timeS * 1000) : time;
+  const date = new Date(timeS * 1000);
+  return date.getHours() === 0 && date.getMinutes() === 0 ? dayText(timeS * 1000) : clockText(timeS * 1000);
 }
 
-/** Colours of the first and second figure; the second is dashed as well, to be told apart in grey. */
+/** Colors of the two series. The second is also dashed, so that they can be distinguished without color. */
 const colors = ['--vscode-charts-blue', '--vscode-charts-purple'];
 
-/** Which line is which. */
+/** Renders the chart's legend. */
 export function chartKey({ series }: ChartBlock): TemplateResult {
   return html`<p class="legend" aria-hidden="true">${series.map(
     ({ label }, at) => html`<span class="key"><span class="line line-${at}"></span>${label}</span>`,
   )}</p>`;
 }
 
-/** `<percent-chart>`: figures in per cent over time; gaps stay gaps. */
+/** Plots the series with uPlot. Gaps in the data are not interpolated. */
 export class PercentChart extends HTMLElement {
   #plot: uPlot | null = null;
   #view: ChartBlock | null = null;
 
   connectedCallback(): void {
     new ResizeObserver(() => this.#plot?.setSize({ width: this.#width(), height: heightPx })).observe(this);
-    // A change of theme changes the class of the body; colours are read anew then.
+    // A theme change updates the body's class, so read the colors again.
     new MutationObserver(() => this.#draw(true)).observe(document.body, { attributeFilter: ['class'] });
     this.#draw(true);
   }
@@ -59,7 +61,7 @@ export class PercentChart extends HTMLElement {
     const style = getComputedStyle(document.body);
     const color = (name: string, fallback: string): string => style.getPropertyValue(name).trim() || fallback;
     const text = color('--vscode-descriptionForeground', 'gray');
-    // The borders of high contrast would outshine the lines.
+    // Derive the grid color from the text, because high-contrast borders would overpower the lines.
     const grid = { stroke: `color-mix(in srgb, ${text} 25%, transparent)`, width: 1 };
     const axis = { stroke: text, grid, ticks: grid };
     const points = { filter: lonePoints };
@@ -71,7 +73,7 @@ export class PercentChart extends HTMLElement {
       scales: { y: { range: [0, 100] } },
       axes: [
         { ...axis, values: (_plot, times) => times.map(markText) },
-        { ...axis, size: 56, values: (_plot, values) => values.map((value) => `${value} %`) },
+        { ...axis, size: 56, values: (_plot, values) => values.map((value) => `${value}%`) },
       ],
       series: [
         {},
@@ -88,7 +90,7 @@ export class PercentChart extends HTMLElement {
   }
 }
 
-/** Figures between two gaps: no line leads to them, so only a dot shows them. */
+/** Returns the points between two gaps. They have no line, so they are drawn as dots. */
 function lonePoints(plot: uPlot, series: number): number[] {
   const values = plot.data[series] ?? [];
   return [...values.keys()].filter(

@@ -1,12 +1,12 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { PictureBlock, PictureCell, PictureColumn } from '../src/contract/page.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';
+import { webviewMessages } from './webviewMessages.ts';
 
-/** Things side by side. The picture itself is not read aloud: a list says the same in words. */
+/** Renders each node's guests before and after a predicted event. Screen readers get an equivalent list instead. */
 export function drawPicture({ caption, columns }: PictureBlock): TemplateResult {
   return html`<ul class="sr" aria-label=${caption}>${columns.map(
-    ({ title, state, note }) =>
-      html`<li>${title}: ${state.label}${note === '' ? '' : `, ${note.replaceAll('→', 'to')}`}</li>`,
+    ({ title, state, note }) => html`<li>${title}: ${state.label}${note === '' ? '' : `, ${note}`}</li>`,
   )}</ul>
     <div class="picture" aria-hidden="true">${columns.map(drawColumn)}</div>`;
 }
@@ -15,8 +15,8 @@ function drawColumn({ title, state, isGone, before, after, note }: PictureColumn
   return html`<div class=${isGone ? 'gone-column' : ''}>
     <h3>${title}</h3>
     <p>${stateBadge(state)}</p>
-    <h4>before</h4>${drawCells(before)}
-    <h4>after</h4>${drawCells(after)}
+    <h4>${webviewMessages.before()}</h4>${drawCells(before)}
+    <h4>${webviewMessages.after()}</h4>${drawCells(after)}
     ${note === '' ? nothing : html`<p class="subtitle">${note}</p>`}
   </div>`;
 }

@@ -1,20 +1,22 @@
-/** What the editor's context menu can tell of an element beside which record it shows. */
+/** Builds the context that VS Code's context menu receives for an element of a page. */
+
+/** Properties of a record that determine its menu items. */
 export interface RowContextFacts {
   /** The record has a guest page. */
   readonly hasGuest?: boolean;
-  /** The record is on a node that was reported. */
+  /** The record's node is known. */
   readonly hasNode?: boolean;
-  /** Verbs that the menu leaves out. */
+  /** Operations that the menu omits. */
   readonly unfit?: string | undefined;
-  /** Hides the editor's own Cut, Copy and Paste, which mean nothing on a row. */
+  /** Hides VS Code's Cut, Copy and Paste, which do not apply to a row. */
   readonly rowsOnly?: boolean;
 }
 
 /**
- * Value of the attribute `data-vscode-context`: the editor hands it to the commands of its native context menu, and the
- * conditions of `webview/context` in the manifest read it.
+ * Returns the value for `data-vscode-context`. VS Code passes it to context menu commands, and the `webview/context` conditions in
+ * package.json read it.
  *
- * @param rowId Console id of the record, whose first word becomes `webviewSection`.
+ * @param rowId the record's ID. Its prefix becomes `webviewSection`.
  */
 export function rowContext(rowId: string, facts: RowContextFacts): string {
   return JSON.stringify({
@@ -28,5 +30,5 @@ export function rowContext(rowId: string, facts: RowContextFacts): string {
   });
 }
 
-/** The same for something that no command can be called on any more: no menu at all. */
+/** The context for a deleted record, which has no menu. */
 export const goneContext = JSON.stringify({ webviewSection: 'gone', preventDefaultContextMenuItems: true });

@@ -3,9 +3,12 @@ import { repeat } from 'lit/directives/repeat.js';
 import type { Strip, StripSegment, StripsBlock } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { act } from './host.ts';
+import { webviewMessages } from './webviewMessages.ts';
+
+/** The `<strip-chart>` element, which shows states over time on the timeline page. */
 
 const rowPx = 20;
-/** Height of a bar by its tone: what asks for attention is taller, so that it shows without colour as well. */
+/** Bar height by tone. More severe states are taller, so that they stand out without color. */
 const heights: Readonly<Record<Tone, number>> = {
   fail: 18,
   unknown: 14,
@@ -16,13 +19,13 @@ const heights: Readonly<Record<Tone, number>> = {
   calm: 5,
   off: 3,
 };
-/** Room that a word needs, per character; narrower bars have their word on hover and in the table. */
+/** Estimated width of a character. Bars that are too narrow for their label show it on hover and in the table. */
 const letterPx = 6.5;
 const leastPx = 1.5;
 
 /**
- * `<strip-chart>`: states over time, one strip per subject. Times become pixels here, so that words keep their shape at any
- * width.
+ * Draws one strip per subject. It computes pixel positions instead of scaling the SVG, so that labels are not
+ * stretched.
  */
 export class StripChart extends HTMLElement {
   #view: StripsBlock | null = null;
@@ -40,7 +43,7 @@ export class StripChart extends HTMLElement {
   #draw(isNew = false): void {
     const view = this.#view;
     if (view === null) return;
-    // Labels stand beside the bars, on narrow pages above them.
+    // Labels are next to the bars, or above them on narrow pages.
     const isNarrow = this.clientWidth < 520;
     const width = Math.max(80, this.clientWidth - (isNarrow ? 0 : 180));
     if (!isNew && width === this.#width) return;
@@ -66,7 +69,7 @@ export class StripChart extends HTMLElement {
       <span class="strip-label" title=${strip.label}>${
         action === null
           ? strip.label
-          : html`<button @click=${() => act(action)} title="Show only this guest">${strip.label}</button>`
+          : html`<button @click=${() => act(action)} title=${webviewMessages.showOnlyGuest()}>${strip.label}</button>`
       }</span>
       <svg role="img" aria-label=${strip.text} width=${this.#width} height=${rowPx} viewBox=${`0 0 ${this.#width} ${rowPx}`}>
         ${view.marks.map(({ atMs }) => svg`<line class="grid" x1=${x(atMs)} x2=${x(atMs)} y1="0" y2=${rowPx}></line>`)}
@@ -90,23 +93,23 @@ function bar(segment: StripSegment, x: (atMs: number) => number): TemplateResult
 }
 
 function axis(view: StripsBlock, x: (atMs: number) => number, width: number): TemplateResult {
-  // A mark at the very end would be cut off.
+  // A label at the very end would be cut off.
   const shown = view.marks.filter(({ atMs }) => x(atMs) < width - 40);
   return html`<svg width=${width} height="18" viewBox=${`0 0 ${width} 18`}>${shown.map(
     ({ atMs, label }) => svg`<text x=${x(atMs) + 2} y="13">${label}</text>`,
   )}</svg>`;
 }
 
-/** The chart's signs in words. */
+/** Renders the chart's legend. */
 export function chartLegend(): TemplateResult {
   const signs: readonly (readonly [Tone, string])[] = [
-    ['calm', 'as it should be'],
-    ['busy', 'changing'],
-    ['held', 'on purpose'],
-    ['warn', 'check'],
-    ['fail', 'failing'],
-    ['unknown', 'not known'],
-    ['off', 'off'],
+    ['calm', webviewMessages.legendOk()],
+    ['busy', webviewMessages.legendTransition()],
+    ['held', webviewMessages.legendPlanned()],
+    ['warn', webviewMessages.legendWarning()],
+    ['fail', webviewMessages.legendCritical()],
+    ['unknown', webviewMessages.legendUnknown()],
+    ['off', webviewMessages.legendOff()],
   ];
   return html`<p class="legend" aria-hidden="true">${signs.map(
     ([tone, word]) =>

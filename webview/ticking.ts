@@ -1,10 +1,13 @@
 import { html, type TemplateResult } from 'lit';
 import { formatAge, formatDuration } from '../src/base/format.ts';
 import { type CountdownMark, countdownText, nextMark } from '../src/contract/countdown.ts';
+import type { TimedText } from '../src/contract/timedText.ts';
+
+/** Ages and countdowns that update every second. */
 
 let hostOffsetMs = 0;
 
-/** Takes the host's clock over: a browser may have another one, and ages are counted on the host's. */
+/** Syncs with the extension host's clock, on which all timestamps are based. The browser's clock may differ. */
 export function setHostClock(nowMs: number): void {
   hostOffsetMs = nowMs - Date.now();
 }
@@ -13,10 +16,10 @@ function hostNow(): number {
   return Date.now() + hostOffsetMs;
 }
 
-/** `<ticking-text>`: words that depend on the time. Screen readers may ask for them and are not reported every second. */
+/** The `<ticking-text>` element, a text that depends on the time. Screen readers do not announce each update. */
 class TickingText extends HTMLElement {
   #read = (): string => '';
-  /** Words that are said once they are reached, with what they are about before them. */
+  /** The texts to announce when they are reached, and the subject to announce before them. */
   due: { readonly about: string; readonly words: readonly string[] } | null = null;
 
   set read(read: () => string) {
@@ -24,7 +27,7 @@ class TickingText extends HTMLElement {
     this.renew();
   }
 
-  /** What is to be said out loud about the new words; `null` for nothing. */
+  /** Updates the text. Returns an announcement for screen readers, or `null` if there is none. */
   renew(): string | null {
     const text = this.#read();
     if (text === this.textContent) return null;
@@ -35,7 +38,7 @@ class TickingText extends HTMLElement {
 }
 customElements.define('ticking-text', TickingText);
 
-/** Renews all of them once a second; `say` gets what has come due meanwhile. */
+/** Updates all timers every second, and calls `announce` when a deadline is reached. */
 export function startTicking(say: (text: string) => void): void {
   setInterval(() => {
     const due = [...document.querySelectorAll<TickingText>('ticking-text')].map((each) => each.renew());
@@ -44,28 +47,30 @@ export function startTicking(say: (text: string) => void): void {
   }, 1_000);
 }
 
-/** The time since something: "42 s". */
+/** Renders an approximate elapsed time, such as "42s". */
 export function age(sinceMs: number): TemplateResult {
   return html`<ticking-text aria-live="off" .read=${() => formatAge(hostNow() - sinceMs)}></ticking-text>`;
 }
 
-/** The same to the second: "1 min 42 s". */
+/** Renders an exact elapsed time, such as "1m 42s". */
 export function stopwatch(sinceMs: number): TemplateResult {
   return html`<ticking-text aria-live="off" .read=${() => formatDuration(hostNow() - sinceMs)}></ticking-text>`;
 }
 
-/** A label with its age behind the first fact, as trees write it: "lost 42 s · 2 guests without HA on it". */
-export function withAge(label: string, shown: TemplateResult): TemplateResult {
-  const end = label.indexOf(' · ');
-  return end === -1 ? html`${label} ${shown}` : html`${label.slice(0, end)} ${shown}${label.slice(end)}`;
+/** Renders a text with a live elapsed time inside it. */
+export function withAge({ before, after }: TimedText, elapsed: TemplateResult): TemplateResult {
+  return html`${before}${elapsed}${after}`;
 }
 
-/** Time that is left, down to 0 s. */
+/** Renders the remaining time, down to 0s. */
 export function countdown(untilMs: number): TemplateResult {
   return html`<ticking-text role="timer" aria-live="off" .read=${() => formatDuration(untilMs - hostNow())}></ticking-text>`;
 }
 
-/** The next of some moments, ticking down. With `about`, it is said that one has come. */
+/**
+ * Renders a countdown to the next deadline. If `about` is given, screen readers announce each deadline when it is
+ * reached.
+ */
 export function markTimer(marks: readonly CountdownMark[], about = ''): TemplateResult {
   const next = (): string => {
     const now = hostNow();

@@ -7,8 +7,8 @@ import {
 } from '@vscode/webview-ui-toolkit';
 
 /**
- * Registers the controls that pages use: `<vscode-button>`, `<vscode-dropdown>`, `<vscode-option>`,
- * `<vscode-text-field>`. The only file that knows the toolkit, so that another one can take its place.
+ * Registers the `<vscode-button>`, `<vscode-dropdown>`, `<vscode-option>` and `<vscode-text-field>` elements. This is
+ * the only file that imports the toolkit, so that it is easy to replace.
  */
 export function registerControls(): void {
   provideVSCodeDesignSystem().register(vsCodeButton(), vsCodeDropdown(), vsCodeOption(), vsCodeTextField());

@@ -4,26 +4,29 @@ import type { Logger } from '../base/logger.ts';
 import type { AggregatorConfigInput } from '../contract/aggregatorConfig.ts';
 import { permissions } from '../contract/intent/permissions.ts';
 import { startChildService } from './childService.ts';
+import { childServiceMessages } from './childServiceMessages.ts';
 import type { ProxySetting } from './settings/proxySetting.ts';
 
-/** Somebody who may act on an embedded aggregator, with a key that lives only as long as the child. */
+/** Starts the built-in aggregator as a child process of the extension host. */
+
+/** A user of an embedded aggregator, with an API key that is valid for the lifetime of the process. */
 export interface EmbeddedIdentity {
   readonly actor: string;
   readonly apiKey: string;
 }
 
-/** Where an embedded aggregator listens and the keys it was given. All live only as long as the child. */
+/** A running embedded aggregator: its URL and its temporary API keys. */
 export interface EmbeddedAggregator {
   readonly url: string;
-  /** At least one; the first is who acts unless somebody switches. */
+  /** The first identity is the default. */
   readonly identities: readonly [EmbeddedIdentity, ...EmbeddedIdentity[]];
-  /** Present for the demo: who was chosen last, in any window or before a reload. */
+  /** Demo only: the most recently selected user, across windows and reloads. */
   readonly lastActor?: string;
-  /** Present for the demo: notes who was chosen. */
+  /** Demo only: stores the selected user. */
   readonly noteActor?: (actor: string) => void;
-  /** Present for the demo: how to reach the simulator's admin listener. */
+  /** Demo only: the simulator's admin endpoint. */
   readonly simulatorAdmin: { readonly url: string; readonly token: string } | null;
-  /** Resolves when a child ended, expected or not. */
+  /** Resolves when the process exits, for any reason. */
   readonly ended: Promise<void>;
   dispose(): void;
 }
@@ -31,22 +34,22 @@ export interface EmbeddedAggregator {
 export interface AggregatorHostOptions {
   /** Folder with the bundled `aggregator.js`, `simulator.js` and `demo.js`. */
   readonly programFolder: string;
-  /** Left out: that of the environment. */
+  /** Defaults to the proxy from the environment. */
   readonly proxy?: ProxySetting;
   readonly logger: Logger;
 }
 
-/** How long one of our programs may take to start, milliseconds. */
+/** Maximum startup time of a child process. */
 export const readyDeadlineMs = 20_000;
 
-/** An aggregator ends the runs that it began, which may outlive a window; somewhat longer than it allows itself. */
+/** The aggregator finishes its runs after the window closes. This is slightly longer than its own shutdown limit. */
 const finishWithinMs = 31 * 60_000;
 
 const aggregatorReadySchema = z.object({ ready: z.literal(true), url: z.url() });
 
 /**
- * Starts the aggregator as a child of the extension host, on loopback with a free port and a random key. Nothing else in
- * the extension knows that an embedded aggregator exists. Once disposed it finishes its runs, unless `finishesRuns` is `false`.
+ * Starts the aggregator on a free loopback port with random API keys. After it is disposed, the aggregator finishes
+ * its runs before it exits, unless `finishesRuns` is `false`.
  */
 export async function startEmbeddedAggregator(
   config: AggregatorConfigInput,
@@ -81,7 +84,7 @@ export async function startEmbeddedAggregator(
   const ready = aggregatorReadySchema.safeParse(child.ready);
   if (!ready.success) {
     child.dispose();
-    throw new Error('the embedded aggregator said something unexpected when it started');
+    throw new Error(childServiceMessages.unexpectedOutput({ name: 'aggregator' }));
   }
   return {
     url: ready.data.url,

@@ -2,12 +2,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
+import { childServiceMessages } from './childServiceMessages.ts';
 
-/** A program of ours that runs beside the extension host and says on its first line of output that it is ready. */
+/** A helper process of the extension. It signals that it is ready by writing one line of JSON to standard output. */
 export interface ChildService extends Disposable {
-  /** The ready line, parsed as JSON but not yet checked. */
+  /** The parsed ready line. The caller must validate it. */
   readonly ready: unknown;
-  /** Resolves when the process has ended, for whatever reason. */
+  /** Resolves when the process exits, for any reason. */
   readonly ended: Promise<void>;
 }
 
@@ -15,30 +16,31 @@ export interface ChildServiceOptions {
   /** Bundled script to run. */
   readonly script: string;
   readonly args: readonly string[];
-  /** Written to its standard input as one JSON line; secrets go this way, never through arguments or environment. */
+  /** Written to standard input as one line of JSON. Pass secrets here, never in arguments or the environment. */
   readonly input: unknown;
   readonly logger: Logger;
-  /** Short name for the log. */
+  /** Short name for logs and errors. */
   readonly label: string;
   readonly readyDeadlineMs: number;
-  /** How long it may take to end by itself after its input was closed, milliseconds. Default 2 000. */
+  /** Time to wait for the process to exit after its input is closed, before killing it. Default: 2 seconds. */
   readonly politeEndMs?: number;
-  /** For a program that takes no notice of its input being closed, and decides by itself when to end. */
+  /** Set for a process that ignores the end of its input and decides for itself when to exit. */
   readonly outlivesParent?: boolean;
 }
 
 const usualEndMs = 2_000;
 
 /**
- * Starts a child on the editor's own Node and waits for its ready line. The child ends when its standard input closes,
- * which the operating system does for us even if the window is killed.
+ * Starts a child process with VS Code's Node.js runtime and waits for its ready line. The child exits when its
+ * standard input closes, which also happens if the window is killed.
  */
 export async function startChildService(options: ChildServiceOptions): Promise<ChildService> {
   const child = spawn(process.execPath, [options.script, ...options.args], {
     stdio: ['pipe', 'pipe', 'pipe'],
     env: childEnvironment(),
     windowsHide: true,
-    // Windows ends children with their parent. Elsewhere they stay in its group, where Ctrl-C reaches them.
+    // Windows terminates children with their parent. On other systems they stay in its process group and receive
+    // Ctrl+C.
     detached: options.outlivesParent === true && process.platform === 'win32',
   });
   const ended = new Promise<void>((resolve) => {
@@ -61,20 +63,27 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
 
 function readyLine(child: ChildProcess, options: ChildServiceOptions): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const fail = (what: string): void => reject(new Error(`${options.label} ${what}`));
+    const name = options.label;
+    const fail = (message: string): void => reject(new Error(message));
     const deadline = setTimeout(
-      () => fail(`was not ready within ${options.readyDeadlineMs} ms`),
+      () => fail(childServiceMessages.startTimeout({ name, seconds: options.readyDeadlineMs / 1000 })),
       options.readyDeadlineMs,
     );
-    child.once('error', (error) => fail(`could not be started: ${error.message}`));
-    child.once('close', (code, signal) => fail(`ended before it was ready (${signal ?? `code ${code}`})`));
-    if (child.stdout === null) return fail('has no output');
+    child.once('error', (error) => fail(childServiceMessages.spawnFailed({ name, reason: error.message })));
+    child.once('close', (code, signal) =>
+      fail(
+        signal === null
+          ? childServiceMessages.exitedWithCode({ name, code: String(code) })
+          : childServiceMessages.killedBySignal({ name, signal }),
+      ),
+    );
+    if (child.stdout === null) return fail(childServiceMessages.noOutput({ name }));
     createInterface({ input: child.stdout }).once('line', (line) => {
       clearTimeout(deadline);
       try {
         resolve(JSON.parse(line));
       } catch {
-        fail('said something other than its ready line');
+        fail(childServiceMessages.unexpectedOutput({ name }));
       }
     });
   });
@@ -88,7 +97,7 @@ function endChild(child: ChildProcess, { politeEndMs = usualEndMs }: ChildServic
   child.once('exit', () => clearTimeout(force));
 }
 
-/** The editor's environment without what would turn the child into another editor process or a debuggee. */
+/** Returns the environment without the variables that would make the child an editor process or a debug target. */
 function childEnvironment(): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(
     ([name]) =>

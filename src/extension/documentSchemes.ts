@@ -1,15 +1,15 @@
-/** Schemes of the read-only documents that the extension writes. */
+/** URI schemes of the extension's read-only documents. */
 
 /** Both sides of a planned change. */
 export const planScheme = 'proxbox-plan';
-/** Both sides of what a deletion request asks for: the guest when it was filed, and now. */
+/** Both sides of a deletion request's diff: the guest at the time of the request, and now. */
 export const deletionScheme = 'proxbox-deletion';
 export const journalScheme = 'proxbox-journal';
-/** What a task of Proxmox wrote. */
+/** The log of a Proxmox task. */
 export const taskLogScheme = 'proxbox-task-log';
 /** Configuration of a guest, now or at a snapshot. */
 export const snapshotScheme = 'proxbox-snapshot';
-/** HA configuration of a cluster, at whose lines findings stand. */
+/** A cluster's HA configuration, to which findings are attached as diagnostics. */
 export const haDocumentScheme = 'proxbox-ha';
-/** What NetBox has otherwise than Proxmox. */
+/** The differences between NetBox and Proxmox. */
 export const netboxScheme = 'proxbox-netbox';

@@ -19,7 +19,9 @@ import { registerRowDecorations } from './trees/rowDecorations.ts';
 import { openWalkthroughOnce } from './walkthrough.ts';
 import { ConsolePages } from './webviews/consolePages.ts';
 
-/** What the host suite looks at. Handed out only while the editor runs the tests of this extension. */
+/** Entry point of the VS Code extension. */
+
+/** Internals for the host test suite. They are exposed only when VS Code runs the extension in test mode. */
 export interface TestAccess {
   readonly services: Services;
   readonly treeView: FleetTreeView;
@@ -32,7 +34,7 @@ export interface TestAccess {
   readonly globalStorageUri: vscode.Uri;
 }
 
-/** Wires the parts; what they do is in their own files. */
+/** Creates the services, views and commands and connects them. */
 export function activate(context: vscode.ExtensionContext): TestAccess | undefined {
   const owned = new DisposableStore();
   context.subscriptions.push(owned);
@@ -64,10 +66,10 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
   };
   owned.add(services.registry.onDidChange(apply));
   services.registry.ready.catch((error: unknown) =>
-    services.logger.error('the connections could not be loaded', { error }),
+    services.logger.error('Failed to load the connections', { error }),
   );
   openWalkthroughOnce(services).catch((error: unknown) =>
-    services.logger.warn('the first steps could not be opened', { error }),
+    services.logger.warn('Failed to open the walkthrough', { error }),
   );
   return context.extensionMode === vscode.ExtensionMode.Test
     ? {
@@ -84,13 +86,13 @@ export function activate(context: vscode.ExtensionContext): TestAccess | undefin
     : undefined;
 }
 
-/** Whether somebody looks at the HA status of this cluster now. */
+/** Returns whether the user is currently viewing the HA status page of this cluster. */
 function isWatching(pages: ConsolePages, clusterId: string): boolean {
   const about = vscode.window.state.focused ? pages.activeAbout('proxbox.haStatus') : undefined;
   return about === clusterId || about === everyCluster;
 }
 
-/** Shows the connections that are on. */
+/** Passes the enabled connections to the model and updates the context keys. */
 function applyConnections({ registry, model }: Services): void {
   model.setConnections(modelConnections(registry));
   const set = (key: string, value: boolean | readonly string[]): void =>

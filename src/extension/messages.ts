@@ -2,11 +2,12 @@ import * as vscode from 'vscode';
 import { messageText } from '../base/messageText.ts';
 
 /*
- * Every message of the editor goes through here, because the editor draws links and icons in them and any of their texts
- * may hold words from outside. A test keeps the rest of the extension from calling the editor's own functions.
+ * Wrappers for VS Code's notifications, dialogs and input boxes. VS Code renders links and icons in these texts,
+ * which can contain untrusted input, so the wrappers sanitize them. A test ensures that no other file calls the VS
+ * Code functions directly.
  */
 
-/** Tells that something went well; resolves to the button that was chosen. */
+/** Shows an information message and resolves to the selected button. */
 export function showInfo<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
@@ -14,7 +15,7 @@ export function showInfo<Button extends string>(
   return vscode.window.showInformationMessage(messageText(text), ...buttons);
 }
 
-/** Tells of something to look at. */
+/** Shows a warning and resolves to the selected button. */
 export function showWarning<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
@@ -22,7 +23,7 @@ export function showWarning<Button extends string>(
   return vscode.window.showWarningMessage(messageText(text), ...buttons);
 }
 
-/** Tells of a failure. */
+/** Shows an error and resolves to the selected button. */
 export function showError<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
@@ -33,8 +34,8 @@ export function showError<Button extends string>(
 const openQuestions = new Set<string>();
 
 /**
- * Asks in a modal dialog; `undefined` when it was closed without a choice, or is open already: the editor runs a command twice on a
- * double click, and would ask again right after the answer.
+ * Shows a modal dialog. Resolves to `undefined` if it is dismissed or the same dialog is already open: a double click
+ * runs a command twice, which would otherwise prompt twice.
  */
 export async function askModal<Button extends string>(
   text: string,
@@ -55,7 +56,7 @@ export async function askModal<Button extends string>(
   }
 }
 
-/** Runs a task under a progress notification. */
+/** Runs a task with a progress notification. */
 export function withNotice<T>(
   title: string,
   task: (
@@ -78,17 +79,21 @@ export function withNotice<T>(
   );
 }
 
-/** Shows news with links to what helps, and takes them away at their end. @param links as `editorCommandLink` writes them. */
+/**
+ * Shows a notification with links, and hides it when `end` resolves.
+ *
+ * @param links Markdown links created with `editorCommandLink`.
+ */
 export function showUntil(text: string, links: readonly string[], end: Promise<void>): Thenable<void> {
   const title = `${messageText(text)} ${links.join(' · ')}`;
   return vscode.window.withProgress({ location: vscode.ProgressLocation.Notification, title }, (progress) => {
-    // Nothing is under way, so the bar stands still.
+    // Report zero progress, so that the bar is not animated.
     progress.report({ increment: 0 });
     return end;
   });
 }
 
-/** Asks for one line of text; `undefined` when it was closed. It stays open when the focus moves. */
+/** Prompts for one line of text, and stays open when it loses focus. Resolves to `undefined` if the user cancels. */
 export function askLine(options: vscode.InputBoxOptions): Thenable<string | undefined> {
   const { title, prompt, validateInput } = options;
   return vscode.window.showInputBox({
@@ -107,14 +112,14 @@ export function askLine(options: vscode.InputBoxOptions): Thenable<string | unde
   });
 }
 
-/** What an input box of the editor says around its value. */
+/** The texts of an input box. */
 export interface BoxWords {
   readonly title?: string;
   readonly prompt?: string;
   readonly validationMessage?: string;
 }
 
-/** Writes the words of an input box that stays open. */
+/** Sanitizes and sets the texts of an input box. */
 export function putWords(box: vscode.InputBox, { title, prompt, validationMessage }: BoxWords): void {
   if (title !== undefined) box.title = messageText(title);
   if (prompt !== undefined) box.prompt = messageText(prompt);

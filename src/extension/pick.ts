@@ -1,10 +1,12 @@
 import * as vscode from 'vscode';
 
-// A page of the editor takes the focus back late, after the list or question before this one closed. The editor then
-// closes a list that does not ignore it, before anybody has seen it.
+/** Quick picks that stay open when they lose focus. */
+
+// A webview regains focus shortly after the previous prompt closes. Without this option, that would close the next
+// quick pick before the user sees it.
 const staysOpen = { ignoreFocusOut: true };
 
-/** Lets one be chosen from a list; `undefined` when it was closed. */
+/** Prompts for one item. Resolves to `undefined` if the user cancels. */
 export function chooseOne<T extends vscode.QuickPickItem>(
   items: readonly T[],
   options: vscode.QuickPickOptions,
@@ -12,7 +14,7 @@ export function chooseOne<T extends vscode.QuickPickItem>(
   return vscode.window.showQuickPick(items, { ...options, ...staysOpen });
 }
 
-/** Lets any number be ticked in a list; `undefined` when it was closed. */
+/** Prompts for any number of items. Resolves to `undefined` if the user cancels. */
 export function chooseSome<T extends vscode.QuickPickItem>(
   items: readonly T[],
   options: vscode.QuickPickOptions,
@@ -20,7 +22,7 @@ export function chooseSome<T extends vscode.QuickPickItem>(
   return vscode.window.showQuickPick(items, { ...options, ...staysOpen, canPickMany: true });
 }
 
-/** Lets one of several names be chosen; `undefined` when it was closed. */
+/** Prompts for one of several names. Resolves to `undefined` if the user cancels. */
 export async function chooseName(
   names: readonly string[],
   options: vscode.QuickPickOptions,

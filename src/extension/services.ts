@@ -16,14 +16,14 @@ import { userValue } from './settings/userValue.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
 import { SecretTurns } from './storage/secretTurns.ts';
 
-/** Everything that lives as long as the extension does, wired by hand. */
+/** The services that exist for the lifetime of the extension. */
 export interface Services extends Disposable {
   readonly extensionUri: vscode.Uri;
-  /** What this window remembers of its views. */
+  /** Persistent state of this window. */
   readonly windowState: vscode.Memento;
-  /** What all windows of the user remember. */
+  /** Persistent state that all of the user's windows share. */
   readonly userState: vscode.Memento;
-  /** Notes which run belongs to which document. */
+  /** Path of the file that maps intent documents to their runs. */
   readonly runsFile: string;
   readonly channel: vscode.LogOutputChannel;
   readonly logger: Logger;
@@ -32,10 +32,11 @@ export interface Services extends Disposable {
   readonly registry: ConnectionRegistry;
   readonly model: FleetModel;
   readonly tree: FleetTree;
-  /** Fired after the tree's filter was set. */
+  /** Fires after the tree's filter changes. */
   readonly onDidChangeFilter: Emitter<void>;
 }
 
+/** Creates the services and connects them to each other. */
 export function createServices(context: vscode.ExtensionContext): Services {
   const owned = new DisposableStore();
   const channel = owned.add(vscode.window.createOutputChannel('Proxbox', { log: true }));
@@ -91,13 +92,13 @@ export function createServices(context: vscode.ExtensionContext): Services {
   };
 }
 
-/** Interval for servers without a stream; nonsense in the setting reads as the default. */
+/** Returns the poll interval for servers without an event stream. An invalid setting falls back to the default. */
 function pollIntervalMs(): number {
   const seconds = userValue('pollIntervalSeconds');
   return typeof seconds === 'number' && seconds >= 5 && seconds <= 3600 ? seconds * 1000 : 15_000;
 }
 
-/** How long built-in aggregators keep the timeline; nonsense in the setting reads as the default. */
+/** Returns how many days built-in aggregators retain the timeline. An invalid setting falls back to the default. */
 function timelineDays(): number {
   const days = userValue('timeline.retentionDays');
   return typeof days === 'number' && Number.isInteger(days) && days >= 1 && days <= 3650 ? days : 30;

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Tone } from '../contract/stateView.ts';
 
-/** Theme token of each tone for icons; calm has none and takes the text colour. */
+/** The theme color of each tone's icon. `calm` uses the text color. */
 const toneTokens: Readonly<Record<Tone, string | null>> = {
   fail: 'charts.red',
   unknown: 'descriptionForeground',
@@ -13,6 +13,7 @@ const toneTokens: Readonly<Record<Tone, string | null>> = {
   off: 'descriptionForeground',
 };
 
+/** Returns the theme color for an icon, or `undefined` for the text color. */
 export function iconColor(tone: Tone): vscode.ThemeColor | undefined {
   const token = toneTokens[tone];
   return token === null ? undefined : new vscode.ThemeColor(token);

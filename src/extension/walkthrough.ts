@@ -5,8 +5,8 @@ const memoryKey = 'proxbox.walkthroughOpened';
 const walkthrough = 'proxbox.proxbox-operator-console#proxbox.firstSteps';
 
 /**
- * Opens the first steps once, where whoever started the editor asked for that in its environment. The editor does so by itself
- * only for extensions that are installed while it runs.
+ * Opens the walkthrough once if `PROXBOX_OPEN_WALKTHROUGH` is set. VS Code does this itself only for extensions that
+ * are installed while it is running.
  */
 export async function openWalkthroughOnce({ userState }: Services): Promise<void> {
   if (process.env.PROXBOX_OPEN_WALKTHROUGH !== '1' || userState.get<boolean>(memoryKey) === true) return;

@@ -1,6 +1,6 @@
 /**
- * The host's side of the wire in the form of a websocket, which is what noVNC talks to. It is open from the start, because the host
- * opens the console before it tells of it.
+ * A WebSocket-like adapter through which noVNC talks to the extension host. It starts out open, because the extension
+ * opens the console before it notifies the page.
  */
 export class HostChannel {
   binaryType = 'arraybuffer';
@@ -12,13 +12,13 @@ export class HostChannel {
   onerror: (() => void) | null = null;
   readonly send: (bytes: Uint8Array) => void;
 
-  /** @param send passes bytes on to the machine; they are only good during the call. */
+  /** @param send forwards bytes to the VM. They are valid only during the call. */
   constructor(send: (bytes: Uint8Array) => void) {
     this.send = send;
   }
 
   receive(bytes: Uint8Array): void {
-    // A copy: what comes from the host may be a part of a larger buffer.
+    // Copy the bytes, because they may be a view of a larger buffer.
     this.onmessage?.({ data: bytes.slice().buffer });
   }
 

@@ -1,8 +1,11 @@
 import RFB from '@novnc/novnc';
 import type { FromScreen, ToScreen } from '../../src/contract/screen.ts';
 import { HostChannel } from './hostChannel.ts';
+import { screenMessages } from './screenMessages.ts';
 import '../theme.css';
 import './screen.css';
+
+/** Entry point of the webview that shows a VM's screen with noVNC. */
 
 const host = acquireVsCodeApi<{ readonly isFitted: boolean }>();
 const send = (message: FromScreen): void => host.postMessage(message);
@@ -21,7 +24,7 @@ screen.className = 'screen';
 
 let rfb: RFB | null = null;
 let channel: HostChannel | null = null;
-/** Why the machine let nobody in: its connection ends right after, for no reason of its own. */
+/** The reason for a failed login. It takes precedence over the generic disconnect that follows. */
 let refusal: string | null = null;
 let isFitted = host.getState()?.isFitted ?? true;
 
@@ -35,14 +38,14 @@ const reset = button('Ctrl+Alt+Del', () => {
   rfb?.sendCtrlAltDel();
   rfb?.focus();
 });
-const fit = button('Fit to Window', () => {
+const fit = button(screenMessages.fitToWindow(), () => {
   isFitted = !isFitted;
   host.setState({ isFitted });
   showFit();
   rfb?.focus();
 });
-const terminal = button('Open Terminal', () => send({ type: 'openTerminal' }));
-const reopen = button('Reconnect', () => send({ type: 'reopen' }));
+const terminal = button(screenMessages.openTerminal(), () => send({ type: 'openTerminal' }));
+const reopen = button(screenMessages.reconnect(), () => send({ type: 'reopen' }));
 bar.append(title, status, reset, fit, terminal, reopen);
 main.append(bar, screen);
 
@@ -51,11 +54,11 @@ function showFit(): void {
   if (rfb !== null) rfb.scaleViewport = isFitted;
 }
 
-/** @param text empty while the screen itself shows that all is well. */
-function say(text: string, isOpen: boolean): void {
+/** Updates the status text and the buttons. The text is empty while the screen is connected. */
+function say(text: string, state: 'connecting' | 'connected' | 'closed'): void {
   status.textContent = text;
-  reset.disabled = !isOpen;
-  reopen.hidden = isOpen || text === 'Opening…';
+  reset.disabled = state !== 'connected';
+  reopen.hidden = state !== 'closed';
 }
 
 function begin({ title: name, password, hasTerminal }: Extract<ToScreen, { type: 'opened' }>): void {
@@ -63,24 +66,26 @@ function begin({ title: name, password, hasTerminal }: Extract<ToScreen, { type:
   refusal = null;
   title.textContent = name;
   terminal.hidden = !hasTerminal;
-  say('Connecting…', false);
-  reopen.hidden = true;
-  // noVNC fills its buffer anew after the call.
+  say(screenMessages.connecting(), 'connecting');
+  // Copy the bytes, because noVNC reuses its buffer after the call.
   const wire = new HostChannel((bytes) => send({ type: 'bytes', bytes: bytes.slice() }));
   const viewer = new RFB(screen, wire, { credentials: { password }, shared: true });
   viewer.background = 'transparent';
   viewer.addEventListener('connect', () => {
-    say('', true);
+    say('', 'connected');
     viewer.focus();
   });
   viewer.addEventListener('securityfailure', ({ detail }) => {
-    refusal = `The machine refused the login: ${detail.reason ?? 'no reason given'}.`;
-    say(refusal, false);
+    refusal =
+      detail.reason === undefined
+        ? screenMessages.loginRejectedWithoutReason()
+        : screenMessages.loginRejected({ reason: detail.reason });
+    say(refusal, 'closed');
   });
   viewer.addEventListener('disconnect', ({ detail }) => {
     if (rfb !== viewer) return;
     rfb = null;
-    if (!detail.clean) say(refusal ?? 'The picture could not be understood.', false);
+    if (!detail.clean) say(refusal ?? screenMessages.decodeFailed(), 'closed');
   });
   channel = wire;
   rfb = viewer;
@@ -104,15 +109,15 @@ window.addEventListener('message', ({ data }: MessageEvent<ToScreen | null>) => 
       channel?.receive(data.bytes);
       return;
     case 'opening':
-      say('Opening…', false);
+      say(screenMessages.opening(), 'connecting');
       return;
     case 'ended':
       end();
-      say(refusal ?? data.why, false);
+      say(refusal ?? data.why, 'closed');
   }
 });
 
 showFit();
-say('Opening…', false);
+say(screenMessages.opening(), 'connecting');
 terminal.hidden = true;
 send({ type: 'ready' });

@@ -1,4 +1,4 @@
-/** What we use of noVNC, which comes without types. */
+/** Types for the parts of noVNC that the screen page uses. The package has none. */
 declare module '@novnc/novnc' {
   export interface RfbEvents {
     connect: CustomEvent;

@@ -1,12 +1,12 @@
 /**
- * Columns of a long table keep the widths that the rows asked for which came first, the worst ones. So they stand still while
- * somebody scrolls or types, and no letter has them measured anew.
+ * Locks the column widths of a long table to those of its first rows. This keeps the columns from shifting while the
+ * user scrolls or filters, and avoids measuring them on every keystroke.
  */
 export class ColumnWidths {
   readonly #root: HTMLElement;
   readonly #onDidMeasure: () => void;
   #tableWidthPx = 0;
-  /** By place; 0 for a column without room. `null` until they were measured. */
+  /** By column index, with 0 for a hidden column. `null` until measured. */
   #widthsPx: readonly number[] | null = null;
   #isDue = false;
 
@@ -17,14 +17,14 @@ export class ColumnWidths {
       const widthPx = entry?.contentRect.width ?? 0;
       if (widthPx === this.#tableWidthPx) return;
       this.#tableWidthPx = widthPx;
-      // Other columns have room now.
+      // A different set of columns may fit now.
       if (this.#widthsPx === null) return;
       this.release();
       this.#measure();
     }).observe(root);
   }
 
-  /** Gives the table the widths that are kept. The first time they are measured once there is time for it. */
+  /** Applies the stored widths. The first call schedules the measurement for when the browser is idle. */
   hold(): void {
     const table = this.#root.querySelector('table');
     if (table === null || table.classList.contains('held')) return;
@@ -40,7 +40,7 @@ export class ColumnWidths {
     table.classList.add('held');
   }
 
-  /** Lets the rows that are drawn decide again. */
+  /** Lets the rendered rows determine the widths again. */
   release(): void {
     this.#widthsPx = null;
     this.#root.querySelector('table.held')?.classList.remove('held');

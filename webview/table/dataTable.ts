@@ -18,7 +18,9 @@ import {
 } from './tableItems.ts';
 import { groupRow, type RowActs, spacer, tableRow } from './tableRow.ts';
 
-/** Above this width every column has room, see the containers in `theme.css`. */
+/** The interactive table of the pages, with sorting, filtering, grouping and live updates. */
+
+/** Above this width, all columns fit. See the container queries in `theme.css`. */
 const narrowPx = 900;
 const goneForMs = 10_000;
 const changedForMs = 2_000;
@@ -30,8 +32,9 @@ export interface DataTableOptions {
 }
 
 /**
- * A table that lives: rows are keyed by id and patched, order stands still while pointer or focus is inside, long tables
- * are virtual. It reads by keyboard: arrows, Home, End, Page keys, Enter, Space, `/` for the filter, Esc to clear it.
+ * Rows are keyed by ID and patched in place. Their order is frozen while the pointer or focus is inside, and long
+ * tables are virtualized. Keyboard: arrows, Home, End, Page Up, Page Down, Enter, Space, `/` to filter and Escape to
+ * clear the filter.
  */
 export class DataTable {
   readonly #root: HTMLElement;
@@ -42,10 +45,10 @@ export class DataTable {
   #ordered: OrderedRows = orderedRows([], this.#rows);
   #wouldMove = 0;
   readonly #gone = new Set<string>();
-  /** Rows that are no longer asked for, and stay for as long as somebody is in the table. */
+  /** Rows that have left the table's scope. They stay until the user leaves the table. */
   readonly #passed = new Set<string>();
   readonly #changed = new Set<string>();
-  /** Lines that somebody folded, or unfolded. */
+  /** Rows and groups that the user expanded or collapsed. */
   readonly #turned = new Set<string>();
   #layout: TableLayout;
   #inside = false;
@@ -76,7 +79,7 @@ export class DataTable {
       this.#isWide = isWide;
       this.draw();
     }).observe(root);
-    // Told after that, when the rows have the lines that they need.
+    // Created after the observer above, so that it measures the rows at their final height.
     this.#widths = new ColumnWidths(root, () => {
       if (this.#window.measure()) this.#drawBody(true);
     });
@@ -112,7 +115,7 @@ export class DataTable {
     this.draw();
   }
 
-  /** Applies changed and gone rows. */
+  /** Applies added, changed and removed rows. */
   patch(patch: TablePatch): void {
     if (this.#model === null) return;
     const { awaited: wasAwaited = 0, ...model } = this.#model;
@@ -130,13 +133,13 @@ export class DataTable {
     if (patch.isQuiet === true) for (const id of patch.removed) this.#passed.add(id);
     else this.#letGo(patch.removed.filter((id) => this.#rows.has(id)));
     this.#dropPassed();
-    // Rows that were still to come have no place yet that somebody could be used to.
+    // While rows are still loading, the order is not yet worth preserving.
     if (wasAwaited > 0) this.#applyOrder();
     else this.#refreshOrder();
     this.draw();
   }
 
-  /** Draws what is known; called after every change of data, layout or scroll position. */
+  /** Renders the table. Called after every change to the data, layout or scroll position. */
   draw(): void {
     const model = this.#model;
     if (model === null) return;
@@ -156,7 +159,7 @@ export class DataTable {
     if (this.#rows.size > longAbove) this.#widths.hold();
   }
 
-  /** @param isScrolled whether the lines are the same, and others of them in sight. */
+  /** @param isScrolled whether only the scroll position has changed. */
   #drawBody(isScrolled: boolean): void {
     const body = this.#root.querySelector('tbody');
     const columns = this.#model?.columns;
@@ -204,7 +207,7 @@ export class DataTable {
     this.#wouldMove = wouldMove;
   }
 
-  /** Sorting starts from the order so far: little of it is wrong after a change, and such a list is sorted in one go. */
+  /** Starts from the previous order, because a nearly sorted list sorts faster. */
   #wantedOrder(): string[] {
     const known = this.#order.flatMap((id) => this.#rows.get(id) ?? []);
     return sortedIds(new Set([...known, ...this.#rows.values()]), this.#layout);
@@ -215,7 +218,7 @@ export class DataTable {
     this.draw();
   }
 
-  /** New rows join at once; while somebody is in the table, known ones keep their place. */
+  /** Adds new rows immediately. While the user is in the table, existing rows keep their positions. */
   #refreshOrder(): void {
     const wanted = this.#wantedOrder();
     if (!this.#inside) {
@@ -253,7 +256,7 @@ export class DataTable {
 
   #sortBy(column: string): void {
     const again = this.#layout.sort === column;
-    // Third click on a column returns to the order by severity.
+    // A third click on a column restores the order by severity.
     this.#layout =
       again && this.#layout.descending
         ? { ...this.#layout, sort: null, descending: false }
@@ -262,7 +265,7 @@ export class DataTable {
     this.#applyAndDraw();
   }
 
-  /** Marks rows that read differently, for a moment. */
+  /** Briefly highlights changed rows. */
   #mark(ids: readonly string[]): void {
     if (ids.length === 0) return;
     for (const id of ids) this.#changed.add(id);
@@ -272,7 +275,7 @@ export class DataTable {
     }, changedForMs);
   }
 
-  /** Rows of records that went stay a moment longer, struck through. */
+  /** Shows deleted rows with a strikethrough for a short time before removing them. */
   #letGo(ids: readonly string[]): void {
     if (ids.length === 0) return;
     for (const id of ids) this.#gone.add(id);
@@ -290,7 +293,7 @@ export class DataTable {
     this.draw();
   }
 
-  /** Whether a line shows what is under it; `null` when nothing is. */
+  /** Returns whether a row or group is expanded, or `null` if it has no children. */
   #isOpen(item: Item | undefined): boolean | null {
     if (item === undefined) return null;
     return item.kind === 'row' ? item.isUnfolded : !this.#turned.has(itemId(item) ?? '');
@@ -304,7 +307,7 @@ export class DataTable {
     this.#active = id;
     this.#window.scrollTo(this.#indexOf(id));
     this.draw();
-    // Some rows are higher than the window takes them for; the browser makes up for that.
+    // Some rows are taller than estimated. Focusing makes the browser scroll the rest of the way.
     this.#rowElement(id)?.focus();
   }
 
@@ -366,7 +369,7 @@ export class DataTable {
   }
 }
 
-/** Whether a key folds or unfolds a line. */
+/** Returns whether a key expands or collapses a row. */
 function turns(key: string, isOpen: boolean): boolean {
   return key === 'Enter' || key === ' ' || key === (isOpen ? 'ArrowLeft' : 'ArrowRight');
 }

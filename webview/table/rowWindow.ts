@@ -1,45 +1,46 @@
-/** Above this many rows, only those in sight are in the page. */
+/** Virtual scrolling for long tables. */
+
+/** Above this many rows, only the visible ones are rendered. */
 export const longAbove = 100;
 
-/** Least height of a row with its border in `theme.css`. */
+/** Minimum height of a row, including its border. See `theme.css`. */
 const leastRowPx = 27;
 
-/** Rows in sight of a long table at most, see `.scroller.long`. */
+/** See the height of `.scroller.long` in `theme.css`. */
 const rowsInSight = Math.ceil(620 / leastRowPx);
 
-/** Rows drawn before and after them, so that the next ones are there when somebody scrolls. */
+/** Extra rows to render above and below the viewport, so that scrolling shows no gaps. */
 const spareRows = 8;
 
-/** The part of a long table that is in sight, and how much lies before and after it. */
+/** The rows to render, and the height of the omitted rows before and after them. */
 export interface RowsInSight {
-  /** Index of the first row that is drawn, and of the one behind the last. */
+  /** The range of row indexes. `to` is exclusive. */
   readonly from: number;
   readonly to: number;
   readonly beforePx: number;
   readonly afterPx: number;
 }
 
-/** Tells which rows of a long table are in sight of its scroller, and scrolls to others. */
+/** Tracks which rows of a long table are visible, and scrolls to others. */
 export class RowWindow {
   readonly #scroller: () => HTMLElement | null;
   #count = 0;
   #first = 0;
-  /** Of every row: they are not measured one by one, so that a long table costs what is in sight. */
+  /** One height for all rows. Measuring each row would make the cost grow with the table. */
   #rowPx = leastRowPx;
 
-  /** @param scroller Looked up anew each time, because drawing may replace it. */
+  /** @param scroller returns the scroll container, which rendering may replace. */
   constructor(scroller: () => HTMLElement | null) {
     this.#scroller = scroller;
   }
 
-  /** Whether the table is a long one. */
   get isOpen(): boolean {
     return this.#count > longAbove;
   }
 
   setCount(count: number): void {
     this.#count = count;
-    // The scroller of a table that became shorter goes back by itself, but later.
+    // The browser corrects the scroll position of a shortened table only later.
     this.#first = this.isOpen ? Math.min(this.#first, count - rowsInSight) : 0;
   }
 
@@ -51,7 +52,7 @@ export class RowWindow {
     return { from, to, beforePx: from * this.#rowPx, afterPx: (count - to) * this.#rowPx };
   }
 
-  /** Takes the height of the rows that are drawn for that of all. Tells whether it is another one than before. */
+  /** Updates the row height to the average of the rendered rows. Returns whether it changed. */
   measure(): boolean {
     const rows = [...(this.#scroller()?.querySelectorAll('tbody tr[data-id]') ?? [])];
     const heights = rows.map((row) => row.getBoundingClientRect().height);
@@ -61,7 +62,7 @@ export class RowWindow {
     return true;
   }
 
-  /** Looks where the table was scrolled to. Tells whether other rows are in sight now. */
+  /** Reads the scroll position. Returns whether the visible rows changed. */
   hasMoved(): boolean {
     const first = Math.floor((this.#scroller()?.scrollTop ?? 0) / this.#rowPx);
     if (!this.isOpen || first === this.#first) return false;
@@ -69,7 +70,7 @@ export class RowWindow {
     return true;
   }
 
-  /** Brings a row into sight, if it is not. The head of the table stays above the rows. */
+  /** Scrolls a row into view, below the sticky header. */
   scrollTo(index: number): void {
     const scroller = this.#scroller();
     if (!this.isOpen || scroller === null) return;

@@ -3,7 +3,7 @@ import { act, keepLayout, keptLayout } from '../host.ts';
 import { DataTable } from './dataTable.ts';
 import { noLayout, type TableLayout } from './tableItems.ts';
 
-/** `<live-table>`: takes the whole table first, then what differs in it. */
+/** The `<live-table>` element. It receives a full table first, and patches after that. */
 export class TableElement extends HTMLElement {
   #table: DataTable | null = null;
 
@@ -23,7 +23,7 @@ export class TableElement extends HTMLElement {
   }
 }
 
-/** Layout of an earlier page; anything that does not fit is left out. */
+/** Parses a saved layout, replacing invalid fields with their defaults. */
 function parseLayout(value: unknown): TableLayout | null {
   if (typeof value !== 'object' || value === null) return null;
   const stored: Partial<Record<keyof TableLayout, unknown>> = value;

@@ -1,31 +1,34 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { TableModel } from '../../src/contract/panels.ts';
+import { webviewMessages } from '../webviewMessages.ts';
 import type { Item, OrderedRows, TableLayout } from './tableItems.ts';
 
-/** Up to this many rows, a table has no controls to narrow it down. */
+/** Renders a table's title, controls and column headers. */
+
+/** Tables with up to this many rows have no filter controls. */
 export const shortTableRows = 8;
 
-/** What the frame of a table shows beside its model. */
+/** The table's current view state. */
 export interface FramePicture {
-  /** With the steps that rows sum up. */
+  /** Includes child rows. */
   readonly rowCount: number;
   readonly ordered: OrderedRows;
   readonly items: readonly Item[];
   readonly layout: TableLayout;
-  /** Only the rows in sight are in the page. */
+  /** Whether only the visible rows are rendered. */
   readonly virtual: boolean;
-  /** Rows that stand elsewhere than the order says, because somebody is in the table. */
+  /** Number of rows that are out of order because sorting is paused while the user is in the table. */
   readonly wouldMove: number;
 }
 
 export interface FrameActs {
-  /** An empty group takes the grouping off. */
+  /** An empty `group` turns grouping off. */
   readonly setLayout: (change: Partial<TableLayout>) => void;
   readonly sortBy: (column: string) => void;
   readonly applyOrder: () => void;
 }
 
-/** Everything of a table but its rows, for which it leaves an empty `tbody`. */
+/** Renders the table with an empty `tbody` for its rows. */
 export function tableFrame(model: TableModel, picture: FramePicture, acts: FrameActs): TemplateResult {
   const { rowCount, ordered, items, layout, virtual, wouldMove } = picture;
   const { awaited = 0 } = model;
@@ -33,36 +36,36 @@ export function tableFrame(model: TableModel, picture: FramePicture, acts: Frame
   const total = ordered.rows.length + awaited;
   const shown = items.filter((item) => item.kind === 'row' && item.depth === 0).length;
   const canUnfold = items.some((item) => item.kind === 'group' || item.isUnfolded !== null);
-  // A short table is read at a glance; what was chosen while it was longer can still be taken back.
+  // Short tables need no controls, except to undo a choice that was made while the table was longer.
   const isLong = rowCount + awaited > shortTableRows;
   return html`<div class="table-head">
-      <h2 id=${`${model.id}-title`}>${model.title} <span class="count">${shown === total ? total : `${shown} of ${total}`}</span></h2>
+      <h2 id=${`${model.id}-title`}>${model.title} <span class="count">${shown === total ? total : webviewMessages.rowCount({ shown, total })}</span></h2>
       ${
         problems > 0 && total > problems && (isLong || layout.problems === true)
-          ? html`<div class="tabs" role="group" aria-label="Rows to show">
-              <button aria-pressed=${layout.problems === true} @click=${() => acts.setLayout({ problems: true })}>Problems ${problems}${awaited > 0 ? '+' : ''}</button>
-              <button aria-pressed=${layout.problems !== true} @click=${() => acts.setLayout({ problems: false })}>All ${total}</button>
+          ? html`<div class="tabs" role="group" aria-label=${webviewMessages.rowsToShow()}>
+              <button aria-pressed=${layout.problems === true} @click=${() => acts.setLayout({ problems: true })}>${webviewMessages.problemsTab({ count: awaited > 0 ? `${problems}+` : problems })}</button>
+              <button aria-pressed=${layout.problems !== true} @click=${() => acts.setLayout({ problems: false })}>${webviewMessages.allTab({ count: total })}</button>
             </div>`
           : nothing
       }
       ${
         model.groupings.length > 0 && (isLong || layout.group !== null)
-          ? html`<label class="grouping">Group by
+          ? html`<label class="grouping">${webviewMessages.groupBy()}
               <select @change=${(event: Event) => acts.setLayout({ group: selectValue(event) })}>
-                <option value="" ?selected=${layout.group === null}>none</option>
+                <option value="" ?selected=${layout.group === null}>${webviewMessages.noGrouping()}</option>
                 ${model.groupings.map(({ key, label }) => html`<option value=${key} ?selected=${layout.group === key}>${label}</option>`)}
               </select></label>`
           : nothing
       }
       ${
         isLong || layout.filter !== ''
-          ? html`<input class="filter" type="search" placeholder="Filter" aria-label=${`Filter ${model.title}`} .value=${layout.filter}
+          ? html`<input class="filter" type="search" placeholder=${webviewMessages.filter()} aria-label=${webviewMessages.filterTable({ table: model.title })} .value=${layout.filter}
               @input=${(event: Event) => acts.setLayout({ filter: inputValue(event) })}>`
           : nothing
       }
       ${
         wouldMove > 0
-          ? html`<button class="chip" @click=${() => acts.applyOrder()}>${wouldMove} rows would move · Apply order</button>`
+          ? html`<button class="chip" @click=${() => acts.applyOrder()}>${webviewMessages.resort({ count: wouldMove })}</button>`
           : nothing
       }
     </div>
@@ -88,13 +91,13 @@ export function tableFrame(model: TableModel, picture: FramePicture, acts: Frame
     }`;
 }
 
-/** The Tab key stops at a table's head once; from there, the arrows lead to its other columns. */
+/** The header row is a single tab stop. The arrow keys move between its columns. */
 function moveInHead(event: KeyboardEvent): void {
   const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   const { currentTarget, target } = event;
   if (step === undefined || !(currentTarget instanceof HTMLElement && target instanceof HTMLButtonElement))
     return;
-  // Columns without room are not drawn.
+  // Skip hidden columns.
   const buttons = [...currentTarget.querySelectorAll('button')].filter(
     (button) => button.offsetParent !== null,
   );
@@ -104,11 +107,11 @@ function moveInHead(event: KeyboardEvent): void {
 
 function emptyText(model: TableModel, { rowCount, layout }: FramePicture): string {
   if (model.awaited !== undefined && model.awaited > 0)
-    return `Nothing yet; ${model.awaited} rows are still to come.`;
+    return webviewMessages.loadingRows({ count: model.awaited });
   if (rowCount === 0) return model.empty;
   return layout.filter === ''
-    ? 'No problems here.'
-    : `Nothing matches "${layout.filter}". Esc clears the filter.`;
+    ? webviewMessages.noProblems()
+    : webviewMessages.noMatches({ filter: layout.filter });
 }
 
 function inputValue(event: Event): string {

@@ -1,7 +1,9 @@
 import type { Cell, TableRow } from '../../src/contract/panels.ts';
 import { toneRank } from '../../src/contract/stateView.ts';
 
-/** What a table keeps over a reload. */
+/** Sorts, filters and groups the rows of a table. */
+
+/** The user's table settings, which are saved across reloads. */
 export interface TableLayout {
   readonly sort: string | null;
   readonly descending: boolean;
@@ -10,7 +12,6 @@ export interface TableLayout {
   readonly group: string | null;
 }
 
-/** How a table looks before anybody arranged it. */
 export const noLayout: TableLayout = {
   sort: null,
   descending: false,
@@ -27,15 +28,15 @@ export interface GroupItem {
 export interface RowItem {
   readonly kind: 'row';
   readonly row: TableRow;
-  /** How many rows it unfolds from, one in the other. */
+  /** Nesting level, starting at 0. */
   readonly depth: number;
-  /** Whether the steps that it sums up are shown; `null` when it has none. */
+  /** Whether the row's children are shown, or `null` if it has none. */
   readonly isUnfolded: boolean | null;
 }
-/** What stands in a line of the table. */
+/** A line of the table: a group header or a row. */
 export type Item = GroupItem | RowItem;
 
-/** Id of a line; `null` for none. */
+/** Returns an item's ID, or `null` if there is no item. */
 export function itemId(item: Item): string;
 export function itemId(item: Item | undefined): string | null;
 export function itemId(item: Item | undefined): string | null {
@@ -43,15 +44,15 @@ export function itemId(item: Item | undefined): string | null {
   return item.kind === 'row' ? item.row.id : `group ${item.key}`;
 }
 
-/** Rows in their order, with the steps under those that sum them up. */
+/** The sorted top-level rows, and the child rows by parent ID. */
 export interface OrderedRows {
   readonly rows: readonly TableRow[];
   readonly steps: ReadonlyMap<string, readonly TableRow[]>;
-  /** How many of the rows are a problem. */
+  /** Number of top-level rows that have a problem. */
   readonly problems: number;
 }
 
-/** Puts rows in order. Typing in the filter changes nothing of it, so it is made once for all letters. */
+/** Arranges rows in the given order. The result does not depend on the filter, so it is reused while the user types. */
 export function orderedRows(order: readonly string[], byId: ReadonlyMap<string, TableRow>): OrderedRows {
   const all = order.flatMap((id) => byId.get(id) ?? []);
   const rows = all.filter(({ partOf }) => partOf === undefined);
@@ -63,10 +64,10 @@ export function orderedRows(order: readonly string[], byId: ReadonlyMap<string, 
 }
 
 /**
- * What of the rows is shown, in order: what fits filter and switches, under its groups when there are any. Steps stand under
- * the row that sums them up once that is unfolded, and those that are looked for by themselves.
+ * Returns the rows that match the filters, in order and under their group headers. Child rows are included if their parent is
+ * expanded, or if they match the filter and their parent does not.
  *
- * @param turned ids of lines that somebody folded or unfolded.
+ * @param turned IDs of the rows and groups that the user expanded or collapsed.
  */
 export function visibleItems(
   { rows, steps, problems }: OrderedRows,
@@ -105,14 +106,14 @@ export function visibleItems(
   return items;
 }
 
-/** Whether a row has other words than before. Ages and load move all the time, and mean nothing by that alone. */
+/** Returns whether a row's text has changed. Ages and load are ignored, because they change constantly. */
 export function saysOther(before: TableRow, after: TableRow): boolean {
   return Object.entries(after.cells).some(
     ([column, { text, ratio }]) => ratio === undefined && text !== before.cells[column]?.text,
   );
 }
 
-/** Order by the chosen column, else worst tone first, then id. */
+/** Sorts by the selected column, or otherwise by severity, and then by ID. */
 export function sortedIds(rows: Iterable<TableRow>, layout: TableLayout): string[] {
   const { sort, descending } = layout;
   const direction = descending ? -1 : 1;

@@ -1,34 +1,38 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Cell, TableModel, TableRow } from '../../src/contract/panels.ts';
+import { defaultTimedText } from '../../src/contract/timedText.ts';
 import { goneContext, rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
 import { age, markTimer, withAge } from '../ticking.ts';
+import { webviewMessages } from '../webviewMessages.ts';
 import { type GroupItem, itemId, type RowItem } from './tableItems.ts';
 
-/** Where a line stands: its index in the whole table, and whether the Tab key reaches it. */
+/** Renders the rows and group headers of a table. */
+
+/** A row's index in the whole table, and whether it is the tab stop. */
 export interface LinePlace {
   readonly index: number;
   readonly tabIndex: number;
 }
 
 export interface RowMarks {
-  /** Its record went a moment ago. */
+  /** The record was just deleted. */
   readonly gone: boolean;
-  /** It read differently a moment ago. */
+  /** The row's text has just changed. */
   readonly changed: boolean;
   readonly active: boolean;
-  /** Every column has room, so that no value needs the second line. */
+  /** All columns fit, so no second line is needed. */
   readonly isWide: boolean;
 }
 
 export interface RowActs {
   readonly focus: (id: string) => void;
   readonly open: (row: TableRow) => void;
-  /** Folds or unfolds what is under a line. */
+  /** Expands or collapses a row or group. */
   readonly turn: (id: string) => void;
 }
 
-/** The head of a group, which folds and unfolds it. */
+/** Renders a group header, which expands and collapses the group. */
 export function groupRow(
   columnCount: number,
   item: GroupItem,
@@ -47,7 +51,7 @@ function arrow(isOpen: boolean): TemplateResult {
   return html`<span class="codicon codicon-${isOpen ? 'chevron-down' : 'chevron-right'}" aria-hidden="true"></span>`;
 }
 
-/** A row; below the width where a column has room, its value stands in the row's second line. */
+/** Renders a row. Values of columns that do not fit move to a second line. */
 export function tableRow(
   columns: TableModel['columns'],
   { row, depth, isUnfolded }: RowItem,
@@ -79,13 +83,13 @@ export function tableRow(
             row.open === undefined
               ? drawCell(cell)
               : html`<a href="#" tabindex="-1" @click=${(event: Event) => openFrom(event, row, acts)}>${drawCell(cell)}</a>`
-          }${gone ? html` <span class="word">gone</span>` : nothing}${place.isWide ? nothing : secondLine(columns, row)}</th>`
+          }${gone ? html` <span class="word">${webviewMessages.removed()}</span>` : nothing}${place.isWide ? nothing : secondLine(columns, row)}</th>`
         : html`<td class=${classNames}>${drawCell(cell, row.cells[columns[0]?.id ?? '']?.text)}</td>`;
     })}
   </tr>`;
 }
 
-/** What stands under the name where a column has no room. */
+/** Renders the values of the hidden columns below the row's name. */
 function secondLine(columns: TableModel['columns'], { cells }: TableRow): TemplateResult {
   return html`<span class="more">${columns
     .filter(({ id, priority }) => priority > 1 && saysSomething(cells[id]))
@@ -95,7 +99,10 @@ function secondLine(columns: TableModel['columns'], { cells }: TableRow): Templa
     )}</span>`;
 }
 
-/** The row itself says whether it is open, and the arrow keys turn it. */
+/**
+ * Renders the expand arrow. It is hidden from screen readers, because the row has `aria-expanded` and handles the
+ * arrow keys.
+ */
 function twistie({ id }: TableRow, isOpen: boolean, acts: RowActs): TemplateResult {
   const turn = (event: Event): void => {
     event.stopPropagation();
@@ -110,42 +117,43 @@ function openFrom(event: Event, row: TableRow, acts: RowActs): void {
   acts.open(row);
 }
 
-/** Whether the row names the node its record is on; a row of a node names only itself. */
+/** Returns whether the row links to the node that hosts its record. A node's own row does not count. */
 function isOnNode(row: TableRow): boolean {
   const action = row.cells.node?.action;
   return action?.kind === 'reveal' && action.id !== row.id;
 }
 
-/** Stands for the rows of a long table that are not in the page. */
+/** Renders a placeholder for the rows that are scrolled out of view. */
 export function spacer(heightPx: number, columns: number): TemplateResult | typeof nothing {
   if (heightPx <= 0) return nothing;
   return html`<tr class="spacer" aria-hidden="true"><td colspan=${columns} .height=${String(heightPx)}></td></tr>`;
 }
 
-/** Whether a cell is worth a place in the second line: there, nothing need not be said. */
+/** Returns whether a cell has a value. Empty cells are omitted from the second line. */
 function saysSomething(cell: Cell | undefined): boolean {
   return cell !== undefined && (cell.sinceMs !== undefined || (cell.text !== '' && cell.text !== '–'));
 }
 
-/** @param about what the row is about, said when one of its moments has come; empty for a repeated cell. */
+/** @param about the row's name, for announcing a deadline to screen readers. Empty for a repeated cell. */
 function drawWords(cell: Cell | undefined, about = ''): TemplateResult {
   return html`${cell === undefined ? nothing : drawText(cell)}${
     cell?.marks === undefined ? nothing : html` · ${markTimer(cell.marks, about)}`
   }`;
 }
 
-function drawText({ text, sinceMs }: Cell): TemplateResult | string {
-  return sinceMs === undefined ? text : withAge(text, age(sinceMs));
+function drawText({ text, timedText, sinceMs }: Cell): TemplateResult | string {
+  return sinceMs === undefined ? text : withAge(timedText ?? defaultTimedText(text), age(sinceMs));
 }
 
-/** A name such as px-04 is read as one word, so it is not broken at its hyphen; a long one may be. */
+/** Short names such as px-04 must not wrap at their hyphens. Long ones may. */
 const shortName = /^\S{1,20}$/;
 
 function drawCell(cell: Cell, about = ''): TemplateResult {
   const words = drawWords(cell, about);
   const isWhole = shortName.test(cell.text);
   const hint = cell.hint ?? nothing;
-  // Most cells are a word alone. A long table has hundreds of them, and each element more is felt with every letter in its filter.
+  // Use a single element for plain text. A long table has hundreds of such cells, and extra elements slow down
+  // filtering.
   if (cell.icon === undefined && cell.ratio === undefined)
     return html`<span class=${isWhole ? 'whole' : nothing} title=${hint}>${words}</span>`;
   return html`<span class="cell" title=${hint}>${

@@ -2,7 +2,9 @@ import type { Order } from '../../ui/operations/whyOff.ts';
 import type { Services } from '../services.ts';
 import { knownRecordId } from './knownRecord.ts';
 
-/** Guest behind a guest row or an HA resource row. */
+/** Determines which guests a command applies to, from its arguments or by prompting the user. */
+
+/** Returns the ID of the guest that a guest row or an HA resource row represents. */
 export function guestIdFor({ model }: Services, argument: unknown): string | undefined {
   const id = knownRecordId(model, argument);
   if (id === null) return undefined;
@@ -12,7 +14,10 @@ export function guestIdFor({ model }: Services, argument: unknown): string | und
   return guest === undefined || clusterId === undefined ? undefined : model.guestId(clusterId, guest.vmid);
 }
 
-/** Guests of the rows that a command was called on, or one that is picked: of the node that it was called on, if it was one. */
+/**
+ * Returns the guests that a command was invoked on. If there are none, prompts for one, limited to the node that the
+ * command was invoked on, if any.
+ */
 export async function chooseGuests(
   services: Services,
   [argument, all]: readonly [unknown, unknown],
@@ -32,7 +37,7 @@ export async function chooseGuests(
   return picked === undefined ? [] : [picked];
 }
 
-/** A guest that is picked by searching; `undefined` when that was closed. */
+/** Prompts the user to search for a guest. Returns `undefined` if the user cancels. */
 export async function pickGuest(
   services: Services,
   narrowing: string,

@@ -3,9 +3,12 @@ import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { redactText } from '../../base/redact.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { showError } from '../messages.ts';
 
-/** Every command of the manifest; a unit test compares the two. */
+/** The extension's command IDs, and helpers to register commands and read their arguments. */
+
+/** Every command in package.json. A unit test checks that the two lists match. */
 export const commandIds = [
   'proxbox.connection.add',
   'proxbox.connection.edit',
@@ -107,12 +110,12 @@ export const commandIds = [
 ] as const;
 export type CommandId = (typeof commandIds)[number];
 
-/** A failure whose message is already fit for the operator: who, what, why and what to do next. */
+/** An error whose message can be shown to the user as is: it says what failed, why, and what to do. */
 export class OperatorError extends Error {}
 
 /**
- * Registers a command. What it throws is reported once, in a message with a way to the log; the argument comes from menus,
- * links and other extensions, so handlers get it as `unknown` and look at it themselves.
+ * Registers a command, and shows any error that it throws with a link to the log. Arguments can come from menus,
+ * links and other extensions, so handlers receive them as `unknown` and must validate them.
  */
 export function registerCommand(
   id: CommandId,
@@ -123,26 +126,31 @@ export function registerCommand(
     try {
       await handler(argument, all);
     } catch (error) {
-      const message = redactText(error instanceof Error ? error.message : 'An unexpected error.');
+      const message = redactText(
+        error instanceof Error ? error.message : extensionMessages.unexpectedError(),
+      );
       logger.error(`${id} failed`, { message, stack: error instanceof Error ? error.stack : undefined });
-      const choice = await showError(message, 'Open Log');
+      const choice = await showError(message, extensionMessages.openLog());
       if (choice !== undefined) await vscode.commands.executeCommand('proxbox.view.openLog');
     }
   });
   return toDisposable(() => registration.dispose());
 }
 
-/** Id of the row that a command was called on: a tree element, or the id itself from a link or page. */
+/**
+ * Returns the ID of the row that a command was invoked on. The argument is a tree element, or an ID from a link or
+ * page.
+ */
 export function rowIdOf(argument: unknown): string | null {
   if (typeof argument === 'string') return argument;
   if (typeof argument !== 'object' || argument === null) return null;
   if ('id' in argument && typeof argument.id === 'string') return argument.id;
-  // Native context menu of a page: the attributes of the element under the pointer.
+  // A page's context menu passes the attributes of the element under the pointer.
   if ('rowId' in argument && typeof argument.rowId === 'string') return argument.rowId;
   return null;
 }
 
-/** Ids of all selected rows when several are, else of the one that was called on. */
+/** Returns the IDs of all selected rows, or of the row that the command was invoked on. */
 export function rowIdsOf(argument: unknown, all: unknown): string[] {
   const ids = (Array.isArray(all) ? all : [argument]).map(rowIdOf);
   return ids.filter((id): id is string => id !== null);

@@ -1,7 +1,7 @@
 import { type FleetModel, recordIdOfRow } from '../../domain/fleet/fleetModel.ts';
 import { rowIdOf } from './commandRegistry.ts';
 
-/** Console id of the record that a command was called on, when it is known. */
+/** Returns the ID of the record that a command was invoked on, or `null` if the model does not contain it. */
 export function knownRecordId(model: FleetModel, argument: unknown): string | null {
   const rowId = rowIdOf(argument);
   const id = rowId === null ? null : recordIdOfRow(rowId);

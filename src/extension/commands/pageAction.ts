@@ -5,12 +5,13 @@ import type { PageAction } from '../../contract/panels.ts';
 import { taskAt } from '../../domain/model/taskAddress.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
 import { withoutHttps, withoutVerify } from '../connections/tlsChoices.ts';
+import { tlsPromptMessages } from '../connections/tlsPromptMessages.ts';
 import { askModal, showError } from '../messages.ts';
 import type { Services } from '../services.ts';
 
 /**
- * Does what a page asked for. Only these actions exist for pages, beside their own controls; none of them changes Proxmox
- * without a question.
+ * Runs an action that a page requested. Apart from their own inputs, pages can trigger only these actions. None of
+ * them changes Proxmox without confirmation.
  */
 export async function runPageAction(
   services: Services,
@@ -43,7 +44,7 @@ export async function runPageAction(
   }
 }
 
-/** Commands that take the id of the action, or nothing. */
+/** Commands that take the action's ID or no argument. */
 const commands = {
   reveal: 'proxbox.row.revealInTree',
   timeline: 'proxbox.cluster.timeline',
@@ -92,23 +93,23 @@ async function runConnectionVerb(
         await showError(plain.why);
         return;
       }
-      const turnOff = 'Turn Off Use HTTPS';
+      const turnOff = tlsPromptMessages.disableHttpsButton();
       if ((await askModal(plain.question, plain.detail, turnOff)) === turnOff)
         await services.registry.save(plain.changed);
       return;
     }
     case 'disableVerify': {
-      const turnOff = 'Turn Off Verify SSL';
+      const turnOff = tlsPromptMessages.disableVerifyButton();
       const unverified = withoutVerify(setting, endpoint ?? null);
       if (unverified === null) {
-        await showError(
-          `${plainText(setting.name, 60)}: it has several nodes, and which one is meant is not known. Edit the connection instead.`,
-        );
+        await showError(tlsPromptMessages.ambiguousNode({ name: plainText(setting.name, 60) }));
         return;
       }
       const answer = await askModal(
-        `Read ${endpoint === undefined ? setting.name : `${setting.name} at ${endpoint}`} without checking its certificate?`,
-        'Anybody in between could read the key. The status stays marked "not verified".',
+        endpoint === undefined
+          ? tlsPromptMessages.disableVerifyQuestion({ name: setting.name })
+          : tlsPromptMessages.disableVerifyAtQuestion({ name: setting.name, endpoint }),
+        tlsPromptMessages.unverifiedWarning(),
         turnOff,
       );
       if (answer === turnOff) await services.registry.save(unverified);

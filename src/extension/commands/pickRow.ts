@@ -4,7 +4,7 @@ import { iconFreeText } from '../../ui/text/markdown.ts';
 import { chooseOne } from '../pick.ts';
 import { knownRecordId } from './knownRecord.ts';
 
-/** The cluster a command was called on or one that is picked. */
+/** Returns the cluster that a command was invoked on, or prompts for one. */
 export async function pickClusterId(
   model: FleetModel,
   argument: unknown,

@@ -4,16 +4,19 @@ import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import type { WriteViews } from '../deletion/writeViews.ts';
 import { chooseOne } from '../pick.ts';
 import { OperatorError } from './commandRegistry.ts';
+import { editorCommandMessages } from './editorCommandMessages.ts';
 
-/** A connected server that has a write side, and how to speak to it. */
+/** Selects and calls an aggregator that supports changes. */
+
+/** A connected aggregator that supports changes, and its client. */
 export interface PickedServer {
   readonly connectionId: string;
-  /** As configured, not cleaned. */
+  /** The configured name. Sanitize it before display. */
   readonly name: string;
   readonly intent: IntentClient;
 }
 
-/** The only connected server with a write side, or the one that is picked; `undefined` when the question was left. */
+/** Returns the only aggregator that supports changes, or prompts for one. Returns `undefined` if the user cancels. */
 export async function pickServer(
   { desk, services }: WriteViews,
   placeHolder: string,
@@ -22,8 +25,7 @@ export async function pickServer(
     const intent = services.registry.active.get(connectionId)?.intent;
     return isOffered === true && intent !== undefined ? [{ connectionId, name: connectionName, intent }] : [];
   });
-  if (servers.length === 0)
-    throw new OperatorError('No connected server keeps a journal. Connect to an aggregator with a store.');
+  if (servers.length === 0) throw new OperatorError(editorCommandMessages.noJournalServer());
   if (servers.length === 1) return servers[0];
   const chosen = await chooseOne(
     servers.map((server) => ({ label: plainText(server.name, 60), server })),
@@ -32,7 +34,7 @@ export async function pickServer(
   return chosen?.server;
 }
 
-/** Asks the server something; what goes wrong is reported in one sentence that names it. */
+/** Calls the aggregator, and converts any failure into a user-facing error that names it. */
 export async function askServer<T>(
   { intent, name }: PickedServer,
   ask: (intent: IntentClient) => Promise<T>,

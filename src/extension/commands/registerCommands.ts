@@ -11,9 +11,12 @@ import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { ConsolePages } from '../webviews/consolePages.ts';
 import { chooseGuests, guestIdFor, pickGuest } from './chooseGuests.ts';
 import { type CommandId, OperatorError, registerCommand, rowIdOf } from './commandRegistry.ts';
+import { editorCommandMessages } from './editorCommandMessages.ts';
 import { knownRecordId } from './knownRecord.ts';
 import { groupGuests, pickGuestGrouping } from './view/groupGuests.ts';
 import { setFilter } from './view/setFilter.ts';
+
+/** Maps every command in package.json to its handler. */
 
 export interface CommandTargets {
   readonly pages: ConsolePages;
@@ -23,7 +26,7 @@ export interface CommandTargets {
   readonly netbox: NetBoxFeature;
 }
 
-/** Every command of the manifest, in its order. What a command needs is loaded when it is first called. */
+/** Registers all commands, in the order of package.json. Each handler's module is loaded on first use. */
 export function registerCommands(services: Services, targets: CommandTargets): Disposable {
   const { model } = services;
   const { pages, treeView, intent, write, netbox } = targets;
@@ -100,13 +103,15 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     (await import('./timeline/exportTimeline.ts')).exportTimeline(services, argument),
   );
   on('proxbox.guest.open', async (argument, how) => {
-    const id = guestIdFor(services, argument) ?? (await pickGuest(services, 'is:guest', 'Open which guest?'));
+    const id =
+      guestIdFor(services, argument) ??
+      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToOpen()));
     if (id !== undefined) await pages.open('proxbox.guest', id, { isPreview: how === 'preview' });
   });
   on('proxbox.guest.explainPlacement', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
-      (await pickGuest(services, 'is:guest is:ha', 'Explain the placement of which guest?'));
+      (await pickGuest(services, 'is:guest is:ha', editorCommandMessages.selectGuestToExplain()));
     if (id !== undefined)
       await (await pages.open('proxbox.guest', id)).handle({
         kind: 'input',
@@ -130,7 +135,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     const node = id === null ? null : (model.guest(id)?.node ?? model.resource(id)?.node ?? null);
     const clusterId = id === null ? undefined : model.clusterIdOf(id);
     if (clusterId === undefined) return;
-    if (node === null) throw new OperatorError('Its node is not reported, so it cannot be revealed.');
+    if (node === null) throw new OperatorError(editorCommandMessages.nodeUnknown());
     await treeView.reveal(model.nodeId(clusterId, node));
   });
   on('proxbox.row.revealInTree', async (argument) => {
@@ -209,14 +214,15 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   );
   on('proxbox.guest.rollBack', async (argument) => {
     const id =
-      guestIdFor(services, argument) ?? (await pickGuest(services, 'is:guest', 'Roll back which guest?'));
+      guestIdFor(services, argument) ??
+      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToRollBack()));
     if (id !== undefined)
       await (await import('./deletion/askForRollback.ts')).askForRollback(await write.load(), pages, id);
   });
   on('proxbox.guest.compareSnapshots', async (argument) => {
     const id =
       guestIdFor(services, argument) ??
-      (await pickGuest(services, 'is:guest', 'Compare snapshots of which guest?'));
+      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToCompare()));
     const { compareSnapshots, snapshotOf } = await import('./row/compareSnapshots.ts');
     if (id !== undefined) await compareSnapshots(services, write, id, snapshotOf(argument));
   });
@@ -229,7 +235,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
       services,
       [argument, all],
       'is:guest is:ha',
-      'Recover which guest?',
+      editorCommandMessages.selectGuestToRecover(),
       'recover',
     );
     if (ids.length > 0)
@@ -241,13 +247,15 @@ export function registerCommands(services: Services, targets: CommandTargets): D
     );
   on('proxbox.guest.change', async (argument) => {
     const id =
-      guestIdFor(services, argument) ?? (await pickGuest(services, 'is:guest', 'Change which guest?'));
+      guestIdFor(services, argument) ??
+      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToChange()));
     if (id !== undefined)
       await (await import('./intent/newDocument.ts')).changeGuest(services, await intent.load(), id);
   });
   on('proxbox.guest.unlock', async (argument) => {
     const id =
-      guestIdFor(services, argument) ?? (await pickGuest(services, 'is:guest', 'Unlock which guest?'));
+      guestIdFor(services, argument) ??
+      (await pickGuest(services, 'is:guest', editorCommandMessages.selectGuestToUnlock()));
     if (id !== undefined) await (await import('./operate/unlockGuest.ts')).unlockGuest(services, id);
   });
   on('proxbox.node.drain', async (argument) =>
@@ -314,7 +322,7 @@ export function registerCommands(services: Services, targets: CommandTargets): D
   return owned;
 }
 
-/** The entry of each choice in the menu, and the one that shows instead while it is the current choice. */
+/** Each grouping has two menu commands: a plain one, and one with a check mark that is shown while it is selected. */
 const groupingCommands: Readonly<Record<GuestGrouping, readonly CommandId[]>> = {
   automatic: ['proxbox.view.groupByAutomatic', 'proxbox.view.groupByAutomaticTicked'],
   node: ['proxbox.view.groupByNode', 'proxbox.view.groupByNodeTicked'],

@@ -1,34 +1,42 @@
 import * as vscode from 'vscode';
+import { extensionMessages } from '../extensionMessages.ts';
 import { showInfo, withNotice } from '../messages.ts';
+import { editorCommandMessages } from './editorCommandMessages.ts';
+
+/** Saves exported data to a file that the user chooses. */
 
 export interface ExportOptions {
-  /** Whose data it is, on one line. */
-  readonly owner: string;
-  /** What is saved: "audit journal". */
-  readonly what: string;
-  /** Title of the dialog. */
+  /** Title of the save dialog. */
   readonly title: string;
-  /** Proposed name; its ending is offered first. */
+  readonly progressTitle: string;
+  readonly savedMessage: (file: string) => string;
+  /** The suggested file name. Its extension determines the default format. */
   readonly fileName: string;
   readonly read: (format: 'json' | 'csv') => Promise<string>;
 }
 
-/** Asks for a file and saves as JSON or CSV, by the ending of the chosen name. */
-export async function saveExport({ owner, what, title, fileName, read }: ExportOptions): Promise<void> {
+/** Shows a save dialog and writes the data as JSON or CSV, depending on the chosen file extension. */
+export async function saveExport({
+  title,
+  progressTitle,
+  savedMessage,
+  fileName,
+  read,
+}: ExportOptions): Promise<void> {
   const isCsvFirst = fileName.endsWith('.csv');
   const target = await vscode.window.showSaveDialog({
     title,
-    saveLabel: 'Export',
+    saveLabel: editorCommandMessages.exportButton(),
     filters: isCsvFirst ? { CSV: ['csv'], JSON: ['json'] } : { JSON: ['json'], CSV: ['csv'] },
     defaultUri: inFirstFolder(fileName),
   });
   if (target === undefined) return;
   const ending = target.path.toLowerCase();
   const format = ending.endsWith('.csv') || (isCsvFirst && !ending.endsWith('.json')) ? 'csv' : 'json';
-  const text = await withNotice(`${owner}: reading the ${what}`, () => read(format));
+  const text = await withNotice(progressTitle, () => read(format));
   await vscode.workspace.fs.writeFile(target, new TextEncoder().encode(text));
-  const open = 'Open';
-  const answer = await showInfo(`${owner}: the ${what} was saved as ${target.path.split('/').at(-1)}.`, open);
+  const open = extensionMessages.open();
+  const answer = await showInfo(savedMessage(target.path.split('/').at(-1) ?? ''), open);
   if (answer === open) await vscode.window.showTextDocument(target);
 }
 

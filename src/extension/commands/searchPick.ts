@@ -8,7 +8,9 @@ import { AddressSearch } from '../../ui/search/addressSearch.ts';
 import { activeAfter, chosenHit, sameHits } from '../../ui/search/renewedSearch.ts';
 import { type SearchHit, type SearchResult, searchFleet } from '../../ui/search/search.ts';
 
-/** Results are renewed at most this often; a search over a large fleet takes a tenth of it. */
+/** A quick pick that searches all clusters as the user types. */
+
+/** Minimum time between refreshes of the results. Searching a large fleet takes about a tenth of this. */
 const renewEveryMs = 1_000;
 
 interface HitItem extends vscode.QuickPickItem {
@@ -16,10 +18,10 @@ interface HitItem extends vscode.QuickPickItem {
 }
 
 /**
- * An object picked by searching. What was found is renewed while the pick is open, and the active item stays.
+ * Prompts the user to search for an object. The results stay up to date while the list is open, without moving the active item.
  *
- * @param narrowing Put in front of what is typed.
- * @param order what is to be done to it: what it cannot be done to is listed with the reason, and cannot be picked.
+ * @param narrowing filters that are prepended to the user's query.
+ * @param order the operation to run. Objects that do not allow it are listed with the reason and cannot be picked.
  */
 export function pickBySearch(
   model: FleetModel,
@@ -55,7 +57,7 @@ class SearchPick implements Disposable {
     this.result = new Promise((resolve) => {
       this.#pick.onDidAccept(() => {
         const hit = chosenHit(this.#pick.selectedItems[0], this.#shown.hits);
-        // A hint is no choice, and neither is what is off: who pressed Enter on it goes on typing.
+        // Ignore Enter on a hint or an unavailable item, so that the user can keep typing.
         if (hit === undefined || hit.isOff) return;
         resolve(hit);
         this.#pick.hide();

@@ -6,12 +6,16 @@ import {
   type TypedAddress,
   verifiesSsl,
 } from './connectionDraft.ts';
+import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { askPick, askText, type PickItem, type StepAnswer, type WizardStep } from './quickSteps.ts';
+import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { askTokenId, askTokenSecret } from './tokenQuestions.ts';
+
+/** The input steps of the connection wizard: type, address, TLS settings and credentials. */
 
 type Step = WizardStep<ConnectionDraft>;
 
-/** Puts an answer into the draft and goes on, or passes Back and Esc on. */
+/** Applies an answer to the draft and continues, or passes on Back and Escape. */
 function settle<T>(answer: StepAnswer<T>, apply: (value: T) => void): 'next' | 'back' | 'cancelled' {
   if (answer === 'back' || answer === 'cancelled') return answer;
   apply(answer.value);
@@ -20,18 +24,18 @@ function settle<T>(answer: StepAnswer<T>, apply: (value: T) => void): 'next' | '
 
 const kinds: readonly PickItem<ConnectionDraft['kind']>[] = [
   {
-    label: '$(beaker) Try the demo',
-    description: 'three simulated clusters on this machine',
+    label: `$(beaker) ${connectionSetupMessages.tryDemo()}`,
+    description: connectionSetupMessages.demoDescription(),
     value: 'demo',
   },
   {
-    label: '$(server) Proxmox nodes',
-    description: 'read by the built-in aggregator, with an API token',
+    label: `$(server) ${connectionSetupMessages.kindProxmox()}`,
+    description: connectionSetupMessages.proxmoxDescription(),
     value: 'proxmox',
   },
   {
-    label: '$(cloud) Aggregator server',
-    description: 'a server that already reads your clusters',
+    label: `$(cloud) ${connectionSetupMessages.kindAggregator()}`,
+    description: connectionSetupMessages.aggregatorDescription(),
     value: 'aggregator',
   },
 ];
@@ -40,8 +44,8 @@ export const kindStep: Step = async (draft, position) =>
   settle(
     await askPick(
       position,
-      'What should the console read?',
-      // The present choice first, so that Enter keeps it.
+      connectionSetupMessages.selectKind(),
+      // List the current choice first, so that Enter keeps it.
       kinds.toSorted((a, b) => Number(b.value === draft.kind) - Number(a.value === draft.kind)),
     ),
     (kind) => {
@@ -53,7 +57,7 @@ export const kindStep: Step = async (draft, position) =>
 export const aggregatorAddressStep: Step = async (draft, position) =>
   settle(
     await askText(position, {
-      prompt: 'Address of the aggregator; you can paste a URL.',
+      prompt: connectionSetupMessages.aggregatorAddressPrompt(),
       placeholder: 'aggregator.example.net:8800',
       value: draft.host === '' ? '' : `${draft.host}:${draft.port}`,
       check: (text) => addressFault(parseTypedAddress(text)),
@@ -69,12 +73,16 @@ export const aggregatorAddressStep: Step = async (draft, position) =>
 
 export const useHttpsStep: Step = async (draft, position) =>
   settle(
-    await askPick(position, `Use HTTPS for ${draft.host}:${draft.port}?`, [
+    await askPick(position, tlsPromptMessages.useHttpsQuestion({ address: `${draft.host}:${draft.port}` }), [
       ...ordered(draft.useHttps, {
-        on: { label: 'Use HTTPS', description: `https://${draft.host}:${draft.port}`, value: true },
+        on: {
+          label: tlsPromptMessages.useHttps(),
+          description: `https://${draft.host}:${draft.port}`,
+          value: true,
+        },
         off: {
-          label: 'Do not use HTTPS',
-          description: `http://${draft.host}:${draft.port}; key and data are sent unencrypted`,
+          label: tlsPromptMessages.useHttp(),
+          description: tlsPromptMessages.useHttpDescription({ address: `${draft.host}:${draft.port}` }),
           value: false,
         },
       }),
@@ -86,19 +94,19 @@ export const useHttpsStep: Step = async (draft, position) =>
 
 export const verifySslStep: Step = async (draft, position) =>
   settle(
-    await askPick<boolean | 'keep'>(position, 'Verify SSL?', [
+    await askPick<boolean | 'keep'>(position, tlsPromptMessages.verifyQuestion(), [
       ...(verifiesSsl(draft) === null
-        ? [{ label: 'Keep as it is', description: mixedText(draft), value: 'keep' as const }]
+        ? [{ label: tlsPromptMessages.keepSettings(), description: mixedText(draft), value: 'keep' as const }]
         : []),
       ...ordered(verifiesSsl(draft) ?? true, {
         on: {
-          label: 'Verify SSL',
-          description: 'the certificate must be trusted, or be pinned by its fingerprint',
+          label: tlsPromptMessages.verify(),
+          description: tlsPromptMessages.verifyDescription(),
           value: true,
         },
         off: {
-          label: 'Do not verify',
-          description: 'anybody in between could read the key; stays marked "not verified"',
+          label: tlsPromptMessages.skipVerification(),
+          description: tlsPromptMessages.skipVerificationDescription(),
           value: false,
         },
       }),
@@ -108,16 +116,16 @@ export const verifySslStep: Step = async (draft, position) =>
     },
   );
 
-/** "not verified: pve1; the other nodes are". */
+/** Describes a draft in which only some nodes are verified. */
 function mixedText({ nodes }: ConnectionDraft): string {
   const without = nodes.filter(({ verifySsl }) => !verifySsl).map(({ host }) => host);
-  return `not verified: ${without.join(', ')}; the other nodes are`;
+  return tlsPromptMessages.partlyVerified({ hosts: without.join(', ') });
 }
 
 export const nodesStep: Step = async (draft, position) =>
   settle(
     await askText(position, {
-      prompt: 'Address of a node; the others of its cluster are found. Several are separated by commas.',
+      prompt: connectionSetupMessages.nodesPrompt(),
       placeholder: 'pve1.example.net, pve2.example.net:8006',
       value: draft.nodes.map(({ host, port }) => `${host}:${port}`).join(', '),
       check: (text) => nodesFault(text),
@@ -132,16 +140,19 @@ export const nodesStep: Step = async (draft, position) =>
     },
   );
 
-/** Proxmox takes 3 s to refuse a token, which a shorter limit would turn into no answer. The bounds are those of the setting. */
+/**
+ * The limits match those of the setting. Proxmox takes 3 seconds to reject a token, so a shorter timeout would hide
+ * that error.
+ */
 export const deadlineStep: Step = async (draft, position) =>
   settle(
     await askText(position, {
-      prompt: 'Seconds that one call to Proxmox may take, 4 to 120. Raise it for a slow cluster.',
+      prompt: connectionSetupMessages.timeoutPrompt(),
       value: String(draft.callDeadlineSeconds ?? 5),
       check: (text) =>
         /^\d{1,3}(\.\d+)?$/.test(text) && Number(text) >= 4 && Number(text) <= 120
           ? null
-          : 'Enter a number from 4 to 120.',
+          : connectionSetupMessages.timeoutOutOfRange(),
     }),
     (text) => {
       const seconds = Number(text);
@@ -153,9 +164,9 @@ export const deadlineStep: Step = async (draft, position) =>
 export const keyStep: Step = async (draft, position) =>
   settle(
     await askText(position, {
-      prompt: 'Key of the aggregator (X-Proxbox-API-Key). It is kept in the secret storage.',
+      prompt: connectionSetupMessages.keyPrompt(),
       password: true,
-      check: (text) => (text.length === 0 ? 'A key is needed.' : null),
+      check: (text) => (text.length === 0 ? connectionSetupMessages.keyRequired() : null),
     }),
     (key) => {
       draft.secret = key;
@@ -178,8 +189,10 @@ export const tokenSecretStep: Step = async (draft, position) =>
 
 function addressFault(address: TypedAddress): string | null {
   if ('fault' in address) return address.fault;
-  if (address.host.length > 253) return 'A host name has at most 253 characters.';
-  return address.port !== null && (address.port < 1 || address.port > 65535) ? 'A port is 1 to 65535.' : null;
+  if (address.host.length > 253) return connectionSetupMessages.hostTooLong();
+  return address.port !== null && (address.port < 1 || address.port > 65535)
+    ? connectionSetupMessages.portOutOfRange()
+    : null;
 }
 
 function splitNodes(text: string): TypedAddress[] {
@@ -192,15 +205,15 @@ function splitNodes(text: string): TypedAddress[] {
 
 function nodesFault(text: string): string | null {
   const addresses = splitNodes(text);
-  if (addresses.length === 0) return 'Enter at least one address.';
+  if (addresses.length === 0) return connectionSetupMessages.nodesRequired();
   const fault = addresses.map(addressFault).find((found) => found !== null);
   if (fault !== undefined) return fault;
   return addresses.some((address) => 'https' in address && address.https === false)
-    ? 'Proxmox nodes speak HTTPS only. Leave http:// out.'
+    ? connectionSetupMessages.nodesRequireHttps()
     : null;
 }
 
-/** The present choice first, so that Enter keeps it. */
+/** Lists the current choice first, so that Enter keeps it. */
 function ordered<T>(current: boolean, choices: { readonly on: T; readonly off: T }): T[] {
   return current ? [choices.on, choices.off] : [choices.off, choices.on];
 }

@@ -3,17 +3,19 @@ import { type ConnectionDraft, type DraftNode, draftNode } from './connectionDra
 import { isEndpoint } from './endpointAddress.ts';
 import type { ProbedEndpoint } from './probeConnection.ts';
 
-/** A node of the cluster beside the address that leads to it. */
+/** Matches the addresses that the user entered with a cluster's nodes, and applies a way of trusting them. */
+
+/** A node of the cluster and the address at which it is reached. */
 export interface ClusterNode {
   readonly node: NodeAddress;
   readonly address: DraftNode;
-  /** Whether the operator gave the address; others were reported by the cluster. */
+  /** `false` if the address was discovered from the cluster. */
   readonly isTyped: boolean;
 }
 
 /**
- * The addresses of a draft beside the nodes that they lead to, and one for each node that none of them leads to. Nodes that
- * report no address are left out.
+ * Pairs each node with the address that the user entered for it, or otherwise with the address that it reports. Nodes
+ * without an address are omitted.
  */
 export function nodesOfCluster(
   typed: readonly DraftNode[],
@@ -24,7 +26,8 @@ export function nodesOfCluster(
     endpoints.some((endpoint) => endpoint.node === node.name && isEndpoint(address, endpoint.address)) ||
     address.host === node.address ||
     node.names.includes(address.host);
-  // The port of pveproxy is fixed; another one means that something in between moved it, for all nodes alike.
+  // pveproxy always uses 8006. A different port implies a proxy or port forwarding, which is assumed to apply to all
+  // nodes.
   const port = typed[0]?.port ?? 8006;
   return nodes.flatMap((node): ClusterNode[] => {
     const known = typed.find((address) => leadsTo(address, node));
@@ -34,15 +37,15 @@ export function nodesOfCluster(
   });
 }
 
-/** Whether the cluster's authority signed the certificate of any node. */
+/** Returns whether the cluster's CA signed the certificate of at least one node. */
 export function canVouch({ nodes, authority }: ClusterAddresses): boolean {
   return authority !== null && nodes.some(({ signedByCluster }) => signedByCluster === true);
 }
 
-/** The addresses of one cluster and whom they are believed by. */
+/** The addresses of a cluster and the CA that is trusted for them. */
 export type TrustedNodes = Pick<ConnectionDraft, 'nodes' | 'ca'>;
 
-/** Reads all given nodes and believes those that the cluster's authority signed for. */
+/** Adds all nodes to the draft and trusts those whose certificates the cluster's CA signed. */
 export function trustAuthority(
   draft: TrustedNodes,
   nodes: readonly ClusterNode[],
@@ -54,7 +57,7 @@ export function trustAuthority(
   );
 }
 
-/** Reads all given nodes, each pinned to the certificate that the cluster reports of it. */
+/** Adds all nodes to the draft and pins each to the certificate that the cluster reports for it. */
 export function trustEachNode(draft: TrustedNodes, nodes: readonly ClusterNode[]): void {
   draft.ca = undefined;
   draft.nodes = withAll(draft.nodes, nodes, ({ node, address }) =>
@@ -62,6 +65,7 @@ export function trustEachNode(draft: TrustedNodes, nodes: readonly ClusterNode[]
   );
 }
 
+/** Returns the address with a pinned certificate. */
 export function pinned({ host, port }: DraftNode, fingerprint: string): DraftNode {
   return { ...draftNode(host, port), fingerprint };
 }

@@ -1,50 +1,53 @@
 import { pveTokenText } from '../../contract/pveToken.ts';
 import type { ConnectionSetting, ProxmoxEndpointSetting } from '../settings/connectionSettings.ts';
 import type { ConnectionSecret } from '../storage/connectionSecrets.ts';
+import { connectionSetupMessages } from './connectionSetupMessages.ts';
 
-/** What the operator has answered so far. Nothing of it is saved before the last step. */
+/** The data that the connection wizard collects, and its conversion to and from a setting. */
+
+/** The user's answers so far. Nothing is saved until the last step. */
 export interface ConnectionDraft {
   kind: ConnectionSetting['kind'];
   name: string;
-  /** What we proposed as a name; one that was typed is never replaced by another proposal. */
+  /** The last suggested name. A new suggestion never replaces a name that the user typed. */
   proposedName: string;
   host: string;
   port: number;
   useHttps: boolean;
-  /** TLS choices of an aggregator. */
+  /** TLS settings for an aggregator connection. */
   verifySsl: boolean;
   fingerprint: string | undefined;
   caFile: string | undefined;
-  /** Name of the cluster in ids and routes, for Proxmox nodes. */
+  /** The cluster's key in IDs and routes, for a direct connection to Proxmox. */
   clusterName: string;
-  /** Proxmox nodes of one cluster. Each has its own certificate, so each has its own TLS choices. */
+  /** The nodes of one cluster. Each has its own certificate and TLS settings. */
   nodes: DraftNode[];
-  /** Authority of that cluster, PEM. */
+  /** The cluster's CA certificate in PEM format. */
   ca: string | undefined;
-  /** Deadline of one call to a node, seconds. */
+  /** Timeout for each Proxmox API call. */
   callDeadlineSeconds: number | undefined;
   tokenId: string;
-  /** Whether the secret came with the id, so that it is not asked for. */
+  /** Whether the secret was entered together with the ID, so that its step is skipped. */
   isTokenWhole: boolean;
-  /** Key, or the secret part of the token. */
+  /** The API key, or the secret part of the token. */
   secret: string;
 }
 
 export type DraftNode = Readonly<ProxmoxEndpointSetting>;
 
-/** A node that was only named so far is verified. */
+/** Creates a node with certificate verification turned on. */
 export function draftNode(host: string, port: number): DraftNode {
   return { host, port, verifySsl: true };
 }
 
-/** Whether certificates are checked; `null` where the nodes differ. */
+/** Returns whether certificates are verified, or `null` if the nodes differ. */
 export function verifiesSsl(draft: ConnectionDraft): boolean | null {
   if (draft.kind !== 'proxmox') return draft.verifySsl;
   const choices = new Set(draft.nodes.map(({ verifySsl }) => verifySsl));
   return choices.size > 1 ? null : ([...choices][0] ?? true);
 }
 
-/** Changes TLS choices of the aggregator, or of those nodes that are meant (all of them without `isMeant`). */
+/** Changes the TLS settings of the aggregator, or of the nodes that match `isTarget` (all by default). */
 export function chooseTls(
   draft: ConnectionDraft,
   choice: Partial<Pick<DraftNode, 'verifySsl' | 'fingerprint' | 'caFile'>>,
@@ -54,6 +57,7 @@ export function chooseTls(
   draft.nodes = draft.nodes.map((node) => (isMeant(node) ? { ...node, ...choice } : node));
 }
 
+/** Creates a draft with default values. */
 export function emptyDraft(): ConnectionDraft {
   return {
     kind: 'demo',
@@ -75,7 +79,7 @@ export function emptyDraft(): ConnectionDraft {
   };
 }
 
-/** The setting that a finished draft stands for. */
+/** Converts a completed draft into a setting. */
 export function draftToSetting(draft: ConnectionDraft, id: string): ConnectionSetting {
   const common = { id, name: draft.name, enabled: true };
   switch (draft.kind) {
@@ -90,7 +94,7 @@ export function draftToSetting(draft: ConnectionDraft, id: string): ConnectionSe
         useHttps: draft.useHttps,
         verifySsl: draft.verifySsl,
         ...(draft.caFile === undefined ? {} : { caFile: draft.caFile }),
-        // A pin means nothing without HTTPS, and must not look as if it did.
+        // A pinned certificate has no effect without HTTPS, so keeping it would be misleading.
         ...(draft.fingerprint === undefined || !draft.useHttps ? {} : { fingerprint: draft.fingerprint }),
       };
     case 'proxmox':
@@ -111,7 +115,7 @@ export function draftToSetting(draft: ConnectionDraft, id: string): ConnectionSe
   }
 }
 
-/** The secret of a finished draft; `null` for the demo, which has none. */
+/** Returns the secret of a completed draft, or `null` for the demo. */
 export function draftToSecret(draft: ConnectionDraft): ConnectionSecret | null {
   switch (draft.kind) {
     case 'demo':
@@ -126,7 +130,7 @@ export function draftToSecret(draft: ConnectionDraft): ConnectionSecret | null {
   }
 }
 
-/** A draft to edit an existing connection; its secret is not in it and stays as stored unless a new one is given. */
+/** Creates a draft for editing a connection. It omits the secret, which stays unchanged unless a new one is entered. */
 export function settingToDraft(setting: ConnectionSetting): ConnectionDraft {
   const draft: ConnectionDraft = { ...emptyDraft(), kind: setting.kind, name: setting.name };
   if (setting.kind === 'aggregator') {
@@ -147,30 +151,30 @@ export function settingToDraft(setting: ConnectionSetting): ConnectionDraft {
   return draft;
 }
 
-/** Address typed by a person, taken apart: scheme, host, port. `null` with a reason when it is not one. */
+/** The scheme, host and port of an address that the user typed, or a validation error. */
 export type TypedAddress =
   | { readonly host: string; readonly port: number | null; readonly https: boolean | null }
   | { readonly fault: string };
 
-/** Takes apart `host`, `host:port`, `[v6]:port` and pasted URLs. */
+/** Parses `host`, `host:port`, `[v6]:port` and URLs. */
 export function parseTypedAddress(text: string): TypedAddress {
   const typed = text.trim();
-  if (typed === '') return { fault: 'Enter a host name or an address.' };
+  if (typed === '') return { fault: connectionSetupMessages.addressRequired() };
   const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(typed)?.[1]?.toLowerCase() ?? null;
   if (scheme !== null && scheme !== 'http' && scheme !== 'https')
-    return { fault: `${scheme}:// is not supported. Use http:// or https://.` };
+    return { fault: connectionSetupMessages.schemeUnsupported({ scheme }) };
   let url: URL;
   try {
     url = new URL(scheme === null ? `http://${bracketed(typed)}` : typed);
   } catch {
-    if (/[^:]:\d{5,}\/?$/.test(typed)) return { fault: 'A port is 1 to 65535.' };
+    if (/[^:]:\d{5,}\/?$/.test(typed)) return { fault: connectionSetupMessages.portOutOfRange() };
     return {
-      fault: 'This is not an address. Examples: pve1.example.net, 192.0.2.11:8006, [2001:db8::1]:8006.',
+      fault: connectionSetupMessages.addressInvalid(),
     };
   }
   if (url.username !== '' || url.password !== '')
     return {
-      fault: 'Leave the user and password out; they are asked for later and kept in the secret storage.',
+      fault: connectionSetupMessages.addressHasCredentials(),
     };
   const explicitPort = /:(\d+)$/.exec(scheme === null ? bracketed(typed) : url.host)?.[1];
   const port =

@@ -1,4 +1,4 @@
-// What reads settings and opens connections, loaded behind the activation: it carries the schemas of everything that a
-// server may send.
+// The code that parses connection settings and opens connections. It is loaded after activation, because it includes
+// the schemas of all server responses.
 export { keepUnusable, parseConnectionSettings } from '../settings/connectionSettings.ts';
 export { openConnection } from './openConnection.ts';

@@ -10,11 +10,12 @@ import { setUserValue, userValue } from '../settings/userValue.ts';
 import type { ConnectionSecrets } from '../storage/connectionSecrets.ts';
 import type { OpenedConnection } from './openConnection.ts';
 
-/** Setting that holds the list. */
+/** Keeps the open connections in sync with the `proxbox.connections` setting. */
+
 const section = 'proxbox';
 const listKey = 'connections';
 
-/** A connection of the list that is switched on, with what keeps its data. */
+/** An enabled connection and its clients. */
 export interface ActiveConnection {
   readonly setting: ConnectionSetting;
   readonly connection: FleetConnection;
@@ -22,11 +23,11 @@ export interface ActiveConnection {
   readonly netbox: NetBoxClient;
   readonly consoles: ConsoleClient;
   readonly identities: OpenedConnection['identities'];
-  /** The demo's simulator, once it runs. */
+  /** The demo's simulator, once it is running. */
   readonly simulatorAdmin: () => Promise<{ readonly url: string; readonly token: string } | null>;
 }
 
-/** What the registry is made with. */
+/** The lazily loaded functions that the registry depends on. */
 export interface ConnectionParts {
   parse(value: unknown): ParsedConnections;
   keepUnusable(before: unknown, setting: ConnectionSetting): unknown;
@@ -34,8 +35,8 @@ export interface ConnectionParts {
 }
 
 /**
- * The connection list of the settings, and one live connection for each entry that is on. A changed entry is closed and
- * opened anew, a changed secret is taken into use with the picture left as it is; the others do not notice.
+ * Holds the configured connections and one live connection for each enabled entry. When an entry changes, only its
+ * connection is reopened. When a secret changes, the connection reconnects and keeps its data.
  */
 export class ConnectionRegistry implements Disposable {
   #parts: ConnectionParts | null = null;
@@ -46,18 +47,18 @@ export class ConnectionRegistry implements Disposable {
   #isDisposed = false;
   #needs = 0;
   readonly #watches = new Map<string, Disposable>();
-  /** Demos that another window has ended. A tab of a browser may learn of the changed settings only when it is loaded anew. */
+  /** Demos that another window has removed. A browser tab may not see the changed settings until it is reloaded. */
   readonly #removedElsewhere = new Set<string>();
   #settings: readonly ConnectionSetting[] = [];
   #problems: readonly SettingProblem[] = [];
 
-  /** Fired when the list, or which connections are open, changed. */
+  /** Fires when the list or the set of open connections changes. */
   readonly onDidChange: Event<void> = this.#changed.event;
 
-  /** Resolves once the list was read for the first time. */
+  /** Resolves after the list is first read. */
   readonly ready: Promise<void>;
 
-  /** @param load what reads settings and opens connections; it is not needed for the activation itself. */
+  /** @param load loads the backend, which activation does not have to wait for. */
   constructor(secrets: ConnectionSecrets, load: () => Promise<ConnectionParts>) {
     this.#secrets = secrets;
     this.#owned.add(
@@ -74,7 +75,10 @@ export class ConnectionRegistry implements Disposable {
     });
   }
 
-  /** Keeps data flowing on all open connections, and those to come, until it is disposed. Without a need nothing is read. */
+  /**
+   * Keeps all current and future connections streaming until the result is disposed. Without such a lease, nothing is
+   * fetched.
+   */
   need(): Disposable {
     this.#needs += 1;
     if (this.#needs === 1) for (const active of this.#active.values()) this.#watch(active);
@@ -86,12 +90,12 @@ export class ConnectionRegistry implements Disposable {
     });
   }
 
-  /** Every entry that could be understood, on or off. */
+  /** All valid entries, enabled or not. */
   get settings(): readonly ConnectionSetting[] {
     return this.#settings;
   }
 
-  /** Entries that could not be understood. */
+  /** Errors in the invalid entries. */
   get problems(): readonly SettingProblem[] {
     return this.#problems;
   }
@@ -104,7 +108,7 @@ export class ConnectionRegistry implements Disposable {
     return this.#settings.find((setting) => setting.id === connectionId);
   }
 
-  /** Adds an entry or replaces the one with its id. Entries that could not be understood stay as they are. */
+  /** Adds an entry, or replaces the one with the same ID. Invalid entries are preserved. */
   async save(setting: ConnectionSetting): Promise<void> {
     const list = rawList();
     const index = list.findIndex((entry) => hasId(entry, setting.id));
@@ -114,14 +118,14 @@ export class ConnectionRegistry implements Disposable {
     if (this.#removedElsewhere.delete(setting.id)) this.#read();
   }
 
-  /** Starts the built-in aggregators anew with what they are to be configured with now. */
+  /** Restarts the built-in aggregators with the current configuration. */
   renewEmbedded(): void {
     for (const { setting, opened } of this.#active.values()) if (setting.kind === 'proxmox') opened.renew();
   }
 
   /** Removes the entry and its secret. */
   async remove(connectionId: string): Promise<void> {
-    // Where the secret has to stay for now, the entry does, too.
+    // Delete the secret first: if that fails, the entry must stay too.
     await this.#secrets.forget(connectionId);
     await writeList(rawList().filter((entry) => !hasId(entry, connectionId)));
   }

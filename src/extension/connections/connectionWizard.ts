@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { askModal, withNotice } from '../messages.ts';
 import type { ConnectionSecret, SecretReading } from '../storage/connectionSecrets.ts';
 import {
@@ -24,6 +24,7 @@ import {
   draftToSecret,
   draftToSetting,
 } from './connectionDraft.ts';
+import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { isEndpoint } from './endpointAddress.ts';
 import { nodeTrustStep } from './nodeTrustStep.ts';
 import type { OpenConnectionOptions } from './openConnection.ts';
@@ -37,25 +38,28 @@ import {
   type StepPosition,
   type WizardStep,
 } from './quickSteps.ts';
+import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { confirmCertificate } from './trustCertificate.ts';
+
+/** The wizard that adds or edits a connection and tests it before saving. */
 
 export interface WizardOptions {
   readonly open: Omit<OpenConnectionOptions, 'secrets'>;
-  /** Secret to test with when the draft brings none (editing without a new key). */
+  /** Returns the secret to test with if the draft has none, as when editing a connection. */
   readonly storedSecret: () => Promise<SecretReading>;
-  /** Told of a secret before it is tried. */
+  /** Called with a secret before it is tested, so that the log can redact it. */
   readonly noteSecret: (secret: ConnectionSecret) => void;
 }
 
-/** What the steps know beside the draft. */
+/** State that the steps share. */
 interface WizardState {
   readonly draft: ConnectionDraft;
   probe: ProbeResult | null;
-  /** The draft before further nodes of its cluster were added. */
+  /** The draft as it was before discovered nodes were added. */
   typed: (TrustedNodes & { readonly cluster: ProbedCluster }) | null;
 }
 
-/** Which of the steps run. */
+/** Determines which steps run. */
 export interface WizardScope {
   readonly title: string;
   readonly askKind: boolean;
@@ -63,8 +67,8 @@ export interface WizardScope {
 }
 
 /**
- * Asks for everything a connection needs, tries it, and lets the operator look at an untrusted certificate before
- * anything is saved. Returns false when the operator stopped.
+ * Prompts for the details of a connection, tests it, and lets the user review untrusted certificates. Saves nothing.
+ * Returns `false` if the user cancels.
  */
 export async function runConnectionWizard(
   draft: ConnectionDraft,
@@ -83,7 +87,7 @@ export async function runConnectionWizard(
       current.typed =
         cluster === undefined ? null : { cluster, nodes: current.draft.nodes, ca: current.draft.ca };
     if (current.typed === null) return position.isBack ? 'back' : 'next';
-    // Who comes back chooses anew for the addresses that were typed.
+    // When the user goes back, start over from the addresses that were entered.
     current.draft.nodes = current.typed.nodes;
     current.draft.ca = current.typed.ca;
     return nodeTrustStep(current.draft, position, current.typed.cluster, async () => {
@@ -109,7 +113,7 @@ function addressSteps(draft: ConnectionDraft, { askKind }: WizardScope): WizardS
     case 'demo':
       return [];
     case 'aggregator':
-      // Without HTTPS there is no certificate to verify, so the second choice is not asked.
+      // Without HTTPS there is no certificate to verify.
       return draft.useHttps
         ? [aggregatorAddressStep, useHttpsStep, verifySslStep]
         : [aggregatorAddressStep, useHttpsStep];
@@ -118,7 +122,7 @@ function addressSteps(draft: ConnectionDraft, { askKind }: WizardScope): WizardS
   }
 }
 
-/** A new connection is verified; who wants it otherwise says so when a certificate is refused. */
+/** New connections verify certificates. The user can opt out if a certificate is rejected. */
 const newNodesStep: WizardStep<ConnectionDraft> = async (draft, position) => {
   const outcome = await nodesStep(draft, position);
   chooseTls(draft, { verifySsl: true });
@@ -154,14 +158,18 @@ async function probeStep(
   }
 }
 
-/** Asks what to do about a failed test. A pick has one short line for a question, so the whole message can be opened. */
+/** Prompts for what to do after a failed test. A quick pick shows only one line, so an item opens the full message. */
 async function askChoice(
   position: StepPosition,
   { what, more, error }: Failure,
 ): Promise<StepAnswer<ProbeChoice>> {
-  const explain = { label: '$(info) Show Whole Message…', detail: more, value: 'explain' as const };
+  const explain = {
+    label: `$(info) ${connectionSetupMessages.showFullMessage()}`,
+    detail: more,
+    value: 'explain' as const,
+  };
   const choices = choicesFor(error);
-  // Every node signs its own certificate at first: to trust it is the usual way, so Enter leads there.
+  // Proxmox nodes have self-signed certificates by default, so trusting one is the default choice.
   const items = error?.certificate ? [...choices, explain] : [explain, ...choices];
   for (;;) {
     const answer = await askPick<ProbeChoice | 'explain'>(position, what, items);
@@ -175,7 +183,7 @@ function isGood(probe: ProbeResult | null): boolean {
   return probe?.state === 'reached' && probe.clusters.every((cluster) => cluster.error === null);
 }
 
-/** Acts on what the operator chose after a failed test; `null` means "test again". */
+/** Applies the user's choice after a failed test. Returns `null` to test again. */
 async function applyChoice(
   choice: ProbeChoice,
   draft: ConnectionDraft,
@@ -190,14 +198,15 @@ async function applyChoice(
       return null;
     case 'pin':
       if (error?.certificate) {
-        const who = draft.name || draft.host || draft.nodes[0]?.host || 'this server';
+        const who =
+          draft.name || draft.host || draft.nodes[0]?.host || connectionSetupMessages.unnamedServer();
         if (await confirmCertificate(error.certificate, who, error.endpoint))
           chooseTls(draft, { fingerprint: error.certificate.fingerprint256 }, offeredBy(draft, error));
       }
       return null;
     case 'caFile': {
       const chosen = await vscode.window.showOpenDialog({
-        title: 'Authorities to trust for this connection (PEM)',
+        title: tlsPromptMessages.caFileDialogTitle(),
         canSelectMany: false,
         filters: { Certificates: ['pem', 'crt', 'cer'] },
       });
@@ -205,10 +214,10 @@ async function applyChoice(
       return null;
     }
     case 'unverified': {
-      const connect = 'Connect Unverified';
+      const connect = tlsPromptMessages.connectUnverifiedButton();
       const answer = await askModal(
-        'Connect without checking the certificate?',
-        'Anybody in between could read the key. The status stays marked "not verified".',
+        tlsPromptMessages.connectUnverifiedQuestion(),
+        tlsPromptMessages.unverifiedWarning(),
         connect,
       );
       if (answer === connect) chooseTls(draft, { verifySsl: false }, offeredBy(draft, error));
@@ -217,13 +226,14 @@ async function applyChoice(
   }
 }
 
-/** What is chosen about a certificate holds where it was offered: of several nodes only for the one at that address. */
+/** Matches the node that presented the rejected certificate, so that the user's choice applies only to that node. */
 function offeredBy({ nodes }: ConnectionDraft, error: FleetError | null): (node: DraftNode) => boolean {
   return (node) => nodes.length === 1 || isEndpoint(node, error?.endpoint ?? null);
 }
 
 async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promise<ProbeResult> {
-  // A new connection may have been led to other nodes since it was tried last; a stored token lies under the old name.
+  // A new connection may point to different nodes than in the last test. An existing one keeps the name that its
+  // token is stored under.
   if (draft.kind === 'proxmox' && draft.secret !== '') draft.clusterName = clusterNameFrom(draft);
   const setting = draftToSetting({ ...draft, name: draft.name || 'test' }, 'test');
   const secret = draft.secret === '' ? null : draftToSecret(draft);
@@ -233,7 +243,7 @@ async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promi
       secret === null ? options.storedSecret() : Promise.resolve({ state: 'found', secret }),
   };
   return withNotice(
-    draft.kind === 'demo' ? 'Starting the simulated clusters…' : 'Testing the connection…',
+    draft.kind === 'demo' ? connectionSetupMessages.startingDemo() : connectionSetupMessages.testing(),
     (_report, token) => {
       const abort = new AbortController();
       token.onCancellationRequested(() => abort.abort());
@@ -245,32 +255,35 @@ async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promi
   );
 }
 
-/** A key for the cluster until its own name is known: the first node's host name. */
+/** Derives a temporary cluster key from the first node's host name, until the real name is known. */
 function clusterNameFrom(draft: ConnectionDraft): string {
   const label = draft.nodes[0]?.host.replace(/[^A-Za-z0-9._-]/g, '-') ?? 'cluster';
   return /^[A-Za-z0-9]/.test(label) ? label.slice(0, 63) : 'cluster';
 }
 
-/** A failed test in words. */
+/** The description of a failed test. */
 interface Failure {
-  /** Who and what, one short sentence. */
+  /** One short sentence that says what failed. */
   readonly what: string;
-  /** Why, and the next step. */
+  /** The cause and the next step. */
   readonly more: string;
   readonly error: FleetError | null;
 }
 
 function failureOf(draft: ConnectionDraft, probe: ProbeResult): Failure {
-  const connectionName = draft.name || draft.host || draft.nodes[0]?.host || 'connection';
+  const connectionName =
+    draft.name || draft.host || draft.nodes[0]?.host || connectionSetupMessages.unnamedServer();
   const failed = probe.state === 'reached' ? probe.clusters.find(({ error }) => error !== null) : undefined;
   const error = probe.state === 'failed' ? probe.error : (failed?.error ?? null);
   if (error === null) {
     const isStopped = probe.state === 'stopped';
     return {
-      what: `${plainText(connectionName, 60)}: ${isStopped ? 'the test was stopped.' : 'no answer in time.'}`,
+      what: (isStopped ? connectionSetupMessages.testCanceled : connectionSetupMessages.testTimedOut)({
+        name: plainText(connectionName, 60),
+      }),
       more: isStopped
-        ? 'Nothing is known about it yet. Try again.'
-        : 'Check address and port, then try again.',
+        ? connectionSetupMessages.testCanceledNextStep()
+        : connectionSetupMessages.testTimedOutNextStep(),
       error,
     };
   }
@@ -283,30 +296,33 @@ function choicesFor(error: FleetError | null): PickItem<ProbeChoice>[] {
   const items: PickItem<ProbeChoice>[] = [];
   if (certificate !== null) {
     items.push({
-      label: '$(shield) Trust This Certificate…',
+      label: `$(shield) ${tlsPromptMessages.trustCertificateItem()}`,
       detail: certificateText(certificate),
       value: 'pin',
     });
-    items.push({ label: '$(file) Use a CA File…', value: 'caFile' });
+    items.push({ label: `$(file) ${tlsPromptMessages.useCaFile()}`, value: 'caFile' });
   }
-  items.push({ label: '$(refresh) Try Again', value: 'again' });
-  items.push({ label: '$(arrow-left) Back', value: 'back' });
+  items.push({ label: `$(refresh) ${connectionSetupMessages.tryAgain()}`, value: 'again' });
+  items.push({ label: `$(arrow-left) ${connectionSetupMessages.back()}`, value: 'back' });
   items.push({
-    label: '$(save) Save Anyway',
-    description: 'the connection stays and says why it fails',
+    label: `$(save) ${connectionSetupMessages.saveAnyway()}`,
+    description: connectionSetupMessages.saveAnywayDescription(),
     value: 'save',
   });
-  if (certificate !== null) items.push({ label: '$(unlock) Connect Unverified…', value: 'unverified' });
+  if (certificate !== null)
+    items.push({ label: `$(unlock) ${tlsPromptMessages.connectUnverifiedItem()}`, value: 'unverified' });
   return items;
 }
 
-/** Certificate in one line for comparison by eye. */
+/** Summarizes a certificate on one line. */
 function certificateText(certificate: Certificate): string {
-  return [
-    `${plainText(certificate.subject, 60)}, issued by ${plainText(certificate.issuer, 60)}`,
-    `valid ${plainText(certificate.validFrom, 30)} to ${plainText(certificate.validTo, 30)}`,
-    `SHA-256 ${plainText(certificate.fingerprint256, 100)}`,
-  ].join(' · ');
+  return tlsPromptMessages.certificateSummary({
+    subject: plainText(certificate.subject, 60),
+    issuer: plainText(certificate.issuer, 60),
+    validFrom: plainText(certificate.validFrom, 30),
+    validTo: plainText(certificate.validTo, 30),
+    fingerprint: plainText(certificate.fingerprint256, 100),
+  });
 }
 
 function proposeNames(draft: ConnectionDraft, probe: ProbeResult): void {
@@ -315,7 +331,9 @@ function proposeNames(draft: ConnectionDraft, probe: ProbeResult): void {
   if (draft.kind === 'proxmox' && found !== undefined && /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(found))
     draft.clusterName = found;
   const proposal =
-    draft.kind === 'demo' ? 'Demo' : plainText(draft.kind === 'proxmox' ? (found ?? '') : draft.host, 60);
+    draft.kind === 'demo'
+      ? connectionSetupMessages.kindDemo()
+      : plainText(draft.kind === 'proxmox' ? (found ?? '') : draft.host, 60);
   if (draft.name === draft.proposedName) draft.name = proposal;
   draft.proposedName = proposal;
 }
@@ -323,10 +341,14 @@ function proposeNames(draft: ConnectionDraft, probe: ProbeResult): void {
 function nameStep(state: WizardState): WizardStep<ConnectionDraft> {
   return async (draft, position) => {
     const answer = await askText(position, {
-      prompt: `${foundText(state.probe)}Name of this connection.`,
+      prompt: [...describeProbe(state.probe), connectionSetupMessages.namePrompt()].join(' '),
       value: draft.name,
       check: (text) =>
-        text.length === 0 ? 'A name is needed.' : text.length > 60 ? 'At most 60 characters.' : null,
+        text.length === 0
+          ? connectionSetupMessages.nameRequired()
+          : text.length > 60
+            ? extensionMessages.maxLength({ max: 60 })
+            : null,
     });
     if (answer === 'back' || answer === 'cancelled') return answer;
     draft.name = answer.value;
@@ -334,17 +356,18 @@ function nameStep(state: WizardState): WizardStep<ConnectionDraft> {
   };
 }
 
-function foundText(probe: ProbeResult | null): string {
-  if (probe?.state !== 'reached' || probe.clusters.length === 0) return '';
-  const clusters = probe.clusters.map(
-    (cluster) => `${plainText(cluster.name, 40)} (${plural(cluster.nodeCount, 'node')})`,
+function describeProbe(probe: ProbeResult | null): string[] {
+  if (probe?.state !== 'reached' || probe.clusters.length === 0) return [];
+  const clusters = probe.clusters.map((cluster) =>
+    connectionSetupMessages.clusterWithNodes({ name: plainText(cluster.name, 40), count: cluster.nodeCount }),
   );
   const silent = probe.clusters.flatMap(({ endpoints }) =>
     endpoints.flatMap(({ address, error }) => (error === null ? [] : [address])),
   );
-  const lack =
-    silent.length === 0
-      ? ''
-      : `${plainText(silent.join(', '), 120)} can't be read now and will be tried again. `;
-  return `Found ${clusters.join(', ')}. ${lack}`;
+  return [
+    connectionSetupMessages.foundClusters({ clusters: clusters.join(', ') }),
+    ...(silent.length === 0
+      ? []
+      : [connectionSetupMessages.unreachableAddresses({ addresses: plainText(silent.join(', '), 120) })]),
+  ];
 }

@@ -8,6 +8,7 @@ import type {
   StreamHandlers,
 } from '../../client/httpClient.ts';
 import type { EmbeddedAggregator } from '../aggregatorHost.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 
 interface Running {
   readonly server: EmbeddedAggregator;
@@ -15,8 +16,8 @@ interface Running {
 }
 
 /**
- * An {@link HttpClient} whose server is a child process: started with the first request, started again with the next one
- * after it ended. The connection above sees an ended child as a broken stream and comes back by its own backoff.
+ * An {@link HttpClient} for an embedded aggregator. It starts the process on the first request, and again on the next
+ * request after an exit. To the caller, an exit looks like a broken stream, which it retries with its usual backoff.
  */
 export class EmbeddedClient implements HttpClient {
   readonly #start: () => Promise<EmbeddedAggregator>;
@@ -32,7 +33,7 @@ export class EmbeddedClient implements HttpClient {
     this.#connect = connect;
   }
 
-  /** The server while it runs; `null` before the first request and after it ended. */
+  /** Returns the running aggregator, or `null` before the first request and after it exits. */
   async server(): Promise<EmbeddedAggregator | null> {
     return (await this.#running?.catch(() => null))?.server ?? null;
   }
@@ -64,7 +65,7 @@ export class EmbeddedClient implements HttpClient {
     return (await this.#ensureRunning()).client.openSocket(path, protocol, handlers);
   }
 
-  /** Lets the server go; the next request asks for one anew. */
+  /** Stops the aggregator. The next request starts a new one. */
   restart(): void {
     const running = this.#running;
     this.#running = null;
@@ -83,7 +84,7 @@ export class EmbeddedClient implements HttpClient {
   }
 
   #ensureRunning(): Promise<Running> {
-    if (this.#disposed) return Promise.reject(new Error('this connection was closed'));
+    if (this.#disposed) return Promise.reject(new Error(extensionMessages.connectionClosed()));
     if (this.#running !== null) return this.#running;
     const running = this.#startNow();
     const forget = (): void => {

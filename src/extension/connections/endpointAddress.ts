@@ -1,4 +1,4 @@
-/** Whether an address of the settings is the `host:port` that an error names. */
+/** Returns whether a configured address matches the `host:port` in an error. */
 export function isEndpoint(
   address: { readonly host: string; readonly port: number },
   endpoint: string | null,

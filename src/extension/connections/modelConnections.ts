@@ -2,7 +2,7 @@ import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ConnectionSetting } from '../settings/connectionSettings.ts';
 import type { ConnectionRegistry } from './connectionRegistry.ts';
 
-/** Open connections in the form the console shows them. */
+/** Converts the open connections into the form that the fleet model uses. */
 export function modelConnections(registry: ConnectionRegistry): ModelConnection[] {
   return [...registry.active.values()].map(({ setting, connection }) => ({
     id: setting.id,
@@ -13,7 +13,7 @@ export function modelConnections(registry: ConnectionRegistry): ModelConnection[
   }));
 }
 
-/** How the way to the server is secured; embedded ones listen on this machine only, so there is none to secure. */
+/** Returns the TLS mode of a connection, or `null` if it stays on this machine. */
 function tlsOf(setting: ConnectionSetting): ModelConnection['tls'] {
   if (setting.kind !== 'aggregator') return null;
   if (!setting.useHttps) return isLoopback(setting.host) ? null : 'plain';

@@ -1,4 +1,3 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ClusterAddresses, ClusterAuthority } from '../../contract/model/clusterAddresses.ts';
 import {
@@ -13,13 +12,14 @@ import type { ConnectionDraft, DraftNode } from './connectionDraft.ts';
 import { isEndpoint } from './endpointAddress.ts';
 import type { ProbedCluster, ProbedEndpoint, ProbeResult } from './probeConnection.ts';
 import { askPick, type PickItem, type StepPosition } from './quickSteps.ts';
+import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { confirmAuthority, confirmFingerprints } from './trustCertificate.ts';
 
 type Choice = 'authority' | 'each' | 'typed';
 
 /**
- * Offers to read a cluster through all of its nodes, so that it stays in sight whichever of them is lost, and asks how they
- * prove who they are. Tries what was chosen with `probe`.
+ * Wizard step that offers to connect to all nodes of a cluster, so that it stays reachable when one fails, and
+ * prompts for how to verify them. Tests the choice with `probe`.
  */
 export async function nodeTrustStep(
   draft: ConnectionDraft,
@@ -58,13 +58,9 @@ export async function nodeTrustStep(
 }
 
 function questionOf({ name }: ProbedCluster, { nodes, error }: ClusterAddresses): string {
-  const lack =
-    error === null
-      ? ''
-      : error.code === 'forbidden'
-        ? ' The token lacks Sys.Audit on /, so some details are missing.'
-        : ' Some details could not be read.';
-  return `${plainText(name, 40)} has ${plural(nodes.length, 'node')}. How should they be verified?${lack}`;
+  const question = tlsPromptMessages.nodeTrustQuestion({ cluster: plainText(name, 40), count: nodes.length });
+  if (error === null) return question;
+  return `${question} ${error.code === 'forbidden' ? tlsPromptMessages.detailsForbidden() : tlsPromptMessages.detailsUnavailable()}`;
 }
 
 function choicesFor(
@@ -77,50 +73,56 @@ function choicesFor(
   const isMissing = nodes.some(({ isTyped }) => !isTyped);
   const isPinned = draft.nodes.some(({ fingerprint }) => fingerprint !== undefined);
   const items: PickItem<Choice>[] = [];
-  // A draft that trusts the authority already has nothing to gain but further nodes.
+  // If the draft already trusts the CA, this choice is useful only for adding nodes.
   if (authority !== null && canVouch(addresses) && (isMissing || isPinned)) {
     items.push({
-      label: `$(shield) Trust the Authority of ${plainText(name, 40)}…`,
-      description: 'all nodes, also those that join later and renewed certificates',
+      label: `$(shield) ${tlsPromptMessages.trustAuthorityItem({ cluster: plainText(name, 40) })}`,
+      description: tlsPromptMessages.trustAuthorityDescription(),
       detail: authorityText(authority),
       value: 'authority',
     });
   }
   if (isMissing) {
     items.push({
-      label: '$(key) Trust the Certificate of Each Node…',
-      description: 'you are asked again when one is renewed',
+      label: `$(key) ${tlsPromptMessages.trustEachNodeItem()}`,
+      description: tlsPromptMessages.renewalDescription(),
       detail: nodes.map(({ node }) => plainText(node.name, 40)).join(', '),
       value: 'each',
     });
   }
   if (items.length === 0) return items;
   const hosts = draft.nodes.map(({ host }) => plainText(host, 60)).join(', ');
-  // Where all nodes are read already, Enter keeps what there is.
+  // If all nodes are already listed, the default is to keep the current settings.
   return isMissing
     ? [
         ...items,
         {
-          label: `$(server) Use Only ${hosts}`,
-          description: 'nothing is read while it is off',
+          label: `$(server) ${tlsPromptMessages.useOnlyHosts({ hosts })}`,
+          description: tlsPromptMessages.useOnlyHostsDescription(),
           value: 'typed',
         },
       ]
-    : [{ label: '$(check) Keep As It Is', description: hosts, value: 'typed' }, ...items];
+    : [
+        { label: `$(check) ${tlsPromptMessages.keepSettings()}`, description: hosts, value: 'typed' },
+        ...items,
+      ];
 }
 
 function authorityText({ certificate }: ClusterAuthority): string {
-  return `${plainText(certificate.subject, 60)} · SHA-256 ${plainText(certificate.fingerprint256, 100)}`;
+  return tlsPromptMessages.authoritySummary({
+    subject: plainText(certificate.subject, 60),
+    fingerprint: plainText(certificate.fingerprint256, 100),
+  });
 }
 
-function fingerprintRow({ node, address }: ClusterNode): readonly [who: string, fingerprint: string] {
+function fingerprintRow({ node, address }: ClusterNode): readonly [label: string, fingerprint: string] {
   return [
-    `${node.name} at ${address.host}`,
-    node.fingerprint256 ?? 'not reported, asked for when it answers',
+    tlsPromptMessages.nodeAtHost({ node: node.name, host: address.host }),
+    node.fingerprint256 ?? tlsPromptMessages.fingerprintPending(),
   ];
 }
 
-/** Nodes with a certificate of their own that nobody vouches for are asked about at once, not each by itself. */
+/** Prompts once for all nodes whose custom certificates are not signed by a trusted CA. */
 async function settleRefused(
   draft: ConnectionDraft,
   { name, endpoints }: ProbedCluster,
@@ -132,7 +134,10 @@ async function settleRefused(
   if (refused.length === 0) return;
   const rows = refused.map(({ address, fingerprint }): [string, string] => {
     const reported = nodes.find((candidate) => isEndpoint(candidate.address, address))?.node.fingerprint256;
-    return [address, `${fingerprint}${reported === fingerprint ? ', as the cluster reports it' : ''}`];
+    return [
+      address,
+      reported === fingerprint ? tlsPromptMessages.fingerprintMatches({ fingerprint }) : fingerprint,
+    ];
   });
   if (!(await confirmFingerprints(name, rows))) return;
   draft.nodes = draft.nodes.map((node) => {
@@ -141,7 +146,10 @@ async function settleRefused(
   });
 }
 
-/** A node that is on and yet does not answer from here lies in a network of the cluster's own. */
+/**
+ * Removes discovered nodes that are online but unreachable from here. Their addresses are on a private cluster
+ * network.
+ */
 function leaveOutUnreachable(
   draft: ConnectionDraft,
   { endpoints }: ProbedCluster,

@@ -16,36 +16,39 @@ import type { AggregatorConfigInput } from '../../contract/aggregatorConfig.ts';
 import { toActor } from '../../contract/intent/actorName.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
 import { demoAddress } from '../demo/demoAddress.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import type { AggregatorSetting, ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
 import type { ProxySetting } from '../settings/proxySetting.ts';
 import type { SecretReading } from '../storage/connectionSecrets.ts';
 import { EmbeddedClient } from './embeddedClient.ts';
 
+/** Creates the clients for a connection setting, for a remote aggregator, an embedded one or the demo. */
+
 export interface OpenedConnection extends Disposable {
   readonly connection: FleetConnection;
-  /** What changes something on the server. */
+  /** Client for changes: plans, operations and approvals. */
   readonly intent: IntentClient;
-  /** The NetBox that the server keeps. */
+  /** Client for the aggregator's NetBox integration. */
   readonly netbox: NetBoxClient;
-  /** Terminals and screens of guests and nodes. */
+  /** Client for the terminals and screens of guests and nodes. */
   readonly consoles: ConsoleClient;
-  /** Takes a changed secret into use; the picture stays. */
+  /** Reconnects with the current secret and keeps the cached data. */
   readonly renew: () => void;
-  /** Ends what would outlive the window, for a connection that was removed or switched off. */
+  /** Stops the processes that would outlive the window. Call it when the connection is removed or disabled. */
   readonly end: () => void;
   readonly simulatorAdmin: () => Promise<{ readonly url: string; readonly token: string } | null>;
-  /** Who may act on an embedded server; `null` for other servers and before it runs. */
+  /** The users of an embedded aggregator. `null` for a remote one, and before it starts. */
   readonly identities: () => Promise<Identities | null>;
 }
 
-/** The people whose keys an embedded server was given, and who acts now. */
+/** The users that have keys for an embedded aggregator, and the current one. */
 export interface Identities {
   readonly actors: readonly string[];
   readonly current: string;
   use(actor: string): void;
 }
 
-/** Where secrets are read from: the editor's storage, or a draft that is only being tested. */
+/** A source of secrets: VS Code's SecretStorage, or a draft that is being tested. */
 export interface SecretReader {
   read(connectionId: string): Promise<SecretReading>;
 }
@@ -55,21 +58,21 @@ export interface OpenConnectionOptions {
   readonly logger: Logger;
   /** Folder with the bundled programs for embedded connections. */
   readonly programFolder: string;
-  /** Folder for the stores of embedded connections; `null`: none is kept. */
+  /** Folder for the databases of embedded aggregators. With `null`, nothing is stored. */
   readonly storeFolder: string | null;
-  /** The folder that all windows of the user have in common; by it they find the same demo. */
+  /** A folder that all of the user's windows share. It identifies their common demo. */
   readonly userFolder: string;
-  /** Called when another window has removed the demo or switched it off. */
+  /** Called when another window removes or disables the demo. */
   readonly onRemovedElsewhere?: () => void;
   readonly pollIntervalMs: () => number;
   readonly proxy: () => ProxySetting;
-  /** How long embedded connections keep their timeline, days. */
+  /** Number of days that embedded aggregators retain the timeline. */
   readonly timelineDays: () => number;
-  /** The NetBox that an embedded connection keeps; `null` for none. */
+  /** Returns the NetBox configuration for an embedded aggregator, or `null` if there is none. */
   readonly netboxOf: (setting: ProxmoxSetting) => Promise<NetBoxInput | null>;
 }
 
-/** Makes the connection for a setting. Nothing is started or sent before somebody watches it. */
+/** Creates the connection for a setting. Nothing is started or sent until the connection is watched. */
 export function openConnection(setting: ConnectionSetting, options: OpenConnectionOptions): OpenedConnection {
   const client = createClient(setting, options);
   const connection = createFleetConnection({
@@ -94,7 +97,7 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
       if (setting.kind !== 'demo') return;
       import('../demo/sharedDemo.ts')
         .then(({ endDemo }) => endDemo(addressOfDemo(setting, options)))
-        .catch((error: unknown) => options.logger.warn('the demo could not be ended', { error }));
+        .catch((error: unknown) => options.logger.warn('Failed to stop the demo', { error }));
     },
     dispose() {
       connection.dispose();
@@ -105,7 +108,7 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
 
 interface LazyClient extends Disposable {
   get(): Promise<HttpClient>;
-  /** Lets go what was made with an old secret. */
+  /** Discards any client that was created with the old secret. */
   renew(): void;
   readonly embedded: EmbeddedClient | null;
   identities(): Promise<Identities | null>;
@@ -183,7 +186,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
   };
 }
 
-/** All windows of a user share it. Another version of the extension has other programs, and a demo of its own. */
+/** All of a user's windows share one demo. Each version of the extension has its own, because its programs differ. */
 function addressOfDemo(
   { id }: ConnectionSetting,
   { userFolder, programFolder }: OpenConnectionOptions,
@@ -191,7 +194,7 @@ function addressOfDemo(
   return demoAddress([userFolder, programFolder, id]);
 }
 
-/** The part of an aggregator's configuration that is about NetBox. */
+/** The NetBox section of an aggregator's configuration. */
 export type NetBoxInput = NonNullable<AggregatorConfigInput['netbox']>;
 
 async function netboxPart(setting: ProxmoxSetting, { storeFolder, netboxOf }: OpenConnectionOptions) {
@@ -199,7 +202,7 @@ async function netboxPart(setting: ProxmoxSetting, { storeFolder, netboxOf }: Op
   return netbox === null ? {} : { netbox };
 }
 
-/** A connection that is only being tested keeps nothing. */
+/** A connection that is only being tested has no store. */
 function storeOf({ id }: ProxmoxSetting, { storeFolder }: OpenConnectionOptions) {
   return storeFolder === null ? {} : { store: { sqlite: path.join(storeFolder, `${id}.db`) } };
 }
@@ -237,12 +240,12 @@ async function connectAggregator(
 async function aggregatorKey(setting: AggregatorSetting, secrets: SecretReader): Promise<string> {
   const reading = await secrets.read(setting.id);
   if (reading.state === 'found' && reading.secret.kind === 'aggregator') return reading.secret.apiKey;
-  throw secretError(reading.state === 'unreadable' ? reading.reason : 'no key is stored for this connection');
+  throw secretError(reading.state === 'unreadable' ? reading.reason : extensionMessages.keyNotStored());
 }
 
 /**
- * Configuration for an embedded aggregator over the nodes of a connection, with their tokens filled in. A cluster whose
- * token is not stored says so itself, and the others are read.
+ * Builds the configuration of an embedded aggregator, including the stored tokens. A cluster without a token reports
+ * its own error and does not affect the others.
  */
 export async function proxmoxConfig(
   setting: ProxmoxSetting,
@@ -253,7 +256,9 @@ export async function proxmoxConfig(
   const tokens = reading.state === 'found' && reading.secret.kind === 'proxmox' ? reading.secret.tokens : {};
   const without = setting.clusters.filter(({ name }) => !Object.hasOwn(tokens, name));
   if (without.length === setting.clusters.length)
-    throw secretError(`no token is stored for ${without.map(({ name }) => name).join(', ')}`);
+    throw secretError(
+      extensionMessages.tokenNotStored({ clusters: without.map(({ name }) => name).join(', ') }),
+    );
   const { callDeadlineSeconds } = setting;
   return {
     ...(callDeadlineSeconds === undefined ? {} : { callDeadlineMs: Math.round(callDeadlineSeconds * 1000) }),
@@ -278,7 +283,7 @@ async function readCaFile(name: string): Promise<{ readonly name: string; readon
   try {
     return { name, bytes: await readFile(name) };
   } catch {
-    throw new ClientError(fleetError('tlsUntrusted', `the CA file ${name} could not be read`));
+    throw new ClientError(fleetError('tlsUntrusted', extensionMessages.caFileUnreadable({ file: name })));
   }
 }
 

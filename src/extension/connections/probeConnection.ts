@@ -5,28 +5,30 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ConnectionSetting } from '../settings/connectionSettings.ts';
 import { type OpenConnectionOptions, openConnection } from './openConnection.ts';
 
-/** One cluster that a test found, or failed to read. */
+/** Tests a connection setting by opening it temporarily. */
+
+/** The test result for one cluster. */
 export interface ProbedCluster {
-  /** Name in routes. */
+  /** The cluster's key in routes. */
   readonly key: string;
   readonly name: string;
   readonly nodeCount: number;
   readonly error: FleetError | null;
   readonly endpoints: readonly ProbedEndpoint[];
-  /** All nodes as the cluster reports them; `null` when they were not asked for or not reported. */
+  /** The nodes that the cluster reports, or `null` if they were not requested or not reported. */
   readonly addresses: ClusterAddresses | null;
 }
 
-/** One address of a cluster that was tried. */
+/** The test result for one address of a cluster. */
 export interface ProbedEndpoint {
   /** `host:port`. */
   readonly address: string;
-  /** Name of the node that answered there. */
+  /** Name of the node that responded. */
   readonly node: string | null;
   readonly error: FleetError | null;
 }
 
-/** Outcome of trying a connection without keeping it. */
+/** The result of a connection test. */
 export type ProbeResult =
   | {
       readonly state: 'reached';
@@ -35,21 +37,21 @@ export type ProbeResult =
     }
   | { readonly state: 'failed'; readonly error: FleetError }
   | { readonly state: 'timedOut' }
-  /** By the person who had asked for it. */
+  /** Canceled by the user. */
   | { readonly state: 'stopped' };
 
-/** How long a test may take in all, milliseconds. */
+/** Default timeout for the whole test. */
 const probeDeadlineMs = 20_000;
 
-/** With a longer deadline for one call, two calls in turn and some time to start. */
+/** Extends the timeout for slow clusters, to allow for startup and two consecutive API calls. */
 function deadlineOf(setting: ConnectionSetting): number {
   const callS = setting.kind === 'proxmox' ? (setting.callDeadlineSeconds ?? 0) : 0;
   return Math.max(probeDeadlineMs, 2_000 * callS + 10_000);
 }
 
 /**
- * Opens a connection as it would be used, waits until every cluster answered or failed, and closes it again. The stream
- * is used rather than a single request, so that what works here works later.
+ * Opens a connection, waits until every cluster has responded or failed, and closes it. It uses the event stream, as
+ * a real connection does, so that a passing test means the connection will work.
  */
 export async function probeConnection(
   setting: ConnectionSetting,
@@ -61,7 +63,7 @@ export async function probeConnection(
   const { connection } = owned.add(openConnection(setting, { ...options, storeFolder: null }));
   try {
     const result = await new Promise<ProbeResult>((resolve) => {
-      /** Told at the deadline, when some address has not said anything by then. */
+      /** The partial result to return on timeout, if some addresses have not responded. */
       let reached: ProbeResult | null = null;
       const look = (): void => {
         const { state } = connection;
@@ -87,7 +89,7 @@ export async function probeConnection(
             addresses: null,
           })),
         };
-        // Quorum is reported as soon as one address answered; the others follow.
+        // Quorum is reported as soon as one address responds, so wait for the others.
         const isAwaited = clusters.some(
           ({ freshness, endpoints }) =>
             freshness.error === null && endpoints.some(({ state: reported }) => reported === 'never'),
@@ -112,7 +114,7 @@ export async function probeConnection(
   }
 }
 
-/** `host:port` of an origin. */
+/** Returns the `host:port` of a URL. */
 function addressOf(url: string): string {
   const { hostname, port, protocol } = new URL(url);
   return `${hostname}:${port || (protocol === 'https:' ? '443' : '80')}`;

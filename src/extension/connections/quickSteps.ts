@@ -1,14 +1,19 @@
 import * as vscode from 'vscode';
 import { putWords } from '../messages.ts';
 
-/** What a step answered: a value, a wish to go back, or the wish to stop. */
+/** Building blocks for multi-step wizards that use quick picks and input boxes. */
+
+/** The result of a step: a value, Back or Cancel. */
 export type StepAnswer<T> = { readonly value: T } | 'back' | 'cancelled';
 
 export interface StepPosition {
   readonly title: string;
   readonly step: number;
   readonly totalSteps: number;
-  /** Whether Back led here. A step that has nothing to ask then goes further back, or nobody would get past it. */
+  /**
+   * Whether the user came here with Back. A step with nothing to prompt for must then go back too, or Back could
+   * never pass it.
+   */
   readonly isBack: boolean;
 }
 
@@ -16,7 +21,7 @@ export interface PickItem<T> extends vscode.QuickPickItem {
   readonly value: T;
 }
 
-/** One question with choices. Stays open when the focus moves elsewhere, so that a value can be copied from a page. */
+/** Shows a quick pick step. It stays open when it loses focus, so that the user can copy a value from elsewhere. */
 export function askPick<T>(
   position: StepPosition,
   placeholder: string,
@@ -51,15 +56,15 @@ export interface TextQuestion {
   readonly placeholder?: string;
   readonly value?: string;
   readonly password?: boolean;
-  /** Text of the fault, or `null` when the value is fine. Checked on Enter; while typing only to take a fault away. */
+  /** Returns a validation error, or `null` if the value is valid. Runs on Enter. Typing clears the error. */
   readonly check: (value: string) => string | null;
-  /** A value that is taken as soon as it stands there, so that a pasted secret does not stay readable. */
+  /** Returns whether to accept a value without waiting for Enter, so that a pasted secret does not stay visible. */
   readonly takesAtOnce?: (value: string) => boolean;
-  /** Why a value that is not taken must not stay readable either; the box is emptied then. `null` for any other. */
+  /** Returns why an invalid value must not stay visible, in which case the box is cleared. Returns `null` otherwise. */
   readonly clears?: (value: string) => string | null;
 }
 
-/** One question with a text answer. */
+/** Shows an input box step. */
 export function askText(position: StepPosition, question: TextQuestion): Promise<StepAnswer<string>> {
   const box = vscode.window.createInputBox();
   putWords(box, { title: position.title, prompt: question.prompt });
@@ -79,7 +84,7 @@ export function askText(position: StepPosition, question: TextQuestion): Promise
     let whyCleared: string | null = null;
     box.onDidChangeValue((text) => {
       if (question.takesAtOnce?.(text.trim()) === true) return answer({ value: text.trim() });
-      // Emptying the box is a change too, after which the reason has to stay.
+      // Clearing the box fires this event again, which must not remove the message.
       if (text === '' && whyCleared !== null) return;
       whyCleared = question.clears?.(text.trim()) ?? null;
       if (whyCleared !== null) box.value = '';
@@ -96,15 +101,15 @@ export function askText(position: StepPosition, question: TextQuestion): Promise
   });
 }
 
-/** A step of a wizard works on a draft and says where to go. */
+/** A wizard step. It updates the draft and returns where to go next. */
 export type WizardStep<Draft> = (
   draft: Draft,
   position: StepPosition,
 ) => Promise<'next' | 'back' | 'cancelled'>;
 
 /**
- * Runs steps in order with Back. `steps` is asked anew before each one, because earlier answers decide which steps
- * follow. Returns false when the operator stopped; nothing has been saved then.
+ * Runs the steps in order, with support for Back. `steps` is called before each step, because earlier answers
+ * determine the later steps. Returns `false` if the user cancels.
  */
 export async function runWizard<Draft>(
   title: string,

@@ -1,10 +1,13 @@
 import { plainText } from '../../base/text.ts';
 import type { ConnectionSetting } from '../settings/connectionSettings.ts';
 import { isEndpoint } from './endpointAddress.ts';
+import { tlsPromptMessages } from './tlsPromptMessages.ts';
+
+/** Changes to the HTTPS and certificate verification settings of a connection. */
 
 /**
- * A connection that no longer checks the certificate of one server: an aggregator's, or that of the node at `endpoint`
- * (`host:port`). `null` when it is not reported which of several nodes is meant: the others must stay as strict as they are.
+ * Turns off certificate verification for an aggregator, or for the node at `endpoint` (`host:port`). Returns `null`
+ * if the node cannot be identified, because the other nodes must remain verified.
  */
 export function withoutVerify(setting: ConnectionSetting, endpoint: string | null): ConnectionSetting | null {
   if (setting.kind === 'aggregator') return { ...setting, verifySsl: false };
@@ -23,7 +26,7 @@ export function withoutVerify(setting: ConnectionSetting, endpoint: string | nul
   };
 }
 
-/** A connection that checks the certificate of every server. */
+/** Turns on certificate verification for every endpoint of a connection. */
 export function everythingVerified(setting: ConnectionSetting): ConnectionSetting {
   if (setting.kind === 'aggregator') return { ...setting, verifySsl: true };
   if (setting.kind !== 'proxmox') return setting;
@@ -36,13 +39,14 @@ export function everythingVerified(setting: ConnectionSetting): ConnectionSettin
   };
 }
 
+/** Returns whether every endpoint of a connection verifies its certificate. */
 export function isAllVerified(setting: ConnectionSetting): boolean {
   if (setting.kind === 'aggregator') return setting.verifySsl;
   if (setting.kind !== 'proxmox') return true;
   return setting.clusters.every(({ endpoints }) => endpoints.every(({ verifySsl }) => verifySsl));
 }
 
-/** What has to be asked or refused before a connection is read without HTTPS. */
+/** The confirmation that turning off HTTPS requires, or the reason why it is not allowed. */
 export type PlainHttp =
   | { readonly state: 'refused'; readonly why: string }
   | {
@@ -52,19 +56,22 @@ export type PlainHttp =
       readonly detail: string;
     };
 
-/** Leaving HTTPS gives the key to everybody on the way, so it is asked; a pinned connection was promised otherwise. */
+/**
+ * Prepares turning off HTTPS. This exposes the key, so it requires confirmation and is not allowed with a pinned
+ * certificate.
+ */
 export function withoutHttps(setting: ConnectionSetting): PlainHttp | null {
   if (setting.kind !== 'aggregator') return null;
   const name = plainText(setting.name, 60);
   if (setting.fingerprint !== undefined)
     return {
       state: 'refused',
-      why: `${name} is pinned to a certificate, so it is not read without HTTPS. If the server no longer has HTTPS, edit the connection.`,
+      why: tlsPromptMessages.pinnedRequiresHttps({ name }),
     };
   return {
     state: 'ask',
     changed: { ...setting, useHttps: false },
-    question: `Read ${name} without HTTPS?`,
-    detail: 'Key and data are then sent unencrypted, and nothing proves who the server is.',
+    question: tlsPromptMessages.disableHttpsQuestion({ name }),
+    detail: tlsPromptMessages.disableHttpsDetail(),
   };
 }

@@ -1,10 +1,10 @@
 import type { JoinedConsole } from '../../client/consoleClient.ts';
 import type { ConsoleSubject } from '../../ui/consoles/consoleSubject.ts';
 
-/** Opens one console, and opens it again after it ended. */
+/** Opens the console of one guest or node, and reopens it after it closes. */
 export interface OpenConsole {
   readonly subject: ConsoleSubject;
   open(): Promise<JoinedConsole>;
-  /** What {@link open} failed with, for an operator. */
+  /** Returns a user-facing message for an error from {@link open}. */
   explain(error: unknown): string;
 }

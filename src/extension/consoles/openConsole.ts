@@ -6,13 +6,17 @@ import { type ConsoleSubject, consoleRefusal, consoleSubject } from '../../ui/co
 import { OperatorError } from '../commands/commandRegistry.ts';
 import { pickBySearch } from '../commands/searchPick.ts';
 import type { WriteViews } from '../deletion/writeViews.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { showWarning, withNotice } from '../messages.ts';
 import type { Services } from '../services.ts';
 import type { OpenConsole } from './consoleHost.ts';
+import { consoleTabMessages } from './consoleTabMessages.ts';
 import { openScreen } from './screenPanel.ts';
 import { openTerminal } from './terminalConsole.ts';
 
-/** What helps where there is no console, by the reason that the server gives. */
+/** The Open Console command. */
+
+/** The fix to offer for each reason that the aggregator gives for rejecting a console. */
 const remedies: Readonly<Record<string, Remedy>> = {
   writes_disabled: 'turnOnWrites',
   endpoint_writes_disabled: 'turnOnWrites',
@@ -21,9 +25,9 @@ const remedies: Readonly<Record<string, Remedy>> = {
 type Remedy = 'turnOnWrites' | 'start';
 
 /**
- * Opens the console of a guest or node: a terminal of the editor, or a page with the screen of a virtual machine.
+ * Opens the console of a guest or node, as a terminal or as a page with the VM's screen.
  *
- * @param display what is to be shown; left out, the server chooses.
+ * @param display the kind of console. If omitted, the aggregator chooses.
  */
 export async function openConsole(
   views: WriteViews,
@@ -32,15 +36,18 @@ export async function openConsole(
 ): Promise<void> {
   const { services, desk } = views;
   const subject = consoleSubject(services.model, recordId);
-  if (subject === null)
-    throw new OperatorError('This guest or node is not known any more. Refresh the view.');
+  if (subject === null) throw new OperatorError(consoleTabMessages.targetNotFound());
   const refusal = consoleRefusal(services.model, subject, desk.picture(subject.connectionId));
-  // What can be mended may have been mended since it was read, so there the server has the last word.
+  // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
   if (refusal !== null && refusal.remedy === null)
-    throw new OperatorError(`${subject.title}: no console. ${refusal.sentence}`);
+    throw new OperatorError(
+      consoleTabMessages.unavailable({ name: subject.title, reason: refusal.sentence }),
+    );
   const host = hostOf(services, subject, display);
   try {
-    const console = await withNotice(`Opening the console of ${subject.title}`, () => host.open());
+    const console = await withNotice(consoleTabMessages.openingNamed({ name: subject.title }), () =>
+      host.open(),
+    );
     if (console.display === 'screen') openScreen(services, host, console);
     else openTerminal(host, console);
   } catch (error) {
@@ -51,12 +58,12 @@ export async function openConsole(
   }
 }
 
-/** A guest or node that is searched for. */
+/** Prompts the user to search for a guest or node. */
 export async function pickConsole({ model }: Services): Promise<string | undefined> {
-  return (await pickBySearch(model, 'is:console', 'Open the console of which guest or node?'))?.id;
+  return (await pickBySearch(model, 'is:console', consoleTabMessages.selectTarget()))?.id;
 }
 
-/** What the caller of the command wants to see, beside the row. */
+/** Returns the kind of console that the command's argument requests, if any. */
 export function displayIn(argument: unknown): ConsoleDisplay | undefined {
   const display =
     typeof argument === 'object' && argument !== null && 'display' in argument ? argument.display : null;
@@ -74,12 +81,12 @@ function hostOf(
     async open() {
       const active = services.registry.active.get(subject.connectionId);
       if (active === undefined)
-        throw new OperatorError(`${subject.connectionName} is switched off. Switch it on first.`);
+        throw new OperatorError(extensionMessages.connectionDisabled({ name: subject.connectionName }));
       const opened = await active.consoles.open({
         ...subject.request,
         ...(display === undefined ? {} : { display }),
       });
-      // Opened again, it has to fit into the same tab.
+      // A reopened console must be of the same kind, because it reuses the tab.
       if (opened.display !== 'unknown') display = opened.display;
       return opened;
     },
@@ -89,7 +96,7 @@ function hostOf(
 }
 
 async function offerRemedy(subject: ConsoleSubject, sentence: string, remedy: Remedy): Promise<void> {
-  const buttons = { turnOnWrites: 'Turn On Writes…', start: 'Start' } as const;
+  const buttons = { turnOnWrites: extensionMessages.turnOnWrites(), start: consoleTabMessages.startButton() };
   const choice = await showWarning(sentence, buttons[remedy]);
   if (choice === buttons.turnOnWrites)
     await vscode.commands.executeCommand(

@@ -8,7 +8,7 @@ import { pageHtml } from '../webviews/html.ts';
 import { tabIcon } from '../webviews/tabIcon.ts';
 import type { OpenConsole } from './consoleHost.ts';
 
-/** Shows the screen of a virtual machine in a page of its own, which ends with the window. */
+/** Shows a VM's screen in a webview panel. The panel is not restored after a reload. */
 export function openScreen(
   services: Services,
   host: OpenConsole,
@@ -23,7 +23,7 @@ export function openScreen(
       enableScripts: true,
       enableCommandUris: false,
       localResourceRoots: [vscode.Uri.joinPath(extensionUri, 'dist', 'webview')],
-      // A page that is loaded anew has lost the picture, and the login of a console is good once.
+      // Reloading the page would lose the screen, and the console's password is valid only once.
       retainContextWhenHidden: true,
     },
   );
@@ -33,7 +33,7 @@ export function openScreen(
   return panel;
 }
 
-/** Passes on what the page and the machine say to each other. */
+/** Relays data between the page and the VM's console. */
 class ScreenPanel {
   readonly #services: Services;
   readonly #panel: vscode.WebviewPanel;
@@ -57,7 +57,7 @@ class ScreenPanel {
     const parsed = fromScreenSchema.safeParse(message).data;
     switch (parsed?.type) {
       case undefined:
-        this.#services.logger.warn('the page of a screen sent a message that does not fit; it was ignored');
+        this.#services.logger.warn('Ignored an invalid message from the screen page');
         return;
       case 'ready':
         if (this.#state === 'loading' && this.#console !== null) this.#show(this.#console);
@@ -105,7 +105,7 @@ class ScreenPanel {
     this.#send({ type: 'opening' });
     try {
       const console = await this.#host.open();
-      // The page may have been closed meanwhile.
+      // The page may have been closed in the meantime.
       if (this.#isClosed()) console.close();
       else this.#show(console);
     } catch (error) {

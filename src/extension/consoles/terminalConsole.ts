@@ -5,23 +5,24 @@ import { plainText } from '../../base/text.ts';
 import type { JoinedConsole } from '../../client/consoleClient.ts';
 import { keepOpenFrame, sizeFrame, typedFrames } from '../../client/terminalFrames.ts';
 import type { OpenConsole } from './consoleHost.ts';
+import { consoleTabMessages } from './consoleTabMessages.ts';
 
 const keepOpenMs = 30_000;
 
-/** Shows a text console as a terminal of the editor. */
+/** Shows a text console in a VS Code terminal. */
 export function openTerminal(host: OpenConsole, console: JoinedConsole): vscode.Terminal {
   const terminal = vscode.window.createTerminal({
     name: host.subject.title,
     pty: new TerminalConsole(host, console),
     iconPath: new vscode.ThemeIcon('terminal'),
-    // A console ends with its window.
+    // The console cannot be restored after a reload.
     isTransient: true,
   });
   terminal.show();
   return terminal;
 }
 
-/** A console as the editor's terminals want it. After it ended, Enter opens it again. */
+/** Adapts a console to VS Code's terminal API. After the console closes, Enter reopens it. */
 export class TerminalConsole implements vscode.Pseudoterminal {
   readonly #host: OpenConsole;
   readonly #written = new vscode.EventEmitter<string>();
@@ -88,16 +89,16 @@ export class TerminalConsole implements vscode.Pseudoterminal {
     this.#beat?.dispose();
     this.#console = null;
     this.#state = 'ended';
-    // The colours of what ran last end here.
-    this.#written.fire(`\x1b[0m\r\n${plainText(why, 300)} Press Enter to open the console again.\r\n`);
+    // Reset any colors that the last program left on.
+    this.#written.fire(`\x1b[0m\r\n${consoleTabMessages.closed({ reason: plainText(why, 300) })}\r\n`);
   }
 
   async #reopen(): Promise<void> {
     this.#state = 'opening';
-    this.#written.fire('Opening…\r\n');
+    this.#written.fire(`${consoleTabMessages.opening()}\r\n`);
     try {
       const console = await this.#host.open();
-      // The terminal may have been closed meanwhile.
+      // The terminal may have been closed in the meantime.
       if (this.#isClosed()) console.close();
       else this.#show(console);
     } catch (error) {

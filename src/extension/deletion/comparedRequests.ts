@@ -5,22 +5,23 @@ import type { DeletionAddress } from '../../ui/approvals/deletionRows.ts';
 import type { ChangesPoller } from '../../ui/changes/changesPoller.ts';
 import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { deletionScheme } from '../documentSchemes.ts';
+import { extensionMessages } from '../extensionMessages.ts';
+import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
-/** Comparisons of deletion requests with their guests, in the editor's own view of differences. */
+/** Shows in the diff editor how a guest has changed since its deletion was requested. */
 export class ComparedRequests {
   readonly #desk: ChangesPoller;
-  /** Texts of open comparisons, by the path of their address. */
+  /** The contents of the compared documents, by URI path. */
   readonly #texts = new Map<string, string>();
 
   constructor(desk: ChangesPoller) {
     this.#desk = desk;
   }
 
-  /** Opens the guest as it was when asked beside the guest as it is. */
+  /** Opens a diff between the guest at the time of the request and the guest now. */
   async open({ connectionId, requestId }: DeletionAddress): Promise<void> {
     const connection = this.#desk.connection(connectionId);
-    if (connection === undefined)
-      throw new Error('The connection of this request is off. Switch it on first.');
+    if (connection === undefined) throw new Error(extensionMessages.requestConnectionDisabled());
     const { intent, name } = connection;
     const [request, comparison] = await Promise.all([
       intent.deletionRequest(requestId),
@@ -29,7 +30,7 @@ export class ComparedRequests {
       throw new Error(intentSentence(error, name));
     });
     const texts = comparisonTexts(request, comparison);
-    // Each comparison has an address of its own, so that an older one never shows newer text.
+    // Give each comparison its own URI, so that an older diff never shows newer text.
     const stamp = systemClock.now().toString(36);
     const uri = (side: 'asked' | 'now'): vscode.Uri => {
       const path = `/${connectionId}/${requestId}/${stamp}/${request.vmid} ${side}.conf`;
@@ -40,12 +41,12 @@ export class ComparedRequests {
       'vscode.diff',
       uri('asked'),
       uri('now'),
-      `Deletion request ${requestId}: when asked ↔ now`,
+      virtualDocumentMessages.requestComparisonTitle({ id: requestId }),
       { preview: true },
     );
   }
 
   text(uri: vscode.Uri): string {
-    return this.#texts.get(uri.path) ?? '# This comparison is no longer there. Compare again.\n';
+    return this.#texts.get(uri.path) ?? `# ${virtualDocumentMessages.comparisonExpired()}\n`;
   }
 }

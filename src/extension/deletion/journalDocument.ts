@@ -3,11 +3,14 @@ import { journalText } from '../../ui/activity/journalText.ts';
 import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { journalScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
+import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
-/** Entries of one document; older ones are in the export. */
+/** The read-only document that shows an aggregator's audit journal. */
+
+/** Older entries are available through the export. */
 const entriesShown = 500;
 
-/** Address of the read-only document that shows the journal of a connection's server. */
+/** Returns the URI of a connection's audit journal. */
 export function journalUri(connectionId: string): vscode.Uri {
   return vscode.Uri.from({
     scheme: journalScheme,
@@ -16,12 +19,11 @@ export function journalUri(connectionId: string): vscode.Uri {
   });
 }
 
-/** Text of such a document, read now; a server that cannot be read has its reason in it. */
+/** Fetches the document's content. On failure, the content is the error message. */
 export async function readJournal(services: Services, { query: connectionId }: vscode.Uri): Promise<string> {
   await services.registry.ready;
   const active = services.registry.active.get(connectionId);
-  if (active === undefined)
-    return 'This connection is switched off. Switch it on, then open the journal again.\n';
+  if (active === undefined) return `${virtualDocumentMessages.connectionDisabled()}\n`;
   const { intent, setting } = active;
   try {
     const { rows, nextBefore } = await intent.audit({ limit: entriesShown });

@@ -6,6 +6,9 @@ import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { taskLogText, taskTitle } from '../../ui/changes/taskLogText.ts';
 import { taskLogScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
+import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
+
+/** The read-only document that shows the log of a Proxmox task. */
 
 export const taskAddressSchema = z.object({
   connectionId: z.string().min(1).max(100),
@@ -13,7 +16,7 @@ export const taskAddressSchema = z.object({
   upid: z.string().min(1).max(255),
 });
 
-/** Address of the read-only document that shows what a task wrote. */
+/** Returns the URI of a task's log. */
 export function taskLogUri(address: TaskAddress): vscode.Uri {
   const { connectionId, cluster, upid } = address;
   return vscode.Uri.from({
@@ -23,14 +26,13 @@ export function taskLogUri(address: TaskAddress): vscode.Uri {
   });
 }
 
-/** Text of such a document, read now; what cannot be read has its reason in it. */
+/** Fetches the document's content. On failure, the content is the error message. */
 export async function readTaskLog(services: Services, { query }: vscode.Uri): Promise<string> {
   const address = addressOf(query);
-  if (address === null) return 'This names no task.\n';
+  if (address === null) return `${virtualDocumentMessages.invalidTask()}\n`;
   await services.registry.ready;
   const active = services.registry.active.get(address.connectionId);
-  if (active === undefined)
-    return 'This connection is switched off. Switch it on, then open the log again.\n';
+  if (active === undefined) return `${virtualDocumentMessages.connectionDisabled()}\n`;
   const { intent, setting } = active;
   try {
     const log = await intent.taskLog(address.cluster, address.upid);

@@ -4,11 +4,14 @@ import { loadOnce } from '../../base/loadOnce.ts';
 import { deletionScheme, journalScheme, snapshotScheme, taskLogScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 
-/** Deletion requests and activity, loaded when the first connection answers or a command or page needs them. */
+/**
+ * Registers the documents for approvals and activity, and loads their views when the first connection is live or a
+ * command or page needs them.
+ */
 export class WriteFeature implements Disposable {
   readonly #services: Services;
   readonly #owned = new DisposableStore();
-  /** Documents that are read when they are opened: the journal and logs of tasks. */
+  /** Signals that an audit journal, task log or snapshot document must be fetched again. */
   readonly #changed = new vscode.EventEmitter<vscode.Uri>();
   readonly load = loadOnce(async () => {
     const { WriteViews } = await import('./writeViews.ts');
@@ -25,7 +28,7 @@ export class WriteFeature implements Disposable {
         if (!this.#isAnswered()) return;
         firstAnswer.dispose();
         void this.load().catch((error: unknown) =>
-          services.logger.error('the views of the write side could not be loaded', { error }),
+          services.logger.error('Failed to load the Approvals and Activity views', { error }),
         );
       }),
     );
@@ -58,7 +61,7 @@ export class WriteFeature implements Disposable {
     );
   }
 
-  /** Has an open journal or task log read again. */
+  /** Reloads an open audit journal, task log or snapshot document. */
   renew(uri: vscode.Uri): void {
     this.#changed.fire(uri);
   }

@@ -13,7 +13,7 @@ import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
 import { ComparedRequests } from './comparedRequests.ts';
 
-/** The views Approvals and Activity, and what feeds them. Loaded once a connection answers. */
+/** The Approvals and Activity views and the poller that supplies their data. */
 export class WriteViews implements Disposable {
   readonly services: Services;
   readonly desk: ChangesPoller;
@@ -42,7 +42,7 @@ export class WriteViews implements Disposable {
     this.comparisons = new ComparedRequests(this.desk);
     const serverNowMs = (connectionId: string): number =>
       systemClock.now() - services.model.clockOffsetMs(connectionId);
-    // With another key we are somebody else, and may see and do other things.
+    // A different key can belong to a different user with different permissions.
     this.#owned.add(
       services.secrets.onDidChange((connectionId) => void this.desk.identityChanged(connectionId)),
     );

@@ -1,4 +1,4 @@
-// The program that keeps the demo. It is started by the first window that wants one, and outlives that window.
+// Entry point of the demo host. The first window that needs the demo starts this process, which outlives that window.
 //
 // Usage: demo ADDRESS
 import path from 'node:path';
@@ -8,7 +8,7 @@ import { startDemoServices } from './demoServices.ts';
 
 async function main(): Promise<void> {
   const [, program, address] = process.argv;
-  if (program === undefined || address === undefined) throw new Error('No address was given.');
+  if (program === undefined || address === undefined) throw new Error('Missing argument: ADDRESS');
   const keeper = await DemoHost.open(address, systemClock, (logger) =>
     startDemoServices({ programFolder: path.dirname(program), logger }),
   );
@@ -17,10 +17,12 @@ async function main(): Promise<void> {
   await keeper?.ended;
 }
 
-// The window that started it may be gone.
+// Ignore write errors, because the window that started this process may have closed.
 for (const output of [process.stdout, process.stderr]) output.on('error', () => undefined);
 
 main().catch((error: unknown) => {
-  process.stderr.write(`demo: did not start. ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(
+    `Failed to start the demo: ${error instanceof Error ? error.message : String(error)}\n`,
+  );
   process.exitCode = 1;
 });

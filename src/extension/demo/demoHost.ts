@@ -7,7 +7,9 @@ import { makeFolderOf, reach, removeFolderOf } from './demoAddress.ts';
 import { hear, say, windowMessageSchema } from './demoMessages.ts';
 import type { DemoServices } from './demoServices.ts';
 
-/** How long a demo waits for a window after the last one left, milliseconds: a reload on a busy machine takes up to a minute. */
+/** The server that shares one demo among all of a user's windows. */
+
+/** How long the demo keeps running after the last window disconnects. A reload can take a minute on a busy machine. */
 export const lingerMs = 2 * 60_000;
 
 /**
@@ -22,13 +24,13 @@ export class DemoHost {
   readonly #sockets = new Set<Socket>();
   readonly #windows = new Set<Socket>();
   #linger: Disposable | null = null;
-  /** Who was chosen last in any window: a reloaded one goes on as that person. */
+  /** The most recently selected user, which a reloaded window continues to use. */
   #actor: string | null = null;
 
-  /** Resolves when the demo has ended and nothing is left of it. */
+  /** Resolves when the demo has stopped and is cleaned up. */
   readonly ended: Promise<void>;
 
-  /** Listens at the address and starts the demo; `null` when another keeper is there already. */
+  /** Listens at the address and starts the demo. Returns `null` if another host is already listening. */
   static async open(
     address: string,
     clock: Clock,
@@ -51,7 +53,7 @@ export class DemoHost {
     this.#services = start({ ...nullLogger, debug: (line) => this.#log(line) });
     this.#services.then(
       ({ ended }) => ended.then(() => this.end()),
-      // The window that asks is told why.
+      // The error is sent to the window that joins.
       () => undefined,
     );
     this.ended = new Promise((resolve) => server.once('close', resolve))
@@ -63,7 +65,7 @@ export class DemoHost {
     this.#waitForWindow();
   }
 
-  /** Ends the demo for all windows. The address is free at once. */
+  /** Stops the demo for all windows and releases the address immediately. */
   end(): void {
     if (!this.#server.listening) return;
     this.#server.close();
@@ -111,7 +113,7 @@ export class DemoHost {
   }
 }
 
-/** A server at the address; `null` when another one answers there. */
+/** Starts a server at the address, or returns `null` if another host responds there. */
 async function claim(address: string): Promise<Server | null> {
   makeFolderOf(address);
   const server = await listen(address);
@@ -119,12 +121,12 @@ async function claim(address: string): Promise<Server | null> {
   const other = await reach(address);
   other?.destroy();
   if (other !== null) return null;
-  // A keeper that was killed leaves its socket behind.
+  // A host that was killed leaves a stale socket file.
   rmSync(address, { force: true });
   return listen(address);
 }
 
-/** `null` when the address is taken. */
+/** Resolves to `null` if the address is in use. */
 function listen(address: string): Promise<Server | null> {
   return new Promise((resolve, reject) => {
     const server = createServer();

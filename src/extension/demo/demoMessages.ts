@@ -1,4 +1,4 @@
-// What a window and the keeper of the demo say to each other: one JSON value a line.
+// The protocol between a window and the demo host: one JSON message per line.
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import * as z from 'zod';
@@ -13,7 +13,7 @@ const accessSchema = z.object({
   simulatorAdmin: z.object({ url: loopbackUrl, token: z.string() }),
 });
 
-/** How to reach the aggregator and the simulator of a demo. */
+/** URLs and credentials of the demo's aggregator and simulator. */
 export type DemoAccess = z.infer<typeof accessSchema>;
 
 export const windowMessageSchema = z.discriminatedUnion('kind', [
@@ -31,12 +31,12 @@ export const keeperMessageSchema = z.discriminatedUnion('kind', [
 ]);
 export type KeeperMessage = z.infer<typeof keeperMessageSchema>;
 
-/** Sends a message, unless the other side has left. */
+/** Sends a message, unless the socket is closed. */
 export function say(socket: Socket, message: WindowMessage | KeeperMessage): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 
-/** Calls back with every message that arrives. Whoever says anything else is hung up on. */
+/** Calls the listener for each incoming message. An invalid message closes the socket. */
 export function hear<T>(socket: Socket, schema: z.ZodType<T>, listener: (message: T) => void): void {
   createInterface({ input: socket })
     .on('error', () => socket.destroy())

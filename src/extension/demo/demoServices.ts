@@ -4,18 +4,19 @@ import path from 'node:path';
 import * as z from 'zod';
 import { type AggregatorHostOptions, readyDeadlineMs, startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
+import { childServiceMessages } from '../childServiceMessages.ts';
 import type { DemoAccess } from './demoMessages.ts';
 
-/** The simulator and the aggregator of a demo while they run. */
+/** The running simulator and aggregator processes of a demo. */
 export interface DemoServices {
   readonly access: DemoAccess;
-  /** Resolves when one of them ended, expected or not. */
+  /** Resolves when either process exits, for any reason. */
   readonly ended: Promise<void>;
-  /** Ends both, and resolves when nothing is left of them. */
+  /** Stops both processes and removes their files. */
   stop(): Promise<void>;
 }
 
-/** Two people, so that the whole chain of asking, refusing, approving and executing can be tried. */
+/** Two users, so that requesting, rejecting, approving and executing can all be tried. */
 const demoActors = ['mira', 'tom'] as const;
 
 const simulatorReadySchema = z.object({
@@ -32,11 +33,11 @@ const simulatorReadySchema = z.object({
   admin: z.object({ url: z.url(), token: z.string() }),
 });
 
-/** Starts the simulated clusters and an aggregator over them, with a store that goes when the demo ends. */
+/** Starts the simulator and an aggregator for its clusters, with a temporary store. */
 export async function startDemoServices(options: AggregatorHostOptions): Promise<DemoServices> {
   const simulator = await startChildService({
     script: `${options.programFolder}/simulator.js`,
-    // Every node answers, so that a cluster stays in sight whichever of them loses its power.
+    // Give every node a listener, so that a cluster stays reachable when any one of them is powered off.
     args: ['--exit-with-parent', '--listeners-per-cluster', '5'],
     input: undefined,
     logger: options.logger,
@@ -51,7 +52,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
   };
   try {
     const ready = simulatorReadySchema.safeParse(simulator.ready);
-    if (!ready.success) throw new Error('the simulator said something unexpected when it started');
+    if (!ready.success) throw new Error(childServiceMessages.unexpectedOutput({ name: 'simulator' }));
     const aggregator = await startEmbeddedAggregator(
       {
         clusters: ready.data.clusters.map(({ name, token, endpoints }) => ({

@@ -1,20 +1,23 @@
 import type { Socket } from 'node:net';
 import { type AggregatorHostOptions, type EmbeddedAggregator, readyDeadlineMs } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
+import { childServiceMessages } from '../childServiceMessages.ts';
 import { reach } from './demoAddress.ts';
 import { hear, type KeeperMessage, keeperMessageSchema, say } from './demoMessages.ts';
 
-/** The simulator starts, then the aggregator, and each has its own deadline. */
+/** A window's client for the shared demo. It joins the demo host, and starts or stops it as needed. */
+
+/** The simulator and the aggregator start one after the other, each with its own timeout. */
 const joinDeadlineMs = 2 * readyDeadlineMs + 5_000;
 
 const endDeadlineMs = 5_000;
 
 export interface JoinOptions extends AggregatorHostOptions {
-  /** Called when another window ended the demo on purpose, so that this one does not start it again. */
+  /** Called when another window stops the demo, so that this window does not restart it. */
   readonly onRemoved: () => void;
 }
 
-/** What this window asked for last. Joining and ending take turns, so that neither overtakes the other. */
+/** Join and stop requests are serialized, so that they take effect in order. */
 let lastTurn: Promise<unknown> = Promise.resolve();
 
 function inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -23,7 +26,7 @@ function inTurn<T>(work: () => Promise<T>): Promise<T> {
   return turn;
 }
 
-/** Joins the demo at an address, and starts it where none runs. Disposing leaves it running for other windows and for a reload. */
+/** Joins the demo, and starts it if necessary. Disposing the result leaves it running for other windows and reloads. */
 export function joinDemo(address: string, options: JoinOptions): Promise<EmbeddedAggregator> {
   return inTurn(async () => {
     const socket = (await reach(address)) ?? (await startKeeper(address, options));
@@ -39,7 +42,7 @@ export function joinDemo(address: string, options: JoinOptions): Promise<Embedde
   });
 }
 
-/** Ends the demo at an address for all windows, if one runs. Whoever joins afterwards finds a new one. */
+/** Stops the demo for all windows, if it is running. The next window to join starts a new one. */
 export function endDemo(address: string): Promise<void> {
   return inTurn(async () => {
     const socket = await reach(address);
@@ -64,7 +67,7 @@ async function startKeeper(
     outlivesParent: true,
   });
   const socket = await reach(address);
-  if (socket === null) throw new Error('the demo ended as soon as it was started');
+  if (socket === null) throw new Error(childServiceMessages.exited({ name: 'demo' }));
   return socket;
 }
 
@@ -79,10 +82,10 @@ function join(
       socket.destroy();
     };
     const deadline = setTimeout(
-      () => fail(`the demo was not ready within ${joinDeadlineMs / 1000} s`),
+      () => fail(childServiceMessages.startTimeout({ name: 'demo', seconds: joinDeadlineMs / 1000 })),
       joinDeadlineMs,
     );
-    socket.once('close', () => fail('the demo ended before it was ready'));
+    socket.once('close', () => fail(childServiceMessages.exited({ name: 'demo' })));
     hear(socket, keeperMessageSchema, (message) => {
       if (message.kind === 'log') return logger.debug(message.line);
       if (message.kind === 'removed') return onRemoved();

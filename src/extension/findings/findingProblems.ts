@@ -10,39 +10,42 @@ import { alarmProblems, type Problem, type ProblemRange, problemsOf } from '../.
 import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { disarmedLimitMs, disarmedSetting } from '../settings/disarmedSetting.ts';
+import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
+
+/** Publishes HA findings and alarms in the Problems panel. */
 
 const severities: Readonly<Record<Problem['severity'], vscode.DiagnosticSeverity>> = {
   error: vscode.DiagnosticSeverity.Error,
-  // The editor has no sign for not knowing, and hiding it among hints would read as "nothing wrong".
+  // VS Code has no severity for "unknown", and a hint would suggest that nothing is wrong.
   unknown: vscode.DiagnosticSeverity.Warning,
   warning: vscode.DiagnosticSeverity.Warning,
   information: vscode.DiagnosticSeverity.Information,
 };
 
-/** Address of the read-only document with the HA configuration of a cluster. */
+/** Returns the URI of the read-only document with a cluster's HA configuration. */
 function haDocumentUri(clusterId: string, name: string): vscode.Uri {
   return vscode.Uri.from({
     scheme: haDocumentScheme,
-    // The name is for people; which cluster it is stands in the query.
+    // The path is only for display. The query identifies the cluster.
     path: `/${name.replaceAll(/[/\\]/g, '_')}.ha.cfg`,
     query: clusterId,
   });
 }
 
-/** Shows findings in the editor's list of problems, each at its line of the document of its cluster. */
+/** Attaches each finding as a diagnostic to its line in the cluster's HA configuration document. */
 export class FindingProblems implements Disposable {
   readonly #services: Services;
   readonly #announce: (uri: vscode.Uri) => void;
   readonly #owned = new DisposableStore();
   readonly #collection = vscode.languages.createDiagnosticCollection('proxbox-ha');
-  /** Documents by cluster, as last published. */
+  /** The last published document of each cluster. */
   readonly #published = new Map<
     string,
     { readonly uri: vscode.Uri; readonly text: string | null; readonly alarms: string }
   >();
   readonly #watch: FindingsWatch;
 
-  /** @param announce tells the editor that a document reads differently. */
+  /** @param announce notifies VS Code that a document's content has changed. */
   constructor(services: Services, announce: (uri: vscode.Uri) => void) {
     this.#services = services;
     this.#announce = announce;
@@ -68,12 +71,9 @@ export class FindingProblems implements Disposable {
     this.#owned.dispose();
   }
 
-  /** Text of a document, as of now. */
+  /** Returns the current content of a document. */
   textOf({ query: clusterId }: vscode.Uri): string {
-    return (
-      this.#documentOf(clusterId)?.text ??
-      '# This cluster is not known now: its connection is off or was removed.\n'
-    );
+    return this.#documentOf(clusterId)?.text ?? `# ${virtualDocumentMessages.clusterUnavailable()}\n`;
   }
 
   #documentOf(clusterId: string): HaDocument | null {
@@ -93,7 +93,7 @@ export class FindingProblems implements Disposable {
     const uri = haDocumentUri(clusterId, clusterDisplayName(model, entry));
     const before = this.#published.get(clusterId);
     if (before !== undefined && before.uri.toString() !== uri.toString()) this.#collection.delete(before.uri);
-    // Of a large cluster the text is long: it is written only for somebody who reads it or for problems to stand in.
+    // The text is long for a large cluster, so build it only if it is open or has diagnostics.
     const isOpen = vscode.workspace.textDocuments.some((known) => known.uri.toString() === uri.toString());
     const alarms = model.alarms.of(clusterId);
     const isNeeded = findings.length + alarms.length > 0 || isOpen;
@@ -110,13 +110,16 @@ export class FindingProblems implements Disposable {
     );
   }
 
-  /** Where the document changed too, the look that is due renews both: findings have to stand at their lines. */
+  /**
+   * Republishes the alarms. If the document also changed, waits for the next check, so that findings stay on the
+   * right lines.
+   */
   #renewAlarms(clusterId: string): void {
     const text = this.#published.get(clusterId)?.text ?? null;
     if (text === null || text === this.#documentOf(clusterId)?.text) this.#publish(clusterId);
   }
 
-  /** Takes back what stood for clusters that went or that nobody reads any more; it returns when they are read again. */
+  /** Removes the diagnostics of removed and paused clusters, and publishes those of new and resumed ones. */
   #followConnections(): void {
     const { model } = this.#services;
     for (const [clusterId, { uri }] of [...this.#published]) {
@@ -130,12 +133,12 @@ export class FindingProblems implements Disposable {
   }
 }
 
-/** Changes when an alarm comes, goes or means something else, and not while its stopwatch runs. */
+/** Returns a value that changes when an alarm is added, removed or changed, but not as its duration grows. */
 function signatureOf(alarms: readonly Alarm[]): string {
   return alarms.map(({ id, meaning }) => `${id} ${meaning}`).join('\n');
 }
 
-/** Nobody looks, so nothing is read: there is nothing to say for or against such a cluster. */
+/** A connection is paused while no view needs its data, so its findings would be out of date. */
 function isPaused({ connection }: Services['model']['connections'][number]): boolean {
   return connection.state.kind === 'idle';
 }

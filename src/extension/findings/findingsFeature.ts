@@ -7,8 +7,8 @@ import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 
 /**
- * The background search for faults in HA configuration, and the documents at whose lines they stand. Their code is loaded
- * with the first cluster that is reported.
+ * Sets up the background checks of the HA configuration and the documents that show their findings. The checks are
+ * loaded when the first cluster appears.
  */
 export class FindingsFeature implements Disposable {
   readonly #services: Services;
@@ -28,7 +28,7 @@ export class FindingsFeature implements Disposable {
         if (services.model.clusters().length === 0) return;
         firstNews.dispose();
         void this.load().catch((error: unknown) =>
-          services.logger.error('HA configuration cannot be looked through', { error }),
+          services.logger.error('Failed to load the HA configuration checks', { error }),
         );
       }),
     );
@@ -47,7 +47,7 @@ export class FindingsFeature implements Disposable {
     this.#owned.dispose();
   }
 
-  /** A document that is seen needs data like any other view. */
+  /** A visible document needs live data, like any other view. */
   #followDocuments(editors: readonly vscode.TextEditor[]): void {
     this.#need.set(editors.some(({ document }) => document.uri.scheme === haDocumentScheme));
   }

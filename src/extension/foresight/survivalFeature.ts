@@ -2,7 +2,7 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Services } from '../services.ts';
 
-/** Foresees in the background what the loss of each node would mean. Its code is loaded once a cluster is known. */
+/** Predicts the effect of each node's failure in the background. The code is loaded when the first cluster appears. */
 export class SurvivalFeature implements Disposable {
   readonly #services: Services;
   readonly #owned = new DisposableStore();
@@ -14,7 +14,7 @@ export class SurvivalFeature implements Disposable {
         if (services.model.clusters().length === 0) return;
         firstNews.dispose();
         void this.#watch().catch((error: unknown) =>
-          services.logger.error('the loss of nodes cannot be foreseen', { error }),
+          services.logger.error('Failed to load the failure tolerance check', { error }),
         );
       }),
     );

@@ -1,14 +1,17 @@
 import * as vscode from 'vscode';
 import { planDiff } from '../../ui/plans/planDiff.ts';
 import { planScheme } from '../documentSchemes.ts';
+import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 import type { OpenIntent } from './openIntent.ts';
 
-/** Opens one change of a plan in the editor's own comparison: now on the left, after on the right. */
+/** Editor actions for one change of a plan: show its diff, or go to its line in the document. */
+
+/** Opens one change of a plan in the diff editor, with the current state on the left. */
 export async function openComparison({ uri, session }: OpenIntent, index: number): Promise<void> {
   const verdict = session.verdict(index);
   if (verdict === undefined) return;
   const { title } = planDiff(verdict, session.subjectName() ?? '');
-  // The plan's name is in the address, so a comparison of an older plan never shows the text of a newer one.
+  // The URI includes the plan's hash, so that the diff of an older plan never shows the text of a newer one.
   const side = (name: 'now' | 'after'): vscode.Uri =>
     vscode.Uri.from({
       scheme: planScheme,
@@ -18,7 +21,7 @@ export async function openComparison({ uri, session }: OpenIntent, index: number
   await vscode.commands.executeCommand('vscode.diff', side('now'), side('after'), title, { preview: true });
 }
 
-/** Goes to the line of the document that one change comes from, in the column that shows the document already. */
+/** Reveals the line that defines a change, in the editor group that already shows the document. */
 export async function goToChange({ uri, session }: OpenIntent, index: number): Promise<void> {
   const offset = session.offsetOf(index);
   if (offset === null) return;
@@ -31,7 +34,10 @@ export async function goToChange({ uri, session }: OpenIntent, index: number): P
   });
 }
 
-/** Text of one side; a plan that is gone says so instead of looking like an empty guest. */
+/**
+ * Returns one side of the diff. If the plan no longer exists, returns a comment, so that it does not look like an
+ * empty guest.
+ */
 export function comparedText(
   documents: { find(about: string): OpenIntent | undefined },
   uri: vscode.Uri,
@@ -39,8 +45,7 @@ export function comparedText(
   const [, hash, index, name] = uri.path.split('/');
   const session = documents.find(uri.query)?.session;
   const verdict = session?.plan?.plan_hash === hash ? session?.verdict(Number(index)) : undefined;
-  if (session === undefined || verdict === undefined)
-    return '# This plan is no longer there. Plan again, then compare.\n';
+  if (session === undefined || verdict === undefined) return `# ${virtualDocumentMessages.planExpired()}\n`;
   const diff = planDiff(verdict, session.subjectName() ?? '');
   return name?.endsWith(' now.conf') === true ? diff.now : diff.after;
 }

@@ -11,7 +11,7 @@ const severities = {
   information: vscode.DiagnosticSeverity.Information,
 } as const;
 
-/** Shows the findings of every open intent document in Problems, at their lines. */
+/** Publishes the findings of each open intent document in the Problems panel. */
 export class IntentDiagnostics implements Disposable {
   readonly #documents: OpenIntents;
   readonly #collection = vscode.languages.createDiagnosticCollection('proxbox');
@@ -42,7 +42,7 @@ export class IntentDiagnostics implements Disposable {
       uri,
       session
         .findings()
-        // The editor's own JSON support reads the schema that ships and says the same at the same place.
+        // VS Code's JSON support already reports schema errors, using the bundled schema.
         .filter(({ origin }) => !native || origin === 'meaning')
         .map((finding) => toDiagnostic(document, finding)),
     );

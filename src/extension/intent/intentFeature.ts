@@ -8,8 +8,8 @@ import type { ConsolePages } from '../webviews/consolePages.ts';
 const intentFile = /\.proxbox-intent\.(ya?ml|json)$/i;
 
 /**
- * Everything about intent documents, loaded when the first one is opened, a command needs it, or the editor restores a
- * page or comparison of an earlier window.
+ * Loads the support for intent documents on demand: when one is opened, a command needs it, or VS Code restores a
+ * plan page or diff.
  */
 export class IntentFeature implements Disposable {
   readonly #services: Services;
@@ -29,7 +29,7 @@ export class IntentFeature implements Disposable {
     const look = (document: vscode.TextDocument): void => {
       if (!intentFile.test(document.uri.path)) return;
       void this.load().catch((error: unknown) =>
-        services.logger.error('the intent features could not be loaded', { error }),
+        services.logger.error('Failed to load the support for intent documents', { error }),
       );
     };
     keep(vscode.workspace.onDidOpenTextDocument(look));

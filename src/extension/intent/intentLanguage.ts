@@ -4,10 +4,11 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { completionsAt, hoverAt, type IntentFacts } from '../../ui/documents/assist.ts';
 import type { SchemaNode } from '../../ui/documents/documentSchema.ts';
 import { intentFileGlob, intentLanguageOf } from '../../ui/documents/intentFile.ts';
+import { intentCommandMessages } from '../commands/intent/intentCommandMessages.ts';
 import type { OpenIntent } from './openIntent.ts';
 import type { OpenIntents } from './openIntents.ts';
 
-/** Registers completion, hover and the lines above a document that plan and apply it. */
+/** Registers completion, hovers, quick fixes and CodeLenses for intent documents. */
 export function registerIntentLanguage(
   documents: OpenIntents,
   schema: SchemaNode,
@@ -28,7 +29,7 @@ export function registerIntentLanguage(
           const offset = document.offsetAt(position);
           const facts = factsOf(model, documents.sessionOf(document)?.session.target()?.id);
           return completionsAt(document.getText(), language, offset, schema, facts).map((offer, index) => {
-            // A number says nothing by itself, so what it stands for is shown beside every one of them.
+            // A VMID alone means little, so always show the description next to it.
             const item = new vscode.CompletionItem(
               offer.kind === 'fact' ? { label: offer.label, description: offer.detail } : offer.label,
               completionKinds[offer.kind],
@@ -54,7 +55,7 @@ export function registerIntentLanguage(
     vscode.languages.registerHoverProvider(selector, {
       provideHover(document, position) {
         const language = intentLanguageOf(document.uri.path);
-        // JSON has the same words from the schema, by the editor's own support.
+        // For JSON, VS Code already shows the same descriptions from the schema.
         if (language !== 'yaml') return null;
         const hover = hoverAt(document.getText(), language, document.offsetAt(position), schema);
         if (hover === null) return null;
@@ -94,7 +95,7 @@ const completionKinds = {
   fact: vscode.CompletionItemKind.Value,
 } as const;
 
-/** What a plan proposes for the fields in a range. */
+/** Returns the fixes that the plan suggests for the fields in a range. */
 function quickFixes(
   document: vscode.TextDocument,
   range: vscode.Range,
@@ -113,43 +114,60 @@ function quickFixes(
   });
 }
 
-/** "Plan · Apply" above the document, with how the plan stands and why Apply is off. */
+/** Returns the Plan and Apply CodeLenses, with the plan's status or the reason why it cannot be applied. */
 function codeLenses(document: vscode.TextDocument, { uri, session }: OpenIntent): vscode.CodeLens[] {
   const offset = session.read.source.keyRange(['version']).start;
   const at = document.lineAt(document.positionAt(offset).line).range;
   const page = session.view();
   const lens = (title: string, command: string, tooltip: string): vscode.CodeLens =>
     new vscode.CodeLens(at, { title, command, tooltip, arguments: [uri] });
-  const planWord = session.plan === null ? 'Plan' : 'Plan Again';
+  const planWord = session.plan === null ? intentCommandMessages.plan() : intentCommandMessages.planAgain();
   const lenses = [
-    lens(
-      `$(checklist) ${planWord}`,
-      'proxbox.intent.plan',
-      'Check the changes against the live cluster. Nothing is changed.',
-    ),
+    lens(`$(checklist) ${planWord}`, 'proxbox.intent.plan', intentCommandMessages.planTooltip()),
   ];
   if (page.run !== null) {
     lenses.push(
       lens(
         `$(${page.run.state.icon}) ${page.run.state.label}`,
         'proxbox.intent.showPlan',
-        page.run.end ?? 'Open the run',
+        page.run.end ?? intentCommandMessages.openRunTooltip(),
       ),
     );
     return lenses;
   }
   const [refusal] = session.refusals();
   if (refusal === undefined)
-    lenses.push(lens(`$(play) ${page.apply?.label ?? 'Apply'}…`, 'proxbox.intent.apply', page.counts));
-  else lenses.push(lens(`Apply: off, ${refusal.short}`, 'proxbox.intent.apply', refusal.sentence));
+    lenses.push(
+      lens(
+        `$(play) ${page.apply?.label ?? intentCommandMessages.apply()}…`,
+        'proxbox.intent.apply',
+        page.counts,
+      ),
+    );
+  else
+    lenses.push(
+      lens(
+        intentCommandMessages.applyUnavailable({ reason: refusal.short }),
+        'proxbox.intent.apply',
+        refusal.sentence,
+      ),
+    );
   if (session.plan !== null)
     lenses.push(
-      lens(`${page.header.freshness.label} · ${page.counts}`, 'proxbox.intent.showPlan', 'Open the plan'),
+      lens(
+        `${page.header.freshness.label} · ${page.counts}`,
+        'proxbox.intent.showPlan',
+        intentCommandMessages.openPlanTooltip(),
+      ),
     );
   return lenses;
 }
 
-/** What the connected clusters offer as values. @param targetId the one among namesakes that the document is for */
+/**
+ * Returns the clusters, nodes and guests to offer as completions.
+ *
+ * @param targetId the document's cluster, in case several clusters have the same key.
+ */
 function factsOf(model: FleetModel, targetId: string | undefined): IntentFacts {
   const entries = (key: string) =>
     model.clusters().filter(({ id, record }) => record.key === key && id === (targetId ?? id));

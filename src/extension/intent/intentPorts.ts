@@ -3,7 +3,10 @@ import { intentSentence } from '../../ui/changes/intentErrors.ts';
 import { IntentRefused, type OperatePort } from '../../ui/changes/intentPort.ts';
 import type { Services } from '../services.ts';
 
-/** The server behind a connection, with its failures in words; `null` while the connection is off. */
+/**
+ * Wraps a connection's intent client so that its errors have user-facing messages. Returns `null` if the connection
+ * is disabled.
+ */
 export function createIntentPort({ registry }: Services, connectionId: string): OperatePort | null {
   const active = registry.active.get(connectionId);
   if (active === undefined) return null;

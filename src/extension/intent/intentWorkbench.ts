@@ -9,7 +9,7 @@ import { registerIntentLanguage } from './intentLanguage.ts';
 import { OpenIntents } from './openIntents.ts';
 import { PlanPages } from './planPages.ts';
 
-/** All intent documents, and what the editor shows of them. */
+/** Combines the editor features for intent documents: sessions, plan pages, diagnostics and language support. */
 export class IntentWorkbench implements Disposable {
   readonly documents: OpenIntents;
   readonly pages: PlanPages;
@@ -27,7 +27,7 @@ export class IntentWorkbench implements Disposable {
     this.pages = new PlanPages(pages, this.documents);
     this.#owned.add(new IntentDiagnostics(this.documents));
     this.#owned.add(registerIntentLanguage(this.documents, schema, services.model));
-    // Last, so that the first look at each document is told to all of them.
+    // Start last, so that all listeners receive the first event for each document.
     this.documents.follow();
   }
 
@@ -35,7 +35,7 @@ export class IntentWorkbench implements Disposable {
     this.#owned.dispose();
   }
 
-  /** Makes the plans anew that are shown and stand, after a rule of their server changed under them. */
+  /** Plans the visible, ready documents of a connection again, after the aggregator's settings have changed. */
   async planAnew(connectionId: string): Promise<void> {
     const standing = this.documents.sessions.filter(
       (open) =>

@@ -5,7 +5,9 @@ import type { RunPlace } from '../../ui/plans/intentSession.ts';
 import type { Services } from '../services.ts';
 import type { OpenIntent } from './openIntent.ts';
 
-/** Runs of so many documents are remembered; the oldest go first. */
+/** Persists which run belongs to which intent document. */
+
+/** When the limit is exceeded, the oldest entries are removed. */
 const mostRuns = 50;
 
 const keptSchema = z.record(
@@ -13,24 +15,27 @@ const keptSchema = z.record(
   z.object({ connectionId: z.string(), runUuid: z.string(), isGoing: z.boolean().default(false) }),
 );
 
-/** `isGoing`: no window has seen its end. */
+/** `isGoing` is `true` until a window has seen the run finish. */
 type KeptRun = RunPlace & { readonly isGoing: boolean };
 type Runs = Readonly<Record<string, KeptRun>>;
 
 /**
- * Remembers which run belongs to a document, so that a reload finds it again. In a file of its own, written at once: the
- * editor in a browser writes what an extension has it remember seconds later, and a reload before that loses it.
+ * Stores each document's run, so that it can be restored after a reload. It writes its own file synchronously,
+ * because VS Code in a browser saves extension state only after a few seconds, and an earlier reload would lose it.
  */
 export class KeptRuns {
   readonly #services: Pick<Services, 'runsFile' | 'registry' | 'logger'>;
-  /** Run of each document as noted last, so that a change of a session costs no file. */
+  /** The last recorded run of each document, to avoid writing the file on every session change. */
   readonly #noted = new Map<string, KeptRun | null>();
 
   constructor(services: Pick<Services, 'runsFile' | 'registry' | 'logger'>) {
     this.#services = services;
   }
 
-  /** Has a document that was just opened take up its run again. Resolves with whether it did and nobody has seen that one end. */
+  /**
+   * Resumes the stored run of a newly opened document. Resolves to `true` if it resumed a run that was last seen in
+   * progress.
+   */
   async bringBack({ uri, session }: OpenIntent): Promise<boolean> {
     const kept = this.#read()[uri.toString()];
     if (kept === undefined) return false;
@@ -41,12 +46,12 @@ export class KeptRuns {
       await registry.ready;
       await session.resume(place);
     } catch (error) {
-      logger.warn('a run of before could not be taken up', { error });
+      logger.warn('Failed to resume a previous run', { error });
     }
     return isGoing && session.runPlace?.runUuid === place.runUuid;
   }
 
-  /** Notes the run of a document, or that another plan took its place. */
+  /** Records a document's run, or removes it when a new plan replaces it. */
   note({ uri, session }: OpenIntent): void {
     const about = uri.toString();
     const { runPlace, plan, follower } = session;
@@ -55,20 +60,20 @@ export class KeptRuns {
       runPlace === null
         ? null
         : { ...runPlace, isGoing: follower?.uuid !== runPlace.runUuid || !follower.isOver };
-    // One that was seen to end does not go again while it is being read anew.
+    // A finished run must not be marked as in progress again while it is being reloaded.
     const isSame = noted?.runUuid === run?.runUuid && (noted?.isGoing !== true || run?.isGoing === true);
     if (isSame || (run === null && plan === null)) return;
     this.#keep(about, run);
   }
 
-  /** Forgets the run of an address, which a new document is about to get. */
+  /** Removes the run stored for a URI that a new document is about to reuse. */
   forget(about: string): void {
     if (this.#read()[about] !== undefined) this.#keep(about, null);
   }
 
   #keep(about: string, run: KeptRun | null): void {
     this.#noted.set(about, run);
-    // Other windows note theirs in the same file.
+    // Other windows write to the same file.
     const others = Object.entries(this.#read()).filter(([key]) => key !== about);
     const own = run === null ? [] : [[about, run] as const];
     this.#write(Object.fromEntries([...others, ...own].slice(-mostRuns)));
@@ -78,7 +83,7 @@ export class KeptRuns {
     try {
       return keptSchema.parse(JSON.parse(readFileSync(this.#services.runsFile, 'utf8')));
     } catch {
-      // None was noted yet, or it is damaged: runs are still found in the activity view.
+      // The file is missing or corrupt. Runs can still be found in the Activity view.
       return {};
     }
   }
@@ -90,7 +95,7 @@ export class KeptRuns {
       writeFileSync(`${runsFile}.${process.pid}`, JSON.stringify(runs));
       renameSync(`${runsFile}.${process.pid}`, runsFile);
     } catch (error) {
-      logger.warn('the run of a document could not be noted', { error });
+      logger.warn('Failed to store the run of a document', { error });
     }
   }
 }

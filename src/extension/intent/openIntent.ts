@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
 import type { IntentSession } from '../../ui/plans/intentSession.ts';
 
-/** A document that is open, or was and still has a page or a run. */
+/** An intent document and its session. The session outlives the editor while the document has a page or a run. */
 export interface OpenIntent {
   readonly uri: vscode.Uri;
   readonly session: IntentSession;

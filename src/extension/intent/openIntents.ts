@@ -13,10 +13,12 @@ import { createIntentPort } from './intentPorts.ts';
 import { KeptRuns } from './keptRuns.ts';
 import type { OpenIntent } from './openIntent.ts';
 
-/** How long after the last keystroke a document is read, milliseconds. */
+/** Tracks the open intent documents and owns their sessions. */
+
+/** Delay between the last keystroke and parsing the document. */
 const readDelayMs = 250;
 
-/** The sessions of all intent documents. */
+/** Creates a session for each intent document, and disposes it when it is no longer needed. */
 export class OpenIntents implements Disposable {
   readonly #services: Services;
   readonly #runs: KeptRuns;
@@ -24,21 +26,21 @@ export class OpenIntents implements Disposable {
   readonly #owned = new DisposableStore();
   readonly #sessions = new Map<string, OpenIntent>();
   readonly #timers = new Map<string, Disposable>();
-  /** Documents whose plan or run is shown, so that their sessions are kept. */
+  /** Documents that have an open plan or run page, whose sessions must be kept. */
   readonly #shown = new Set<string>();
   readonly #changed = new Emitter<OpenIntent>();
 
-  /** A document's faults, plan or run read differently now. */
+  /** Fires when a document's diagnostics, plan or run change. */
   readonly onDidChange: Event<OpenIntent> = this.#changed.event;
 
-  /** @param showRun Opens the page of a run that went on during a reload: the editor may have forgotten its tab. */
+  /** @param showRun opens the page of a run that continued during a reload, because VS Code may not restore its tab. */
   constructor(services: Services, showRun: (open: OpenIntent) => Promise<void>) {
     this.#services = services;
     this.#showRun = showRun;
     this.#runs = new KeptRuns(services);
   }
 
-  /** Takes up the documents that are open in the editor, and from now on those that are opened. */
+  /** Starts tracking the open documents and any that are opened later. */
   follow(): void {
     const keep = (registration: vscode.Disposable): void => {
       this.#owned.add(toDisposable(() => registration.dispose()));
@@ -65,7 +67,7 @@ export class OpenIntents implements Disposable {
     return [...this.#sessions.values()];
   }
 
-  /** The session of a document with its text as it is now; `null` for a file that is no intent document. */
+  /** Returns a document's session, updated with its current text, or `null` if it is not an intent document. */
   sessionOf(document: vscode.TextDocument): OpenIntent | null {
     const open = this.#opened(document);
     if (open === null) return null;
@@ -75,9 +77,9 @@ export class OpenIntents implements Disposable {
   }
 
   /**
-   * Opens a document that is not saved yet. Nothing of an earlier one at that address is taken over.
+   * Opens an untitled document, and discards any run stored for an earlier document with the same URI.
    *
-   * @param connectionId through which its cluster was chosen; another connection may have one of the same name
+   * @param connectionId the connection of the selected cluster, because another connection may have a cluster with the same name.
    */
   async openNew(uri: vscode.Uri, text: string, connectionId: string | undefined): Promise<void> {
     this.#runs.forget(uri.toString());
@@ -91,13 +93,16 @@ export class OpenIntents implements Disposable {
     return this.#sessions.get(about);
   }
 
-  /** What the page of a plan or run is made of. Its document is read, for no editor may show it. */
+  /**
+   * Returns the data sources for a plan or run page. Loads the document first, because it may not be open in an
+   * editor.
+   */
   async planSources(about: string): Promise<PlanSources> {
     if (!this.#sessions.has(about) && !about.startsWith('run:'))
       try {
         this.sessionOf(await vscode.workspace.openTextDocument(vscode.Uri.parse(about, true)));
       } catch {
-        // It is gone, so there is no page about it.
+        // The document no longer exists, so it gets no page.
       }
     return {
       document: (address) => this.#show(address),
@@ -149,13 +154,11 @@ export class OpenIntents implements Disposable {
     this.#runs
       .bringBack(open)
       .then((wasGoing) => (wasGoing && !this.isShown(open) ? this.#showRun(open) : undefined))
-      .catch((error: unknown) =>
-        this.#services.logger.warn('the page of a run could not be opened', { error }),
-      );
+      .catch((error: unknown) => this.#services.logger.warn('Failed to open the page of a run', { error }));
     return open;
   }
 
-  /** Lets a session go that nobody looks at any more. */
+  /** Disposes a session that has no editor, no page and no run in progress. */
   #release(about: string): void {
     const open = this.#sessions.get(about);
     if (open === undefined || this.#shown.has(about)) return;

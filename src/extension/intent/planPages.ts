@@ -6,7 +6,7 @@ import type { OpenIntents } from './openIntents.ts';
 
 const type = 'proxbox.plan';
 
-/** Pages of plans and runs, one per document or run. */
+/** Opens and looks up the pages of plans and runs. There is one page per document or run. */
 export class PlanPages {
   readonly #pages: ConsolePages;
   readonly #documents: OpenIntents;
@@ -16,7 +16,7 @@ export class PlanPages {
     this.#documents = documents;
   }
 
-  /** The document whose plan or run is the active editor. */
+  /** Returns the document whose plan or run page is the active editor. */
   activeDocument(): OpenIntent['uri'] | undefined {
     const about = this.#pages.activeAbout(type);
     return about === undefined ? undefined : this.#documents.find(about)?.uri;
@@ -26,12 +26,12 @@ export class PlanPages {
     return this.#pages.isVisible(type, uri.toString());
   }
 
-  /** The plan of a document, beside it. */
+  /** Opens the plan page next to its document. */
   async openPlan({ uri }: OpenIntent): Promise<void> {
     await this.#pages.open(type, uri.toString(), { isBeside: true });
   }
 
-  /** A run: on the page of its document where there is one. */
+  /** Opens a run, on its document's plan page if there is one. */
   async openRun(address: RunAddress): Promise<void> {
     const isOfRun = ({ follower }: IntentSession): boolean => follower?.uuid === address.runUuid;
     const own = this.#documents.sessions.find(({ session }) => isOfRun(session));

@@ -1,10 +1,11 @@
 import * as vscode from 'vscode';
 import type { Confirmation } from '../../ui/changes/applyConfirmation.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { askModal, putWords } from '../messages.ts';
 
 /**
- * Asks for a confirmation in the editor's own dialogs. A typed one stays open when the focus moves, is never filled in
- * beforehand and is quiet while typing.
+ * Asks for confirmation with a modal dialog or an input box. The input box stays open when it loses focus, is never
+ * prefilled, and validates only on Enter.
  */
 export function confirmed(confirmation: Confirmation): Promise<boolean> {
   return confirmation.kind === 'modal' ? confirmedModally(confirmation) : confirmedByTyping(confirmation);
@@ -30,8 +31,11 @@ function confirmedByTyping(confirmation: Extract<Confirmation, { kind: 'typed' }
     });
     box.onDidAccept(() => {
       if (box.value.trim() === expected) answer(true);
-      // It stands where the question stood, which said what to type.
-      else putWords(box, { validationMessage: `${mistake} Type ${expected}.` });
+      // The error replaces the prompt, so it must repeat what to type.
+      else
+        putWords(box, {
+          validationMessage: extensionMessages.typedConfirmationMismatch({ mistake, expected }),
+        });
     });
     box.onDidHide(() => answer(false));
     box.show();

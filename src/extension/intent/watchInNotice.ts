@@ -4,25 +4,28 @@ import type { Event } from '../../base/event.ts';
 import { formatDuration } from '../../base/format.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { longWatchButtons, longWatchSentence, watchLimitMs, watchLong } from '../../ui/changes/longWatch.ts';
+import { runStateMessages } from '../../ui/changes/runStateMessages.ts';
 import { showWarning, withNotice } from '../messages.ts';
 
+/** Shows a progress notification for a long-running task. */
+
 export interface WatchedWork {
-  /** Begins the sentence that asks: "prod/vm 105 db-01". */
+  /** Identifies the task in the prompt that appears when it takes long, such as "VM 105 (db-01)". */
   readonly who: string;
   readonly ended: Promise<unknown>;
-  /** The task that it is at, as far as known when asked. */
+  /** Returns the current Proxmox task, if known. */
   readonly task: () => TaskAddress | null;
   readonly progress: {
     readonly tell: () => { readonly words: string; readonly share: number };
     readonly onDidChange: Event<void>;
-    /** Left out where nothing can be called off. */
+    /** Omitted if the task cannot be canceled. */
     readonly cancel?: () => void;
   };
 }
 
 /**
- * Shows work in a progress notice until its end was seen. What takes longer than two minutes is asked about: keep
- * waiting, stop watching, or look at the task's log first.
+ * Shows a progress notification until the task finishes. After two minutes, asks whether to keep waiting, stop
+ * watching or open the task log.
  */
 export function watchInNotice(title: string, work: WatchedWork): Promise<'ended' | 'stopped'> {
   const { who, ended, task, progress } = work;
@@ -51,7 +54,7 @@ export function watchInNotice(title: string, work: WatchedWork): Promise<'ended'
     ask: (watchedMs) =>
       showWarning(
         longWatchSentence(who, formatDuration(watchedMs)),
-        ...longWatchButtons.filter((button) => button !== 'Open Task Log' || task() !== null),
+        ...longWatchButtons.filter((button) => button !== runStateMessages.openTaskLog() || task() !== null),
       ),
     openLog: async () => {
       const address = task();

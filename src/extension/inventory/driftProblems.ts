@@ -4,8 +4,9 @@ import { type DriftDocument, driftDocument } from '../../ui/netbox/driftDocument
 import type { NetBoxPicture } from '../../ui/netbox/netboxPoller.ts';
 import { hostOf } from '../../ui/netbox/netboxRows.ts';
 import { netboxScheme } from '../documentSchemes.ts';
+import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
 
-/** Shows what differs in NetBox among the editor's problems, each at its line of a document of the whole difference. */
+/** Publishes the differences between NetBox and Proxmox in the Problems panel, as diagnostics of a read-only document. */
 export class DriftProblems implements Disposable {
   readonly #labelOf: (connectionId: string, subject: string) => string;
   readonly #owned = new DisposableStore();
@@ -18,13 +19,13 @@ export class DriftProblems implements Disposable {
     const provider = vscode.workspace.registerTextDocumentContentProvider(netboxScheme, {
       onDidChange: this.#changed.event,
       provideTextDocumentContent: ({ query }) =>
-        this.#documents.get(query)?.text ?? '# NetBox was not compared with Proxmox yet.\n',
+        this.#documents.get(query)?.text ?? `# ${virtualDocumentMessages.netboxNotCompared()}\n`,
     });
     for (const part of [this.#collection, this.#changed, provider])
       this.#owned.add(toDisposable(() => part.dispose()));
   }
 
-  /** What cannot be read now is no finding, and stays as it was last. */
+  /** Updates the diagnostics. A connection without a current comparison keeps its previous ones. */
   show(pictures: readonly NetBoxPicture[]): void {
     for (const connectionId of [...this.#documents.keys()])
       if (!pictures.some((picture) => picture.connectionId === connectionId)) this.#set(connectionId, null);

@@ -5,12 +5,14 @@ import type { ConnectionSetting, ProxmoxSetting } from '../settings/connectionSe
 import { userValue } from '../settings/userValue.ts';
 import type { ConnectionSecrets } from '../storage/connectionSecrets.ts';
 
-/** Where the token lies; no connection can have such an id. */
+/** Builds the NetBox configuration of the built-in aggregators from the settings and the stored token. */
+
+/** The ID under which the NetBox token is stored. It is not a valid connection ID, so it cannot collide. */
 export const netboxSecretId = '@netbox';
 
 /**
- * What the built-in aggregator of a connection is told of NetBox; `null` when there is nothing to keep. Objects in NetBox
- * are found again by the name of their cluster, so of two connections that share one only the first keeps NetBox.
+ * Returns the NetBox configuration for a connection's aggregator, or `null` if it should not sync. NetBox objects are
+ * matched by cluster name, so if two connections share a cluster name, only the first one syncs.
  */
 export async function netboxInputOf(
   setting: ProxmoxSetting,
@@ -23,10 +25,10 @@ export async function netboxInputOf(
   const netbox = parseNetBoxSetting(value);
   if (netbox === null) return null;
   const leaveOut = (why: string): null => {
-    logger.warn(`NetBox is not kept up to date for ${setting.name}: ${why}`);
+    logger.warn(`NetBox sync is disabled for ${setting.name}: ${why}`);
     return null;
   };
-  if ('fault' in netbox) return leaveOut(`the setting proxbox.netbox cannot be used: ${netbox.fault}`);
+  if ('fault' in netbox) return leaveOut(`the setting proxbox.netbox is invalid (${netbox.fault})`);
   const names = setting.clusters.map(({ name }) => name);
   const earlier = others.slice(
     0,
@@ -36,14 +38,14 @@ export async function netboxInputOf(
     (other) =>
       other.enabled && other.kind === 'proxmox' && other.clusters.some(({ name }) => names.includes(name)),
   );
-  if (namesake !== undefined) return leaveOut(`${namesake.name} has a cluster of the same name`);
+  if (namesake !== undefined) return leaveOut(`${namesake.name} has a cluster with the same name`);
   const reading = await secrets.read(netboxSecretId);
   if (reading.state !== 'found' || reading.secret.kind !== 'netbox')
     return leaveOut('no token is stored. Run "Proxbox: Connect NetBox…"');
   return toNetBoxInput(netbox, reading.secret.token, names);
 }
 
-/** Calls back when the setting or the token changed. */
+/** Calls the listener when the NetBox setting or token changes. */
 export function onDidChangeNetBox(secrets: ConnectionSecrets, listener: () => void): vscode.Disposable {
   return vscode.Disposable.from(
     vscode.workspace.onDidChangeConfiguration((event) => {

@@ -2,7 +2,7 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { loadOnce } from '../../base/loadOnce.ts';
 import type { Services } from '../services.ts';
 
-/** What is shown of NetBox, loaded when the first connection answers or a command needs it. */
+/** Loads the NetBox view when the first cluster appears or a command needs it. */
 export class NetBoxFeature implements Disposable {
   readonly #services: Services;
   readonly #owned = new DisposableStore();
@@ -18,7 +18,7 @@ export class NetBoxFeature implements Disposable {
         if (services.model.clusters().length === 0) return;
         firstAnswer.dispose();
         void this.load().catch((error: unknown) =>
-          services.logger.error('what NetBox has cannot be shown', { error }),
+          services.logger.error('Failed to load the NetBox view', { error }),
         );
       }),
     );

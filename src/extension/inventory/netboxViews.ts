@@ -10,7 +10,7 @@ import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
 import { DriftProblems } from './driftProblems.ts';
 
-/** The view NetBox, what feeds it, and what of it the other views show. Loaded once a connection answers. */
+/** The NetBox view and its poller, which also supplies the NetBox data that other views show. */
 export class NetBoxViews implements Disposable {
   readonly services: Services;
   readonly desk: NetBoxPoller;
@@ -50,7 +50,7 @@ export class NetBoxViews implements Disposable {
       }),
     );
     this.#owned.add(this.desk.onDidChange(() => this.#draw()));
-    // A server that answers now may keep a NetBox that nobody knew of.
+    // An aggregator that has just connected may have NetBox configured.
     this.#owned.add(
       model.onDidChange(({ connections }) => {
         if (connections.size > 0) void this.desk.refresh();
@@ -59,13 +59,13 @@ export class NetBoxViews implements Disposable {
     void this.desk.refresh();
   }
 
-  /** Keeps clusters and NetBox read while something of them is on screen. */
+  /** Keeps the clusters and NetBox polled until the result is disposed. */
   need(): Disposable {
     const handles = [this.services.registry.need(), this.desk.watch()];
     return toDisposable(() => handles.forEach((handle) => void handle.dispose()));
   }
 
-  /** What people call a cluster, node or guest that a report names. */
+  /** Returns the display name of a cluster, node or guest in a report. */
   labelOf(connectionId: string, subject: string): string {
     return subjectLabel(this.services.model, connectionId, subject);
   }

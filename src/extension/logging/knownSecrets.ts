@@ -3,11 +3,11 @@ import { parsePveToken } from '../../contract/pveToken.ts';
 import type { ConnectionSecret } from '../storage/connectionSecret.ts';
 
 /**
- * Secrets that this window has read or was given. They are taken out of log lines by their value, because a server may
- * repeat them in a form that no pattern knows.
+ * The secrets that this window has seen. They are redacted from the log by value, because a server may echo them in a
+ * form that no pattern matches.
  */
 export class KnownSecrets {
-  /** Values of all that were seen, the longest first, so that none is left as a part of another. */
+  /** Sorted longest first, so that redacting one value cannot leave part of a longer one. */
   #values: readonly string[] = [];
 
   add(secret: ConnectionSecret): void {
@@ -17,7 +17,7 @@ export class KnownSecrets {
     this.#values = [...this.#values, ...fresh].sort((a, b) => b.length - a.length);
   }
 
-  /** The text without any of them, also where JSON has escaped their characters. */
+  /** Redacts all known secrets from a text, including their JSON-escaped forms. */
   removeFrom(text: string): string {
     return this.#values.reduce(
       (left, value) =>
@@ -32,7 +32,7 @@ function valuesOf(secret: ConnectionSecret): string[] {
     case 'aggregator':
       return [secret.apiKey];
     case 'netbox':
-      // The part behind the dot is what is secret of a token of the second version.
+      // In a v2 token, the secret is the part after the dot.
       return [secret.token, secret.token.slice(secret.token.indexOf('.') + 1)];
     case 'proxmox':
       return Object.values(secret.tokens).flatMap((token) => [token, parsePveToken(token)?.secret ?? token]);

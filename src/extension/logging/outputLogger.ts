@@ -4,8 +4,8 @@ import { redactData, redactText } from '../../base/redact.ts';
 import type { KnownSecrets } from './knownSecrets.ts';
 
 /**
- * Writes into the log channel; every line passes redaction, by form and by the value of the secrets that are known, so no
- * caller can leak a credential by accident.
+ * Creates a logger for the output channel. Every line is redacted by pattern and by known secret, so that no caller
+ * can leak a credential by accident.
  */
 export function createOutputLogger(
   channel: Pick<vscode.LogOutputChannel, 'trace' | 'debug' | 'info' | 'warn' | 'error'>,

@@ -5,14 +5,14 @@ import type { Services } from '../services.ts';
 import { showNotice } from './showNotice.ts';
 
 /**
- * Shows what changed for the worse as messages of the editor. It holds no need for data of its own: with the status bar
- * item on there is always something to watch, without it only what a view or page on screen has read.
+ * Shows notifications for new alarms. It does not request data itself: the status bar item keeps all clusters polled,
+ * and without it only visible views and pages do.
  */
 export class NoticeFeature implements Disposable {
   readonly #services: Services;
   readonly #owned = new DisposableStore();
 
-  /** @param isWatched whether somebody looks at a cluster's own page now. */
+  /** @param isWatched returns whether the user is currently viewing a cluster's page. */
   constructor(services: Services, isWatched: (clusterId: string) => boolean) {
     this.#services = services;
     const firstNews = this.#owned.add(
@@ -20,7 +20,7 @@ export class NoticeFeature implements Disposable {
         if (services.model.clusters().length === 0) return;
         firstNews.dispose();
         void this.#watch(isWatched).catch((error: unknown) =>
-          services.logger.error('notices cannot be shown', { error }),
+          services.logger.error('Failed to load notifications', { error }),
         );
       }),
     );

@@ -4,7 +4,7 @@ import { userValue } from '../settings/userValue.ts';
 
 const minuteMs = 60_000;
 
-/** The settings as they are at the moment they are asked for; nonsense reads as the default. */
+/** The notification settings, read on each access. Invalid values fall back to the default. */
 export const noticeSettings: NoticeSettings = {
   isOn: (kind) => userValue(`notifications.${kind}`) !== false,
   get stuckAfterMs() {

@@ -4,18 +4,23 @@ import type { Logger } from '../../base/logger.ts';
 import { noticeEnd } from '../../domain/notifications/noticeEnd.ts';
 import type { Notice } from '../../domain/notifications/noticeKinds.ts';
 import { editorCommandLink } from '../../ui/text/markdown.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { showUntil } from '../messages.ts';
 
 /**
- * Shows a notice for as long as it is true and has not been read. The editor's usual messages cannot be taken back, and would go on
- * telling of a node that is there again. Never rejects.
+ * Shows a notification until its condition ends or the user has had time to read it. It uses a progress notification,
+ * because a regular one cannot be withdrawn and would keep reporting a node that is back online. Never rejects.
  */
 export async function showNotice(logger: Logger, notice: Notice): Promise<void> {
   const { edge, kind, text, buttons } = notice;
-  logger.info('notice', { edge, text });
+  logger.info('Notification', { edge, text });
   const links = [
     ...buttons.map(({ label, command, argument }) => editorCommandLink(label, command, argument)),
-    editorCommandLink('Settings', 'workbench.action.openSettings', `proxbox.notifications.${kind}`),
+    editorCommandLink(
+      extensionMessages.settings(),
+      'workbench.action.openSettings',
+      `proxbox.notifications.${kind}`,
+    ),
   ];
   try {
     await showUntil(
@@ -24,6 +29,6 @@ export async function showNotice(logger: Logger, notice: Notice): Promise<void> 
       noticeEnd(notice, systemClock, () => vscode.window.state.active),
     );
   } catch (error) {
-    logger.error('a notice could not be shown', { error });
+    logger.error('Failed to show a notification', { error });
   }
 }

@@ -1,32 +1,31 @@
 import * as z from 'zod';
 import { connectionUrl } from '../../client/connectionUrl.ts';
 import { fingerprintSchema } from '../../contract/fingerprint.ts';
+import { settingMessages } from './settingMessages.ts';
 
 /*
- * The connection list as it stands in the settings. It holds no secrets: tokens and keys lie in SecretStorage under the
- * connection's id.
+ * Schema and parser for the `proxbox.connections` setting. It contains no secrets: tokens and keys are stored in VS
+ * Code's SecretStorage under the connection's ID.
  */
 
-const idSchema = z
-  .string()
-  .regex(/^[a-z0-9][a-z0-9-]{0,39}$/, 'use lower-case letters, digits and dashes, at most 40');
+const idSchema = z.string().regex(/^[a-z0-9][a-z0-9-]{0,39}$/, settingMessages.invalidId());
 const nameSchema = z.string().min(1).max(60);
 export const hostSchema = z
   .string()
   .min(1)
   .max(253)
-  .regex(/^[^\s/?#@]+$/, 'give a host name or address without scheme, path or user')
+  .regex(/^[^\s/?#@]+$/, settingMessages.hostHasUrlParts())
   .refine((host) => URL.canParse(connectionUrl({ host, port: 1, useHttps: true })), {
-    error: 'this is not a host name or address; a port goes into "port"',
+    error: settingMessages.invalidHost(),
   });
 export const portSchema = z.number().int().min(1).max(65535);
 
 export const tlsChoices = {
-  /** Check the certificate. Off skips the check. */
+  /** Whether to verify the certificate. */
   verifySsl: z.boolean().default(true),
-  /** SHA-256 of the one certificate to accept. */
+  /** SHA-256 fingerprint of the only certificate to accept. */
   fingerprint: fingerprintSchema.optional(),
-  /** PEM file with authorities to trust. */
+  /** Path of a PEM file with trusted CA certificates. */
   caFile: z.string().min(1).optional(),
 };
 
@@ -38,12 +37,10 @@ const proxmoxEndpointSchema = z.strictObject({
 export type ProxmoxEndpointSetting = z.infer<typeof proxmoxEndpointSchema>;
 
 const clusterSettingSchema = z.strictObject({
-  name: z
-    .string()
-    .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, 'use letters, digits, dot, dash and underscore, at most 63'),
-  /** Several addresses of one cluster; the first that answers is used. */
+  name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, settingMessages.invalidClusterName()),
+  /** Addresses of the cluster's nodes. The first one that responds is used. */
   endpoints: z.array(proxmoxEndpointSchema).min(1),
-  /** Authority that signs the certificates of the cluster's nodes, as PEM text. */
+  /** The CA that signs the nodes' certificates, in PEM format. */
   ca: z.string().min(1).optional(),
 });
 
@@ -55,13 +52,13 @@ export const connectionSettingSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     ...common,
     kind: z.literal('proxmox'),
-    /** Deadline of one call to Proxmox, seconds. */
+    /** Timeout for each Proxmox API call. */
     callDeadlineSeconds: z.number().min(4).max(120).optional(),
     clusters: z
       .array(clusterSettingSchema)
       .min(1)
       .refine((list) => new Set(list.map(({ name }) => name)).size === list.length, {
-        error: 'cluster names must differ',
+        error: settingMessages.duplicateClusterNames(),
       }),
   }),
   z
@@ -75,19 +72,18 @@ export const connectionSettingSchema = z.discriminatedUnion('kind', [
     })
     .refine(({ useHttps, fingerprint }) => useHttps || fingerprint === undefined, {
       path: ['fingerprint'],
-      error:
-        'a pinned certificate needs "useHttps"; without HTTPS nothing checks it and the key is sent unencrypted',
+      error: settingMessages.pinRequiresHttps(),
     }),
 ]);
 export type ConnectionSetting = z.infer<typeof connectionSettingSchema>;
 export type AggregatorSetting = Extract<ConnectionSetting, { kind: 'aggregator' }>;
 export type ProxmoxSetting = Extract<ConnectionSetting, { kind: 'proxmox' }>;
 
-/** An entry that could not be used, in words for the operator. */
+/** A validation error in the connection list. */
 export interface SettingProblem {
-  /** Place in the list, from 0; `null` when it is no list at all. */
+  /** Zero-based index of the entry, or `null` if the setting is not a list. */
   readonly index: number | null;
-  /** `id` of the entry where it has one. */
+  /** The entry's `id`, if it has one. */
   readonly id: string | null;
   readonly message: string;
 }
@@ -97,16 +93,16 @@ export interface ParsedConnections {
   readonly problems: readonly SettingProblem[];
 }
 
-/** Each connection that is on keeps a server or a process of its own busy, so a list has an end. */
+/** The list is limited, because each enabled connection uses a server or a process. */
 export const maxConnections = 100;
 
-/** Reads the setting entry by entry: nonsense in one costs that one, with a message that names the field. */
+/** Parses the setting entry by entry. An invalid entry is skipped and reported with the name of the invalid field. */
 export function parseConnectionSettings(value: unknown): ParsedConnections {
   if (value === undefined || value === null) return { connections: [], problems: [] };
   if (!Array.isArray(value)) {
     return {
       connections: [],
-      problems: [{ index: null, id: null, message: 'expected a list of connections' }],
+      problems: [{ index: null, id: null, message: settingMessages.notAList() }],
     };
   }
   const connections: ConnectionSetting[] = [];
@@ -119,7 +115,7 @@ export function parseConnectionSettings(value: unknown): ParsedConnections {
       problems.push({
         index,
         id,
-        message: `the list ends here, after ${maxConnections} connections: ${left} more are left out`,
+        message: settingMessages.tooManyConnections({ max: maxConnections, ignored: left }),
       });
       break;
     }
@@ -128,7 +124,7 @@ export function parseConnectionSettings(value: unknown): ParsedConnections {
     const parsed = connectionSettingSchema.safeParse(sorted.entry);
     if (!parsed.success) problems.push({ index, id, message: issueText(parsed.error) });
     else if (ids.has(parsed.data.id))
-      problems.push({ index, id, message: `id "${parsed.data.id}" is used by an earlier entry` });
+      problems.push({ index, id, message: settingMessages.duplicateId({ id: parsed.data.id }) });
     else {
       ids.add(parsed.data.id);
       connections.push(parsed.data);
@@ -138,8 +134,8 @@ export function parseConnectionSettings(value: unknown): ParsedConnections {
 }
 
 /**
- * An entry without those of its clusters that cannot be used, and why: a cluster that is written wrongly costs itself, not
- * the connection. An entry of which nothing could be used stays whole, so that its faults are reported.
+ * Removes the invalid clusters from an entry and reports them, so that the rest of the connection still works. If all
+ * clusters are invalid, the entry is returned unchanged and fails validation as a whole.
  */
 function sortClusters(entry: unknown): { readonly entry: unknown; readonly problems: readonly string[] } {
   const list = clustersOf(entry);
@@ -153,14 +149,14 @@ function sortClusters(entry: unknown): { readonly entry: unknown; readonly probl
   };
 }
 
-/** Fault of each cluster in a list; `null` for one that can be used. */
+/** Returns the validation error of each cluster, or `null` for a valid one. */
 function clusterFaults(list: readonly unknown[]): (string | null)[] {
   const names = new Set<string>();
   return list.map((cluster) => {
     const parsed = clusterSettingSchema.safeParse(cluster);
     if (!parsed.success) return issueText(parsed.error);
     const { name } = parsed.data;
-    if (names.has(name)) return `the name "${name}" is used by an earlier cluster of this connection`;
+    if (names.has(name)) return settingMessages.duplicateClusterName({ name });
     names.add(name);
     return null;
   });
@@ -171,7 +167,7 @@ function clustersOf(entry: unknown): readonly unknown[] | null {
   return Array.isArray(entry.clusters) ? entry.clusters : null;
 }
 
-/** What is written for a changed connection: clusters of the old entry that could not be used stay in it as they are. */
+/** Returns the value to save for an edited connection, including the invalid clusters of the old entry. */
 export function keepUnusable(before: unknown, setting: ConnectionSetting): unknown {
   const list = clustersOf(before);
   if (setting.kind !== 'proxmox' || list === null) return setting;
@@ -188,7 +184,7 @@ function entryId(entry: unknown): string | null {
   return typeof entry.id === 'string' ? entry.id : null;
 }
 
-/** First few faults of an entry, each with its path. */
+/** Formats the first three validation errors, each with its path. */
 export function issueText(error: z.ZodError): string {
   return error.issues
     .slice(0, 3)
@@ -196,7 +192,7 @@ export function issueText(error: z.ZodError): string {
     .join('; ');
 }
 
-/** A free id made from a name: "Prod API" becomes `prod-api`, a taken one gets a number. */
+/** Derives an unused ID from a name. "Prod API" becomes `prod-api`, or `prod-api-2` if that is taken. */
 export function freeConnectionId(name: string, taken: ReadonlySet<string>): string {
   const base =
     name

@@ -4,7 +4,10 @@ export const disarmedSetting = 'proxbox.disarmedMinutes';
 
 const defaultMinutes = 30;
 
-/** How long HA may be disarmed before that is a problem and is reported again, milliseconds; nonsense reads as the default. */
+/**
+ * Returns how long HA can be disarmed before it is reported as a problem. An invalid setting falls back to the
+ * default.
+ */
 export function disarmedLimitMs(): number {
   const minutes = userValue('disarmedMinutes');
   const isSane = typeof minutes === 'number' && minutes >= 1 && minutes <= 10_080;

@@ -2,20 +2,23 @@ import * as z from 'zod';
 import { connectionUrl } from '../../client/connectionUrl.ts';
 import { netboxConfigSchema } from '../../contract/netboxConfig.ts';
 import { hostSchema, issueText, portSchema, tlsChoices } from './connectionSettings.ts';
+import { settingMessages } from './settingMessages.ts';
+
+/** Schema and parser for the `proxbox.netbox` setting. */
 
 const kept = netboxConfigSchema.shape;
 
 /**
- * The NetBox that built-in aggregators keep up to date, as it stands in the settings. Its token lies in SecretStorage. Use
- * HTTPS decides the scheme, Verify SSL only whether the certificate is checked.
+ * The NetBox instance that built-in aggregators sync. Its token is stored in SecretStorage. `useHttps` determines the
+ * scheme, and `verifySsl` only whether the certificate is verified.
  */
 const netboxSettingSchema = z.strictObject({
   host: hostSchema,
   port: portSchema.default(443),
-  /** Path that NetBox is served under. */
+  /** The base path of NetBox. */
   path: z
     .string()
-    .regex(/^(?:\/[\w.~-]+)*\/?$/, 'expected a path such as /netbox')
+    .regex(/^(?:\/[\w.~-]+)*\/?$/, settingMessages.invalidPath())
     .default(''),
   useHttps: z.boolean().default(true),
   ...tlsChoices,
@@ -33,18 +36,19 @@ const netboxSettingSchema = z.strictObject({
 });
 export type NetBoxSetting = z.infer<typeof netboxSettingSchema>;
 
-/** The setting, `null` when there is none, or what is wrong with it in words for the operator. */
+/** Returns the parsed setting, `null` if it is empty, or a validation error. */
 export function parseNetBoxSetting(value: unknown): NetBoxSetting | null | { readonly fault: string } {
   if (value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0))
     return null;
   const parsed = netboxSettingSchema.safeParse(value);
   if (!parsed.success) return { fault: issueText(parsed.error) };
-  // An aggregator that is told what it does not take would not start, and its clusters would be gone as well.
+  // Also validate the resulting configuration. If it were invalid, the aggregator would not start and its clusters
+  // would be unavailable too.
   const input = netboxConfigSchema.safeParse(toNetBoxInput(parsed.data, 'token', []));
   return input.success ? parsed.data : { fault: issueText(input.error) };
 }
 
-/** What an embedded aggregator over these clusters is configured with for the setting. */
+/** Converts the setting into the NetBox configuration of an embedded aggregator for these clusters. */
 export function toNetBoxInput(setting: NetBoxSetting, token: string, clusters: readonly string[]) {
   const { host, port, path, useHttps, verifySsl, sites, tenants, vrfs, mappings, ...rest } = setting;
   const ofClusters = <T>(entries: Readonly<Record<string, T>>): Record<string, T> =>

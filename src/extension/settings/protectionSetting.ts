@@ -2,8 +2,8 @@ import { type ProtectionLevel, protectionLevels } from '../../ui/changes/applyCo
 import { setUserValue, userValue } from './userValue.ts';
 
 /**
- * How much is asked before a cluster is changed. Only the user's own value counts, so a folder can lower nothing; a word
- * that is no level reads as the strictest, a cluster that is not named as `guarded`.
+ * Returns a cluster's protection level from the user settings, so that a workspace cannot lower it. An unlisted
+ * cluster is `guarded`, and an invalid value counts as the strictest level.
  */
 export function protectionOf(clusterId: string): ProtectionLevel {
   const value = levels()[settingKey(clusterId)];
@@ -11,12 +11,13 @@ export function protectionOf(clusterId: string): ProtectionLevel {
   return protectionLevels.find((level) => level === value) ?? 'protected';
 }
 
+/** Saves a cluster's protection level in the user settings. */
 export async function setProtection(clusterId: string, level: ProtectionLevel): Promise<void> {
   const next = { ...levels(), [settingKey(clusterId)]: level };
   await setUserValue('protection', next);
 }
 
-/** `demo.prod`: connection and cluster key. */
+/** Returns the connection ID and cluster key, such as `demo.prod`. */
 function settingKey(clusterId: string): string {
   return clusterId.slice('cluster:'.length);
 }

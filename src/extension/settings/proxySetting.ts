@@ -1,10 +1,10 @@
-/** The proxy and the servers that are reached without it, as the variables of these names have them; empty for none. */
+/** The proxy configuration, in the format of the environment variables with these names. An empty string means none. */
 export type ProxySetting = Readonly<Record<'HTTPS_PROXY' | 'NO_PROXY', string>>;
 
 /**
- * The editor's proxy: its settings win over its environment.
+ * Returns VS Code's proxy configuration. Its settings take precedence over the environment.
  *
- * @param setting the value of a setting below `http`.
+ * @param setting reads a setting in the `http` section.
  */
 export function proxySetting(
   setting: (name: 'proxy' | 'noProxy' | 'proxySupport') => unknown,

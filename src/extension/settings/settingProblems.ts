@@ -1,13 +1,16 @@
 import * as vscode from 'vscode';
 import type { Logger } from '../../base/logger.ts';
 import { plainText } from '../../base/text.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { showWarning } from '../messages.ts';
 import type { SettingProblem } from './connectionSettings.ts';
+import { settingMessages } from './settingMessages.ts';
 
-/** More would fill the log without helping anybody. */
+/** Warns the user about invalid entries in the `proxbox.connections` setting. */
+
 const loggedProblems = 20;
 
-/** Says once what in the connection list could not be understood, and again only when that changes. */
+/** Reports errors in the connection list once, and again only when they change. */
 export class SettingProblems {
   readonly #logger: Logger;
   #reported = '';
@@ -23,22 +26,22 @@ export class SettingProblems {
     const [first] = problems;
     if (first === undefined) return;
     for (const problem of problems.slice(0, loggedProblems))
-      this.#logger.warn('a connection in the settings cannot be used', { ...problem });
+      this.#logger.warn('Invalid connection in the settings', { ...problem });
     if (problems.length > loggedProblems)
-      this.#logger.warn(`${problems.length - loggedProblems} more connections cannot be used`);
+      this.#logger.warn(`${problems.length - loggedProblems} more connections are invalid`);
     void showProblem(first, problems.length - 1);
   }
 }
 
 function problemText({ index, id, message }: SettingProblem, more: number): string {
-  if (index === null) return `The connection list cannot be used: ${message}. Correct it in the settings.`;
-  const name = id === null ? `entry ${index + 1}` : plainText(id, 60);
-  const others = more > 0 ? ` (and ${more} more)` : '';
-  return `Connection ${name} cannot be used${others}: ${message}. The others are not affected. Correct it in the settings.`;
+  if (index === null) return settingMessages.invalidList({ reason: message });
+  const name = id === null ? `#${index + 1}` : plainText(id, 60);
+  const text = settingMessages.invalidConnection({ name, reason: message });
+  return more > 0 ? `${text} ${settingMessages.moreProblems({ count: more })}` : text;
 }
 
 async function showProblem(first: SettingProblem, more: number): Promise<void> {
-  const choice = await showWarning(problemText(first, more), 'Open Settings');
+  const choice = await showWarning(problemText(first, more), extensionMessages.openSettings());
   if (choice !== undefined)
     await vscode.commands.executeCommand('workbench.action.openSettings', 'proxbox.connections');
 }

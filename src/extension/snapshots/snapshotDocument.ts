@@ -7,6 +7,9 @@ import { type ComparedSide, sideName, sideText } from '../../ui/guest/snapshotCo
 import type { ActiveConnection } from '../connections/connectionRegistry.ts';
 import { snapshotScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
+import { virtualDocumentMessages } from '../virtualDocumentMessages.ts';
+
+/** The read-only document that shows a guest's configuration, either current or at a snapshot. */
 
 const sideSchema = z.object({
   connectionId: z.string().min(1).max(100),
@@ -15,7 +18,7 @@ const sideSchema = z.object({
   snapshot: z.string().min(1).max(100).nullable(),
 });
 
-/** Address of the read-only document with the configuration of a guest, now or at a snapshot. */
+/** Returns the URI for one side of a snapshot comparison. */
 export function snapshotUri(side: ComparedSide): vscode.Uri {
   const { connectionId, cluster, vmid, snapshot } = side;
   return vscode.Uri.from({
@@ -25,18 +28,18 @@ export function snapshotUri(side: ComparedSide): vscode.Uri {
   });
 }
 
-/** Text of such a document, read now; what cannot be read has its reason in it. */
+/** Fetches the document's content. On failure, the content is the error message. */
 export async function readSnapshotDocument(services: Services, { query }: vscode.Uri): Promise<string> {
   const side = sideOf(query);
-  if (side === null) return '# This names no snapshot.\n';
+  if (side === null) return `# ${virtualDocumentMessages.invalidSnapshot()}\n`;
   await services.registry.ready;
   const active = services.registry.active.get(side.connectionId);
-  if (active === undefined) return '# This connection is switched off. Switch it on, then compare again.\n';
+  if (active === undefined) return `# ${virtualDocumentMessages.connectionDisabled()}\n`;
   const connectionName = active.setting.name;
   try {
     const { config, error } = await readSide(active, side);
     if (config !== null) return sideText(config);
-    return `# ${error === null ? 'It was not reported. Compare again.' : errorSentence(error, { connectionName })}\n`;
+    return `# ${error === null ? virtualDocumentMessages.configNotReported() : errorSentence(error, { connectionName })}\n`;
   } catch (error) {
     return `# ${errorSentence(toFleetError(error), { connectionName })}\n`;
   }

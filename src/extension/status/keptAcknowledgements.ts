@@ -5,8 +5,8 @@ import type { Services } from '../services.ts';
 const stateKey = 'proxbox.acknowledgements';
 
 /**
- * Takes up what was acknowledged in earlier sessions, and keeps what is from now on. Servers that keep acknowledgements for
- * everybody are told when an alarm is over.
+ * Restores the alarm acknowledgments of earlier sessions and saves new ones. When an acknowledged alarm ends, it also
+ * clears the shared acknowledgment on the aggregator.
  */
 export function keepAcknowledgements({ model, userState, registry, logger }: Services): Disposable {
   const { acknowledgements } = model.alarms;
@@ -16,7 +16,7 @@ export function keepAcknowledgements({ model, userState, registry, logger }: Ser
   owned.add(
     acknowledgements.onDidEnd(({ connectionId, cluster, ...ended }) => {
       const reported = registry.active.get(connectionId)?.intent.endAcknowledgement(cluster, ended);
-      reported?.catch((error: unknown) => logger.info('an acknowledgement could not be ended', { error }));
+      reported?.catch((error: unknown) => logger.info('Failed to clear an acknowledgment', { error }));
     }),
   );
   return owned;

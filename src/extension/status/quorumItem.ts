@@ -4,6 +4,7 @@ import { DataNeed } from '../../base/dataNeed.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type QuorumSummary, summarizeQuorum } from '../../ui/quorum/quorumSummary.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { userValue } from '../settings/userValue.ts';
 
 const backgrounds = {
@@ -12,7 +13,7 @@ const backgrounds = {
   error: new vscode.ThemeColor('statusBarItem.errorBackground'),
 } as const;
 
-/** The one status bar item: worst quorum over all clusters, from one summary value. */
+/** The extension's status bar item. It shows the most severe alarm or the worst quorum state of all clusters. */
 export class QuorumItem implements Disposable {
   readonly #item: vscode.StatusBarItem;
   readonly #model: FleetModel;
@@ -21,12 +22,12 @@ export class QuorumItem implements Disposable {
   #isShown = false;
   readonly #need: DataNeed;
 
-  /** @param need Keeps data flowing; held while the item is switched on. */
+  /** @param need acquires a lease on live data, which is held while the item is enabled. */
   constructor(model: FleetModel, need: () => Disposable) {
     this.#model = model;
     this.#need = this.#owned.add(new DataNeed(need));
     this.#item = vscode.window.createStatusBarItem('proxbox.quorum', vscode.StatusBarAlignment.Left, -10);
-    this.#item.name = 'Proxbox Quorum';
+    this.#item.name = extensionMessages.statusBarName();
     this.#owned.add(this.#item);
     this.#owned.add(model.onDidChange(() => this.#render()));
     this.#owned.add(
@@ -37,7 +38,7 @@ export class QuorumItem implements Disposable {
     this.#render();
   }
 
-  /** The item as the editor has it; `null` while it is hidden. */
+  /** The VS Code item, or `null` while it is hidden. */
   get shown(): Readonly<vscode.StatusBarItem> | null {
     return this.#isShown ? this.#item : null;
   }
@@ -83,10 +84,17 @@ export class QuorumItem implements Disposable {
     this.#leadTo(summary.target);
   }
 
-  /** The editor gives each new command a handle and drops the old one, and with it a click that is on its way. */
+  /**
+   * Sets the command only if it changed. VS Code discards the previous command's handle, which would drop a click in
+   * flight.
+   */
   #leadTo({ command, argument }: QuorumSummary['target']): void {
     const known = this.#item.command;
     if (typeof known === 'object' && known.command === command && known.arguments?.[0] === argument) return;
-    this.#item.command = { title: 'Open', command, arguments: argument === undefined ? [] : [argument] };
+    this.#item.command = {
+      title: extensionMessages.open(),
+      command,
+      arguments: argument === undefined ? [] : [argument],
+    };
   }
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** Secret of a connection: the key of an aggregator, a token per cluster of Proxmox nodes, or the token of NetBox. */
+/** The secret of a connection: an aggregator's API key, one Proxmox token per cluster, or the NetBox token. */
 const connectionSecretSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('aggregator'), apiKey: z.string().min(1) }),
   z.strictObject({ kind: z.literal('netbox'), token: z.string().min(1) }),
@@ -8,7 +8,7 @@ const connectionSecretSchema = z.discriminatedUnion('kind', [
 ]);
 export type ConnectionSecret = z.infer<typeof connectionSecretSchema>;
 
-/** A stored entry; `null` when it has a form this version does not know. */
+/** Parses a stored secret. Returns `null` if this version does not support its format. */
 export function parseConnectionSecret(text: string): ConnectionSecret | null {
   let value: unknown;
   try {

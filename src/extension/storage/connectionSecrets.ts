@@ -1,25 +1,28 @@
 import type * as vscode from 'vscode';
+import { extensionMessages } from '../extensionMessages.ts';
 import type { KnownSecrets } from '../logging/knownSecrets.ts';
 import type { ConnectionSecret } from './connectionSecret.ts';
 import type { SecretTurns } from './secretTurns.ts';
 
+/** Stores the secrets of connections in VS Code's SecretStorage. */
+
 export type { ConnectionSecret } from './connectionSecret.ts';
 
-/** What reading a secret can tell; "could not be read" is never taken for "there is none". */
+/** The result of reading a secret. An unreadable secret is distinct from a missing one. */
 export type SecretReading =
   | { readonly state: 'found'; readonly secret: ConnectionSecret }
   | { readonly state: 'absent' }
   | { readonly state: 'unreadable'; readonly reason: string };
 
-/** Secrets by connection, one storage key each, so that two windows cannot overwrite each other's. */
+/** Uses one storage key per connection, so that two windows cannot overwrite each other's secrets. */
 export class ConnectionSecrets {
   readonly #storage: vscode.SecretStorage;
   readonly #known: KnownSecrets;
   readonly #turns: SecretTurns | null;
 
   /**
-   * @param known is told every secret that passes, so that the log can leave it out.
-   * @param turns where windows write over each other's secrets; `null` where the editor sees to that.
+   * @param known receives every secret that is read or stored, so that the log can redact it.
+   * @param turns guards against windows overwriting each other's secrets. `null` if VS Code prevents that itself.
    */
   constructor(storage: vscode.SecretStorage, known: KnownSecrets, turns: SecretTurns | null = null) {
     this.#storage = storage;
@@ -32,28 +35,31 @@ export class ConnectionSecrets {
     try {
       text = await this.#storage.get(storageKey(connectionId));
     } catch (error) {
-      return { state: 'unreadable', reason: error instanceof Error ? error.message : 'unknown reason' };
+      return {
+        state: 'unreadable',
+        reason: error instanceof Error ? error.message : extensionMessages.unexpectedError(),
+      };
     }
     if (text === undefined) return { state: 'absent' };
     const { parseConnectionSecret } = await import('./connectionSecret.ts');
     const secret = parseConnectionSecret(text);
     if (secret !== null) this.#known.add(secret);
     return secret === null
-      ? { state: 'unreadable', reason: 'the stored entry has a form this version does not know' }
+      ? { state: 'unreadable', reason: extensionMessages.secretFormatUnknown() }
       : { state: 'found', secret };
   }
 
-  /** Keeps a secret that is only being tried out of the log as well. */
+  /** Has the log redact a secret that is only being tested. */
   note(secret: ConnectionSecret): void {
     this.#known.add(secret);
   }
 
-  /** Throws, with what helps, where another window's secrets would be lost by storing one now: best known before somebody types. */
+  /** Throws if storing a secret now would discard another window's secrets. Call it before prompting for one. */
   check(): void {
     this.#turns?.check();
   }
 
-  /** Rejects where {@link check} throws. */
+  /** Stores a secret. Rejects if that would discard another window's secrets. */
   async store(connectionId: string, secret: ConnectionSecret): Promise<void> {
     this.#known.add(secret);
     this.check();
@@ -61,14 +67,14 @@ export class ConnectionSecrets {
     this.#turns?.note();
   }
 
-  /** Rejects where {@link check} throws. */
+  /** Deletes a secret. Rejects if that would discard another window's secrets. */
   async forget(connectionId: string): Promise<void> {
     this.check();
     await this.#storage.delete(storageKey(connectionId));
     this.#turns?.note();
   }
 
-  /** Calls back with the connection's id when its secret changed, in this window or another. */
+  /** Calls the listener with a connection's ID when its secret changes in any window. */
   onDidChange(listener: (connectionId: string) => void): vscode.Disposable {
     return this.#storage.onDidChange(({ key }) => {
       if (key.startsWith(keyPrefix)) listener(key.slice(keyPrefix.length));

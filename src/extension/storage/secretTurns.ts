@@ -1,30 +1,29 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { extensionMessages } from '../extensionMessages.ts';
 
 /**
- * Notices that another window has stored secrets since this one was loaded. In a browser every window writes all secrets as it knows
- * them, so whatever was stored elsewhere since would be lost. The file names the last store, and no secret.
+ * Detects that another window has stored secrets since this one was loaded. In a browser, each window writes back its
+ * own copy of all secrets, which would discard those stored elsewhere. The marker file contains a random ID of the
+ * last write, and no secret.
  */
 export class SecretTurns {
   readonly #folder: string;
   #known: string | null;
 
-  /** @param folder shared by all windows of the user. */
+  /** @param folder a folder that all of the user's windows share. */
   constructor(folder: string) {
     this.#folder = folder;
     this.#known = this.#read();
   }
 
-  /** Throws, with what helps, where storing now would lose what another window has stored. */
+  /** Throws if storing a secret now would discard what another window has stored. */
   check(): void {
-    if (this.#read() !== this.#known)
-      throw new Error(
-        'Another tab has stored keys since this one was loaded, and they would be lost. Nothing was changed. Reload this tab, then try again.',
-      );
+    if (this.#read() !== this.#known) throw new Error(extensionMessages.secretsChangedElsewhere());
   }
 
-  /** Has other windows know that secrets were stored here. */
+  /** Records that this window has stored secrets, so that other windows can detect it. */
   note(): void {
     this.#known = randomUUID();
     mkdirSync(this.#folder, { recursive: true });
@@ -39,7 +38,7 @@ export class SecretTurns {
     try {
       return readFileSync(this.#file, 'utf8');
     } catch {
-      // Nobody has stored anything yet.
+      // No window has stored a secret yet.
       return null;
     }
   }

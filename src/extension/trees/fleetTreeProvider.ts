@@ -1,15 +1,18 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetTree, RowTarget, TreeRow } from '../../ui/tree/treeRow.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { iconColor } from '../themeTones.ts';
 import { rowUri } from './rowDecorations.ts';
 
-/** An element of the tree view. One object per row id for as long as the row exists, as the editor compares identity. */
+/** The tree data provider of the Clusters view. */
+
+/** An element of the tree view. VS Code compares elements by identity, so each row keeps one object for its lifetime. */
 export interface RowElement {
   readonly id: string;
 }
 
-/** Draws {@link FleetTree} rows; holds no facts of its own. */
+/** Adapts {@link FleetTree} rows to VS Code's tree API. */
 export class FleetTreeProvider implements vscode.TreeDataProvider<RowElement>, Disposable {
   readonly #tree: FleetTree;
   readonly #elements = new Map<string, RowElement>();
@@ -47,7 +50,7 @@ export class FleetTreeProvider implements vscode.TreeDataProvider<RowElement>, D
 
   getTreeItem(element: RowElement): vscode.TreeItem {
     const row = this.#tree.row(element.id);
-    // The editor may still ask for a row that went in the same moment; an empty item is replaced by the next refresh.
+    // VS Code may request a row that was just removed. The next refresh replaces the empty item.
     return row === undefined ? new vscode.TreeItem('') : toTreeItem(row);
   }
 
@@ -94,12 +97,16 @@ function openCommand(target: RowTarget): vscode.Command {
     case 'haStatus':
       return {
         command: 'proxbox.cluster.openHaStatus',
-        title: 'Open HA Status',
+        title: extensionMessages.openHaStatus(),
         arguments: [target.clusterId],
       };
     case 'guest':
-      return { command: 'proxbox.guest.open', title: 'Open Guest', arguments: [target.guestId, 'preview'] };
+      return {
+        command: 'proxbox.guest.open',
+        title: extensionMessages.openGuest(),
+        arguments: [target.guestId, 'preview'],
+      };
     case 'command':
-      return { command: target.command, title: 'Open', arguments: [target.argument] };
+      return { command: target.command, title: extensionMessages.open(), arguments: [target.argument] };
   }
 }

@@ -6,11 +6,13 @@ import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { FleetTree } from '../../ui/tree/treeRow.ts';
 import { FleetTreeProvider, type RowElement } from './fleetTreeProvider.ts';
 
+/** The Clusters view in the sidebar. */
+
 const revealAttempts = 3;
-/** How long the editor takes at most to tell a new selection. */
+/** Maximum time to wait for VS Code to report a new selection. */
 const selectionPatienceMs = 1_000;
 
-/** The Clusters view: rows, message and badge. */
+/** Manages the view's rows, message and badge. */
 export class FleetTreeView implements Disposable {
   readonly #tree: FleetTree;
   readonly #provider: FleetTreeProvider;
@@ -18,7 +20,7 @@ export class FleetTreeView implements Disposable {
   readonly #owned = new DisposableStore();
   #second: Disposable | null = null;
 
-  /** @param need Keeps data flowing; held while the view is on screen. */
+  /** @param need acquires a lease on live data, which is held while the view is visible. */
   constructor(tree: FleetTree, onDidChangeFilter: Event<void>, need: () => Disposable) {
     this.#tree = tree;
     this.#provider = this.#owned.add(new FleetTreeProvider(tree));
@@ -47,7 +49,6 @@ export class FleetTreeView implements Disposable {
     this.#decorate();
   }
 
-  /** The editor's view and what fills it. */
   get view(): vscode.TreeView<RowElement> {
     return this.#view;
   }
@@ -57,8 +58,8 @@ export class FleetTreeView implements Disposable {
   }
 
   /**
-   * Shows a row and selects it; a row that is not there (any more) is no fault. The editor loses a selection that meets
-   * a refresh of the tree, so it is asked again when nothing came of it.
+   * Reveals and selects a row, if it exists. VS Code drops a selection that coincides with a refresh, so this
+   * retries.
    */
   async reveal(recordId: string): Promise<void> {
     const id = this.#tree.rowOf(recordId);
@@ -90,7 +91,7 @@ export class FleetTreeView implements Disposable {
     });
   }
 
-  /** Renews countdowns every second while there are any and somebody can see them. */
+  /** Updates countdowns every second while there are any and the view is visible. */
   #count(): void {
     const isDue = this.#view.visible && this.#tree.isCounting;
     if (!isDue) {
@@ -107,7 +108,7 @@ export class FleetTreeView implements Disposable {
 
   #decorate(): void {
     const { badge } = this.#tree;
-    // A name that wraps at its hyphen reads like two.
+    // Add a word joiner, so that names do not wrap at their hyphens.
     const message = this.#tree.message.replaceAll('-', '-\u2060');
     if ((this.#view.message ?? '') !== message) this.#view.message = message === '' ? undefined : message;
     const shown = this.#view.badge;

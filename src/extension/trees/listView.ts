@@ -1,18 +1,21 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import type { ListRow } from '../../ui/changes/listRow.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { iconColor } from '../themeTones.ts';
+
+/** A generic tree view for precomputed rows, used by the Approvals, Activity and NetBox views. */
 
 export interface ListViewOptions {
   readonly viewId: string;
-  /** The rows as they are now. */
+  /** Returns the current rows. */
   readonly rows: () => readonly ListRow[];
   /** Whether several rows can be selected, for commands that take more than one. */
   readonly canSelectMany: boolean;
   readonly onDidChangeVisibility: (visible: boolean) => void;
 }
 
-/** A view of finished rows. The editor keeps what is open and selected by the rows' ids. */
+/** Shows a list of rows. VS Code preserves expansion and selection by row ID. */
 export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
   readonly view: vscode.TreeView<ListRow>;
   readonly #options: ListViewOptions;
@@ -35,7 +38,7 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
     options.onDidChangeVisibility(view.visible);
   }
 
-  /** Draws anew when a row reads differently. */
+  /** Refreshes the view if any row has changed. */
   refresh(): void {
     const text = JSON.stringify(this.#options.rows());
     if (text === this.#shown) return;
@@ -58,7 +61,11 @@ export class ListView implements Disposable, vscode.TreeDataProvider<ListRow> {
     item.accessibilityInformation = { label: row.accessibleLabel };
     if (row.state !== null) item.iconPath = new vscode.ThemeIcon(row.state.icon, iconColor(row.state.tone));
     if (row.open !== null)
-      item.command = { command: row.open.command, title: 'Open', arguments: [row.open.argument] };
+      item.command = {
+        command: row.open.command,
+        title: extensionMessages.open(),
+        arguments: [row.open.argument],
+      };
     return item;
   }
 

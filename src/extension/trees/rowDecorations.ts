@@ -1,22 +1,25 @@
 import * as vscode from 'vscode';
 import { type Tone, tones } from '../../contract/stateView.ts';
 import type { EdgeLetter } from '../../ui/text/rowWords.ts';
+import { extensionMessages } from '../extensionMessages.ts';
+
+/** Severity badges at the right edge of tree rows, implemented as file decorations. */
 
 const scheme = 'proxbox-row';
 
-/** Address of a row that carries its edge letter; a new letter makes a new address, so nothing has to be announced. */
+/** Returns a URI that encodes a row's badge. A new badge gives a new URI, so no change event is needed. */
 export function rowUri(rowId: string, edge: EdgeLetter, tone: Tone): vscode.Uri {
   return vscode.Uri.from({ scheme, path: `/${encodeURIComponent(rowId)}`, query: `${edge}${tone}` });
 }
 
 const edgeWords: Readonly<Record<EdgeLetter, string>> = {
-  E: 'Needs attention now',
-  W: 'Check soon',
-  S: 'Old data',
-  '?': 'Unknown',
+  E: extensionMessages.badgeCritical(),
+  W: extensionMessages.badgeWarning(),
+  S: extensionMessages.badgeStale(),
+  '?': extensionMessages.badgeUnknown(),
 };
 
-/** Shows the letter at the right edge of a row, where it survives a description that is cut off. */
+/** Registers the provider of the badges, which stay visible when a row's description is truncated. */
 export function registerRowDecorations(): vscode.Disposable {
   return vscode.window.registerFileDecorationProvider({
     provideFileDecoration(uri) {

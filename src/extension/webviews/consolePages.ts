@@ -2,11 +2,12 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import type { ConsolePage, PageSurroundings } from '../../ui/pages/consolePage.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import type { Services } from '../services.ts';
 import { type PageSources, type PageType, pageKinds } from './pageKinds.ts';
 import type { ShownPage } from './shownPage.ts';
 
-/** Opens and restores the pages of the console; one that is open already is brought to the front. */
+/** Opens and restores the extension's webview pages. A page that is already open is revealed instead. */
 export class ConsolePages implements Disposable {
   readonly #services: Services;
   readonly #sources: PageSources;
@@ -25,10 +26,12 @@ export class ConsolePages implements Disposable {
   }
 
   /**
-   * @param about what the page is to show, in the form of its `ConsolePage.about`.
-   * @param options.isBeside whether it belongs beside the active editor, which keeps the focus.
-   * @param options.isPreview whether it takes the place of the last such page in its group, as files do that are clicked once. A page
-   * stays once it was opened a second time or used.
+   * Opens or reveals a page.
+   *
+   * @param about identifies what the page shows.
+   * @param options.isBeside opens the page next to the active editor, which keeps the focus.
+   * @param options.isPreview replaces the group's previous preview page, like a file that is clicked once. A page stops being a
+   * preview when it is opened again or used.
    */
   async open(
     type: PageType,
@@ -44,7 +47,7 @@ export class ConsolePages implements Disposable {
       return known.page;
     }
     const page = openPage(about);
-    if (page === null) throw new Error(`No page can be opened about "${about}".`);
+    if (page === null) throw new Error(extensionMessages.pageUnavailable({ key: about }));
     const viewColumn = isBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
     const title = titleOf(page);
     const replaced = isPreview ? this.#previewInActiveGroup() : undefined;
@@ -55,7 +58,7 @@ export class ConsolePages implements Disposable {
     return page;
   }
 
-  /** What the page that is the active editor is about. */
+  /** Returns the key of the active editor if it is a page of this type. */
   activeAbout(type: PageType): string | undefined {
     return [...this.#shown].find(({ panel }) => panel.viewType === type && panel.active)?.page.about;
   }
@@ -69,7 +72,7 @@ export class ConsolePages implements Disposable {
     this.#owned.dispose();
   }
 
-  /** Fills a panel that the editor brought back after a reload of the window, or closes it when it says nothing new. */
+  /** Fills a panel that VS Code restored after a reload, or closes it if it is a duplicate or has no content. */
   async #restore(type: PageType, panel: vscode.WebviewPanel, state: unknown): Promise<void> {
     const { restoredAbout } = await import('./shownPage.ts');
     const about = restoredAbout(state);
@@ -83,7 +86,10 @@ export class ConsolePages implements Disposable {
     show(page, panel);
   }
 
-  /** Everything at once, so that what comes after it cannot be overtaken by a second call. */
+  /**
+   * Does all asynchronous loading first, so that the caller can look up and open the page without racing a second
+   * call.
+   */
   async #load(type: PageType, about: string) {
     const [openPage, { ShownPage: Shown }] = await Promise.all([
       pageKinds[type](this.#sources, about),
@@ -108,7 +114,7 @@ export class ConsolePages implements Disposable {
 
   #previewInActiveGroup(): ShownPage | undefined {
     const active = vscode.window.tabGroups.activeTabGroup.viewColumn;
-    // A panel that was just made does not know its column yet.
+    // A newly created panel has no column yet.
     return [...this.#shown].find(
       ({ isPreview, panel }) => isPreview && (panel.viewColumn ?? active) === active,
     );
@@ -121,7 +127,7 @@ export class ConsolePages implements Disposable {
   }
 }
 
-/** The editor names the frame of a page once, by the title it has by then. */
+/** VS Code takes a webview's accessible name from its initial title, so the title must be set from the start. */
 function titleOf(page: ConsolePage): string {
   return page.build(systemClock.now()).tab;
 }

@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto';
 import * as vscode from 'vscode';
 
 /**
- * The frame of a page: strict policy with a nonce, our own style sheets and script, nothing else, no outside text. The
- * controls look for the nonce in a meta element when they add a style rule of their own.
+ * Returns the HTML shell of a webview: a strict content security policy, and the extension's own styles and script. It contains no
+ * untrusted text. The toolkit's controls read the nonce from a meta element when they add styles.
  *
- * @param bundle `screen` draws pictures and pointers that a machine sends.
+ * @param bundle `screen` also allows `data:` images, for the VM's screen and cursor.
  */
 export function pageHtml(
   webview: vscode.Webview,

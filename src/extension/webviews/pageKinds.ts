@@ -3,19 +3,21 @@ import type { NetBoxPoller } from '../../ui/netbox/netboxPoller.ts';
 import type { OpenPage } from '../../ui/pages/consolePage.ts';
 import type { PlanSources } from '../../ui/plans/planPage.ts';
 
-/** What some pages need beside the fleet, loaded when the first of them is opened. */
+/** The table of page types and the code that loads each of them. */
+
+/** Data sources that some pages need in addition to the fleet model. Each is loaded on first use. */
 export interface PageSources {
-  /** Deletion requests of all servers. */
+  /** Approval requests and runs of all aggregators. */
   desk(): Promise<ChangesPoller>;
-  /** What NetBox has, and how that differs. */
+  /** NetBox objects and differences. */
   netbox(): Promise<NetBoxPoller>;
-  /** Documents and runs; the one that a page is about is there by then, if it can be read. */
+  /** Intent documents and runs. The page's own document is loaded first, if it can be read. */
   plans(about: string): Promise<PlanSources>;
 }
 
 /**
- * Every kind of page, by the type under which the editor restores it; the manifest names the same among its
- * `activationEvents`. The code of a page is loaded when the first one is opened.
+ * All page types, keyed by the view type under which VS Code restores them. package.json lists the same types in
+ * `activationEvents`. Each page's code is loaded when it is first opened.
  */
 export const pageKinds = {
   'proxbox.haStatus': async (sources: PageSources): Promise<OpenPage> => {

@@ -8,31 +8,34 @@ import type { PageAction } from '../../contract/panels.ts';
 import type { ConsolePage } from '../../ui/pages/consolePage.ts';
 import { PageChanges } from '../../ui/pages/pageChanges.ts';
 import { runPageAction } from '../commands/pageAction.ts';
+import { extensionMessages } from '../extensionMessages.ts';
 import { showError } from '../messages.ts';
 import type { Services } from '../services.ts';
 import { pageHtml } from './html.ts';
 import { tabIcon } from './tabIcon.ts';
 
+/** Connects a page to the webview panel that displays it. */
+
 const restoredSchema = z.object({ about: z.string().max(2_000) });
 
-/** What a page that the editor brought back was about; empty when that cannot be understood. */
+/** Returns the page key from a restored webview's state, or an empty string if the state is invalid. */
 export function restoredAbout(state: unknown): string {
   return restoredSchema.safeParse(state).data?.about ?? '';
 }
 
 /**
- * A page in its panel. It is sent what differs whenever it reads differently, nothing while it is hidden (such messages
- * would be lost), and everything when it is shown again. It ends with the panel.
+ * A page in its webview panel. It sends incremental updates while visible, nothing while hidden (the messages would
+ * be lost), and the full content when shown again. It is disposed with the panel.
  */
 export class ShownPage implements Disposable {
   readonly panel: vscode.WebviewPanel;
   readonly page: ConsolePage;
-  /** Whether it was only looked at so far, and gives way to the next one that is. */
+  /** Whether the page is a preview, which the next preview replaces. */
   isPreview = false;
   readonly #services: Services;
   readonly #owned = new DisposableStore();
   readonly #changes = new PageChanges();
-  /** The page listens. */
+  /** Whether the webview is listening for messages. */
   #isReady = false;
 
   constructor(services: Services, panel: vscode.WebviewPanel, page: ConsolePage) {
@@ -44,7 +47,7 @@ export class ShownPage implements Disposable {
     owned.add(page);
     const need = owned.add(new DataNeed(() => registry.need()));
     const noteVisibility = (): void => {
-      // A hidden page is unloaded by the editor and says "ready" again when it comes back.
+      // VS Code unloads a hidden webview, which sends "ready" again when it is shown.
       if (!panel.visible) this.#isReady = false;
       need.set(panel.visible);
       page.setVisible?.(panel.visible);
@@ -82,7 +85,7 @@ export class ShownPage implements Disposable {
     const parsed = fromPageSchema.safeParse(message).data;
     switch (parsed?.type) {
       case undefined:
-        logger.warn(`${viewType} page sent a message that does not fit; it was ignored`);
+        logger.warn(`Ignored an invalid message from the ${viewType} page`);
         return;
       case 'ready':
         this.#isReady = true;
@@ -93,13 +96,13 @@ export class ShownPage implements Disposable {
         this.#send();
         return;
       case 'undrawn':
-        logger.warn(`${viewType} page could not show what it was sent: ${parsed.why}`);
+        logger.warn('A page failed to render', { viewType, reason: parsed.why });
         return;
       case 'action':
         this.isPreview = false;
         void this.#act(parsed.action).catch((error: unknown) => {
-          logger.error(`${viewType} page could not do what was asked`, { error });
-          void showError(error instanceof Error ? error.message : 'An unexpected failure.');
+          logger.error(`An action of the ${viewType} page failed`, { error });
+          void showError(error instanceof Error ? error.message : extensionMessages.unexpectedError());
         });
     }
   }

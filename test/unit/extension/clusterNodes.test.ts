@@ -25,12 +25,12 @@ const authority = {
 };
 const cluster = (...nodes: NodeAddress[]): ClusterAddresses => ({ nodes, authority, error: null });
 
-describe('the nodes of a cluster', () => {
+describe('cluster node discovery', () => {
   const first = { ...draftNode('pve1.example.net', 8006), fingerprint: 'FP-pve1' };
   const endpoints = [{ address: 'pve1.example.net:8006', node: 'pve1', error: null }];
   const found = nodesOfCluster([first], endpoints, cluster(node('pve1'), node('pve2'), node('pve3')));
 
-  it('are all found from the one address that was typed', () => {
+  it('finds all nodes from a single address', () => {
     assert.deepEqual(
       found.map(({ node: { name }, address, isTyped }) => [name, address.host, address.port, isTyped]),
       [
@@ -41,7 +41,7 @@ describe('the nodes of a cluster', () => {
     );
   });
 
-  it('are asked by a name of their certificate where it replaced the cluster’s, and at the same port', () => {
+  it('uses the host name in a custom certificate, with the same port', () => {
     const replaced = node('pve2', { names: ['pve2.example.net'], signedByCluster: false });
     const typed = draftNode('gateway', 18006);
     assert.deepEqual(
@@ -52,7 +52,7 @@ describe('the nodes of a cluster', () => {
     );
   });
 
-  it('need no pin once the authority is trusted, save those that it did not sign for', () => {
+  it('removes the pins of nodes that the trusted CA signed', () => {
     const own = { ...draftNode('10.0.0.9', 8006), fingerprint: 'FP-pve9' };
     const trusted: TrustedNodes = { nodes: [first, own], ca: undefined };
     const addresses = cluster(node('pve1'), node('pve2'), node('pve9', { signedByCluster: false }));
@@ -63,7 +63,7 @@ describe('the nodes of a cluster', () => {
     });
   });
 
-  it('are each pinned to the certificate that the cluster reports', () => {
+  it('pins each node to the certificate that the cluster reports', () => {
     const trusted: TrustedNodes = { nodes: [first], ca: 'another' };
     trustEachNode(trusted, found);
     assert.deepEqual(
@@ -73,7 +73,7 @@ describe('the nodes of a cluster', () => {
     assert.equal(trusted.ca, undefined);
   });
 
-  it('are not vouched for by an authority that signed none of them', () => {
+  it('offers the CA only if it signed at least one node', () => {
     assert.equal(canVouch(cluster(node('pve1', { signedByCluster: false }))), false);
     assert.equal(canVouch(cluster(node('pve1', { signedByCluster: false }), node('pve2'))), true);
     assert.equal(canVouch({ ...cluster(node('pve1')), authority: null }), false);

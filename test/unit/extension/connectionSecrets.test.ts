@@ -3,15 +3,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type * as vscode from 'vscode';
+import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import type { KnownSecrets } from '../../../src/extension/logging/knownSecrets.ts';
 import { ConnectionSecrets } from '../../../src/extension/storage/connectionSecrets.ts';
 import { SecretTurns } from '../../../src/extension/storage/secretTurns.ts';
 
-describe('secrets of connections in several tabs of a browser', () => {
+describe('connection secrets in several browser tabs', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-secrets-'));
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  /** What the browser keeps. Each tab reads it once, and writes all of it as the tab knows it. */
+  /** The browser's storage. Each tab reads it once and writes back its own full copy. */
   let kept: Readonly<Record<string, string>> = {};
   const openTab = (): ConnectionSecrets => {
     const own: Record<string, string> = { ...kept };
@@ -34,11 +35,11 @@ describe('secrets of connections in several tabs of a browser', () => {
   };
   const key = (apiKey: string) => ({ kind: 'aggregator', apiKey }) as const;
 
-  it('are not lost by a tab that was opened before they were stored', async () => {
+  it('are not overwritten by a tab that was opened before they were stored', async () => {
     const [first, second] = [openTab(), openTab()];
     await second.store('office', key('one'));
     await second.store('lab', key('two'));
-    const refusal = /^Error: Another tab has stored keys .* Reload this tab, then try again\.$/;
+    const refusal = { message: extensionMessages.secretsChangedElsewhere() };
     await assert.rejects(first.store('edge', key('three')), refusal);
     await assert.rejects(first.forget('office'), refusal);
     const reloaded = openTab();

@@ -5,13 +5,15 @@ import { chmodSync, existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
+import { childServiceMessages } from '../../../src/extension/childServiceMessages.ts';
 import { demoAddress, makeFolderOf } from '../../../src/extension/demo/demoAddress.ts';
 import { DemoHost, lingerMs } from '../../../src/extension/demo/demoHost.ts';
 import type { DemoServices } from '../../../src/extension/demo/demoServices.ts';
 import { endDemo, joinDemo } from '../../../src/extension/demo/sharedDemo.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
-describe('the keeper of the demo', () => {
+describe('DemoHost', () => {
   let address: string;
   let clock: FakeClock;
   let keepers: DemoHost[];
@@ -52,7 +54,8 @@ describe('the keeper of the demo', () => {
         removals += 1;
       },
     });
-  const waitForLingering = () => waitUntil('the keeper to wait', () => clock.pendingTimers === 1, 5_000, 5);
+  const waitForLingering = () =>
+    waitUntil('the host to wait for a window', () => clock.pendingTimers === 1, 5_000, 5);
 
   beforeEach(() => {
     address = demoAddress([randomUUID()]);
@@ -67,7 +70,7 @@ describe('the keeper of the demo', () => {
     rmSync(path.dirname(address), { recursive: true, force: true });
   });
 
-  it('gives a window that comes back the same keys, and the person who was chosen', async () => {
+  it('gives a returning window the same keys and the selected user', async () => {
     await open();
     const before = await join();
     assert.equal(before.lastActor, 'mira');
@@ -81,7 +84,7 @@ describe('the keeper of the demo', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('stays while one window does, and leaves nothing some time after the last', async () => {
+  it('runs while a window is connected and cleans up after the last one leaves', async () => {
     const keeper = await open();
     const [first, second] = [await join(), await join()];
     first.dispose();
@@ -96,14 +99,14 @@ describe('the keeper of the demo', () => {
     assert.ok(!existsSync(path.dirname(address)));
   });
 
-  it('ends when no window ever joins', async () => {
+  it('stops if no window ever joins', async () => {
     const keeper = await open();
     await clock.advance(lingerMs);
     await keeper.ended;
     assert.equal(running, 0);
   });
 
-  it('ends for all windows when one removes the demo, and makes room for the next at once', async () => {
+  it('stops for all windows when one removes the demo, and releases the address immediately', async () => {
     await open();
     const other = await join();
     await endDemo(address);
@@ -113,7 +116,7 @@ describe('the keeper of the demo', () => {
     assert.notDeepEqual((await join()).identities, other.identities);
   });
 
-  it('ends when its simulator or aggregator does', async () => {
+  it('stops when its simulator or aggregator exits', async () => {
     const keeper = await open();
     const joined = await join();
     crash();
@@ -122,19 +125,19 @@ describe('the keeper of the demo', () => {
     assert.equal(running, 0);
   });
 
-  it('tells the window why the demo did not start', async () => {
+  it('sends a startup error to the joining window', async () => {
     const keeper = await open(() => Promise.reject(new Error('simulator ended before it was ready')));
     await assert.rejects(join(), /simulator ended before it was ready/);
     await keeper.ended;
   });
 
-  it('starts no second demo where one runs', async () => {
+  it('does not start a second demo at the same address', async () => {
     await open();
     assert.equal(await DemoHost.open(address, clock, startServices), null);
     assert.equal(running, 1);
   });
 
-  it('takes the place of one that was killed', async () => {
+  it('replaces a host that was killed', async () => {
     makeFolderOf(address);
     const listenAndDie =
       "require('node:net').createServer().listen(process.argv[1], () => process.kill(process.pid, 'SIGKILL'))";
@@ -144,11 +147,17 @@ describe('the keeper of the demo', () => {
     assert.equal((await join()).lastActor, 'mira');
   });
 
-  it('hands out no keys in a folder that others can open', async () => {
+  it('does not use a socket folder that other users can access', async () => {
     makeFolderOf(address);
     chmodSync(path.dirname(address), 0o755);
-    await assert.rejects(open(), /not a folder that only you can open/);
-    await assert.rejects(join(), /not a folder that only you can open/);
+    await assert.rejects(
+      open(),
+      messagePattern(childServiceMessages.folderNotPrivate, { folder: path.dirname(address) }),
+    );
+    await assert.rejects(
+      join(),
+      messagePattern(childServiceMessages.folderNotPrivate, { folder: path.dirname(address) }),
+    );
     assert.equal(running, 0);
   });
 });

@@ -8,7 +8,7 @@ import type { RunPlace } from '../../../src/ui/plans/intentSession.ts';
 type Open = Parameters<KeptRuns['note']>[0];
 type Services = ConstructorParameters<typeof KeptRuns>[0];
 
-describe('the run of a document', () => {
+describe('DocumentRunStore', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-runs-'));
@@ -16,7 +16,7 @@ describe('the run of a document', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   const warned: unknown[] = [];
-  /** A window of its own, as after a reload. */
+  /** Simulates a separate window, as after a reload. */
   const openWindow = (): KeptRuns =>
     new KeptRuns({
       runsFile: path.join(folder, 'new', 'runs.json'),
@@ -41,13 +41,13 @@ describe('the run of a document', () => {
     return resumed;
   };
 
-  it('is found by a window that opens the moment after it began', async () => {
+  it('restores a run in a window that opens right after the run started', async () => {
     openWindow().note(document('shop.yaml', 'run-1').open);
     assert.deepEqual(await found('shop.yaml'), ['run-1']);
     assert.deepEqual(await found('other.yaml'), []);
   });
 
-  it('stays when another window notes one, and goes when a new plan takes its place', async () => {
+  it('keeps the runs of other windows, and removes a run when a new plan replaces it', async () => {
     const [first, second] = [openWindow(), openWindow()];
     first.note(document('a.yaml', 'run-a').open);
     second.note(document('b.yaml', 'run-b').open);
@@ -57,13 +57,13 @@ describe('the run of a document', () => {
     assert.deepEqual([await found('a.yaml'), await found('b.yaml')], [[], ['run-b']]);
   });
 
-  it('is not that of a new document which gets the name of an earlier one', async () => {
+  it('does not give a new document the run of an earlier one with the same name', async () => {
     openWindow().note(document('new.yaml', 'run-a').open);
     openWindow().forget('file:///new.yaml');
     assert.deepEqual(await found('new.yaml'), []);
   });
 
-  it('asks for its page until a window has seen it end', async () => {
+  it('reports a run as in progress until a window has seen it finish', async () => {
     const window = openWindow();
     const { open } = document('a.yaml', 'run-a');
     window.note(open);
@@ -73,7 +73,7 @@ describe('the run of a document', () => {
     assert.equal(await openWindow().bringBack(open), false);
   });
 
-  it('is looked for in Activity where the file is spoilt', async () => {
+  it('silently ignores a corrupt file', async () => {
     openWindow().note(document('a.yaml', 'run-a').open);
     writeFileSync(path.join(folder, 'new', 'runs.json'), '{"file:///a.yaml"');
     assert.deepEqual(await found('a.yaml'), []);

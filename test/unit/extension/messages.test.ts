@@ -14,14 +14,14 @@ function filesWith(pattern: RegExp): string[] {
   return files.filter(({ code }) => pattern.test(code)).map(({ file }) => file);
 }
 
-describe('messages of the editor', () => {
-  it('are shown by one file, which takes links and icons out of their texts', () => {
+describe('VS Code dialogs and notifications', () => {
+  it('are shown only through the wrappers that sanitize their texts', () => {
     const asks = /\bshow(Information|Warning|Error)Message\b|\bshowInputBox\b|\bsetStatusBarMessage\b/;
     assert.deepEqual(filesWith(asks), ['messages.ts']);
     assert.deepEqual(filesWith(/\bProgressLocation\.(Notification|Window)\b/), ['messages.ts']);
   });
 
-  it('let no input box word itself', () => {
+  it('have no input box whose texts are set directly', () => {
     const boxed = filesWith(/\bcreateInputBox\b/);
     assert.ok(boxed.length > 0);
     for (const file of boxed) {
@@ -30,9 +30,9 @@ describe('messages of the editor', () => {
     }
   });
 
-  it('pass every text through the cleaner', () => {
+  it('pass every text through messageText', () => {
     const code = files.find(({ file }) => file === 'messages.ts')?.code ?? '';
-    // Each text that the editor's functions get stands inside a call of messageText.
+    // Every text that is passed to VS Code must be wrapped in messageText.
     const bare = [
       ...code.matchAll(/\b(?:title|prompt|message|detail|validationMessage)[:=] ?(?!string\b)(\S+)/g),
     ]

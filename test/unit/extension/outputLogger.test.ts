@@ -15,11 +15,11 @@ function logOf(...secrets: ConnectionSecret[]) {
   return { lines, logger, known };
 }
 
-describe('the log of the extension', () => {
+describe('output channel logger', () => {
   const apiKey = 'k0-"quoted"-secret-value';
   const token = 'ops@pve!console=11112222-3333-4444-5555-666677778888';
 
-  it('leaves out its own keys by value, in whatever form a server repeats them', () => {
+  it('redacts known secrets by value, wherever a server echoes them', () => {
     const { lines, logger } = logOf(
       { kind: 'aggregator', apiKey },
       { kind: 'proxmox', tokens: { lab: token, prod: 'ops@pve!other=9999aaaa-bbbb' } },
@@ -34,13 +34,13 @@ describe('the log of the extension', () => {
     assert.match(lines[2] ?? '', /^prefix \[redacted\] suffix$/);
   });
 
-  it('leaves words alone that a very short secret would take out', () => {
+  it('does not redact very short secrets, which would match ordinary words', () => {
     const { lines, logger } = logOf({ kind: 'aggregator', apiKey: 'lab' });
     logger.info('lab is quorate');
     assert.deepEqual(lines, ['lab is quorate']);
   });
 
-  it('knows a secret from the moment it is told', () => {
+  it('redacts a secret as soon as it is registered', () => {
     const { lines, logger, known } = logOf();
     logger.info(`before ${apiKey}`);
     known.add({ kind: 'aggregator', apiKey });

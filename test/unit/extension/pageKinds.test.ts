@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { pageKinds } from '../../../src/extension/webviews/pageKinds.ts';
 
-describe('kinds of pages', () => {
-  it('are those for which the editor starts the extension, to restore them', () => {
+describe('page types', () => {
+  it('match the activation events in package.json', () => {
     const manifest: { activationEvents: string[] } = JSON.parse(
       readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
     );

@@ -23,7 +23,7 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
 
 const verbs = new Set<string>(guestVerbNames.map((verb) => verbWords[verb].command));
 
-/** What the menu of a row offers to do with a guest, by the conditions of the manifest. */
+/** Returns the guest operations that a row's menu offers, by evaluating the conditions in package.json. */
 function offered(records: Partial<FleetRecords>, rowId: string): string {
   const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
   const row = createFleetTree(model, clock).row(rowId);
@@ -38,17 +38,17 @@ function offered(records: Partial<FleetRecords>, rowId: string): string {
     .join(' ');
 }
 
-describe('commands and menus of the verbs on guests', () => {
+describe('commands and menus of guest operations', () => {
   it('are what the verbs declare; run node scripts/writeVerbMenus.ts', () => {
     assert.deepEqual(withVerbMenus(manifest), manifest);
   });
 });
 
-describe('the menu of a row leaves out what makes no sense', () => {
+describe('a row menu omits operations that do not apply', () => {
   const guest = (over: object) => offered({ guests: [buildGuest(150, over)] }, 'guest:demo.prod/150');
   const kept = 'migrate snapshot deleteSnapshot backup clone moveDisk';
 
-  it('for the state of a guest', () => {
+  it('depending on the guest status', () => {
     assert.equal(guest({ status: 'running' }), `shutdown stop reboot reset suspend ${kept}`);
     assert.equal(guest({ status: 'stopped' }), `start ${kept}`);
     assert.equal(guest({ status: 'paused' }), `stop resume ${kept}`);
@@ -57,17 +57,17 @@ describe('the menu of a row leaves out what makes no sense', () => {
     assert.match(guest({ status: null }), /^start shutdown stop reboot reset suspend resume/);
   });
 
-  it('for its kind', () => {
+  it('depending on the guest type', () => {
     assert.equal(guest({ kind: 'lxc', status: 'running' }), `shutdown stop reboot ${kept}`);
     assert.equal(guest({ template: true, status: 'stopped' }), 'backup clone');
   });
 
-  it('also where HA has it', () => {
+  it('for HA resource rows too', () => {
     const guests = [buildGuest(150, { kind: 'lxc', status: 'running' })];
     const resources = [buildResource(150, { id: 'ha:prod/ct:150', sid: 'ct:150', kind: 'ct' })];
     assert.equal(offered({ guests, resources }, 'ha:demo.prod/ct:150'), `shutdown stop reboot ${kept}`);
   });
-  it('offers an unlock on both rows of a locked guest, and of arming and rules only what the cluster has', () => {
+  it('offers Unlock on both rows of a locked guest, and only the HA commands that the cluster supports', () => {
     const { model, clock } = openModel({
       demo: {
         ...buildFleet('prod'),
@@ -93,12 +93,12 @@ describe('the menu of a row leaves out what makes no sense', () => {
     assert.deepEqual(['disarm', 'arm', 'createRule', 'createGroup'].map(ha), [true, false, true, false]);
   });
 
-  it('is as rich on pages, which leave out what does not fit as well', () => {
+  it('offers the same operations on pages', () => {
     const onPages = new Set(
       (manifest.contributes.menus['webview/context'] ?? []).map(({ command }) => command),
     );
     const own = ['change', 'rollBack', 'unlock'].map((name) => `proxbox.guest.${name}`);
-    // What waits for the next start is reverted beside it.
+    // Pages have their own Revert button next to the pending changes.
     for (const command of [...verbs, ...own])
       assert.equal(onPages.has(command), command !== verbWords.revert.command, command);
     const unfit = (over: object, resource?: object) =>
@@ -109,13 +109,13 @@ describe('the menu of a row leaves out what makes no sense', () => {
   });
 });
 
-describe('the menu of a row shows what cannot be done now, and lets nobody press it', () => {
+describe('a row menu disables operations that are currently unavailable', () => {
   const me = {
     permissions: ['operate_guests', 'operate_nodes', 'manage_ha'] as const,
     writes_enabled: true,
     writable_clusters: ['prod'],
   };
-  /** Verbs that are off, and the reasons that the menu gives. Tree and pages must agree. */
+  /** Returns the disabled operations and the menu's reasons, and checks that the tree and the pages agree. */
   const off = (records: Partial<FleetRecords>, id: string, rights: object = {}): string => {
     const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
     const person = { ...me, permissions: [...me.permissions], ...rights };
@@ -155,26 +155,26 @@ describe('the menu of a row shows what cannot be done now, and lets nobody press
       rights,
     );
 
-  it('while a job holds a guest', () => {
+  it('while the guest is locked', () => {
     assert.equal(guest({}), ': ');
     assert.match(guest({ lock: 'backup' }), /^start .*shutdown reboot stop .* clone move_disk: $/);
     assert.doesNotMatch(guest({ lock: 'backup' }), /add_to_ha/);
   });
 
-  it('without quorum, but for what works then', () => {
+  it('without quorum, except for those that still work', () => {
     const without = guest({}, { quorum: { state: 'notQuorate' } });
     assert.match(without, /^reboot migrate snapshot .*add_to_ha.*: off\.noQuorum$/);
     assert.doesNotMatch(without, /shutdown/);
   });
 
-  it('while writes are off, with the way to turn them on, or without the permission', () => {
+  it('while writes are off or the user lacks the permission', () => {
     assert.match(guest({}, {}, { writes_enabled: false }), /^start .*: intent\.turnOnWrites$/);
     assert.match(guest({}, {}, { permissions: ['manage_ha'] }), /^start .* move_disk: off\.notPermitted$/);
     for (const id of ['node:demo.prod/pve1', 'cluster:demo.prod'])
       assert.match(off({}, id, { writable_clusters: [] }), /_(node|ha).*: intent\.turnOnWrites$/, id);
   });
 
-  it('while HA is frozen, but only for what HA would have to do', () => {
+  it('while HA is frozen, if they depend on HA', () => {
     const frozen = { fencing: { state: 'disarmed', resourceMode: 'freeze' } };
     assert.match(guest({ haManaged: 'managed' }, frozen), /^shutdown stop migrate .*: ha\.arm$/);
     assert.doesNotMatch(guest({}, frozen), /shutdown/);
@@ -189,7 +189,7 @@ describe('the menu of a row shows what cannot be done now, and lets nobody press
     );
   });
 
-  it('once HA has given up on it', () => {
+  it('while the HA resource is in the error state', () => {
     const guests = [buildGuest(150, { status: 'stopped', haManaged: 'managed', haState: 'error' })];
     const resources = [buildResource(150, { state: 'error' })];
     assert.match(off({ guests, resources }, 'ha:demo.prod/vm:150'), /^start migrate .*: ha\.recover$/);

@@ -13,9 +13,12 @@ import {
   settingToDraft,
   verifiesSsl,
 } from '../../../src/extension/connections/connectionDraft.ts';
+import { connectionSetupMessages } from '../../../src/extension/connections/connectionSetupMessages.ts';
 import { isEndpoint } from '../../../src/extension/connections/endpointAddress.ts';
 import { proxmoxConfig } from '../../../src/extension/connections/openConnection.ts';
 import { withoutHttps, withoutVerify } from '../../../src/extension/connections/tlsChoices.ts';
+import { tlsPromptMessages } from '../../../src/extension/connections/tlsPromptMessages.ts';
+import { extensionMessages } from '../../../src/extension/extensionMessages.ts';
 import {
   type ConnectionSetting,
   freeConnectionId,
@@ -24,7 +27,9 @@ import {
   parseConnectionSettings,
 } from '../../../src/extension/settings/connectionSettings.ts';
 import { parseNetBoxSetting, toNetBoxInput } from '../../../src/extension/settings/netboxSetting.ts';
+import { settingMessages } from '../../../src/extension/settings/settingMessages.ts';
 import { guestGroupingLabels, guestGroupings } from '../../../src/ui/tree/guestGrouping.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
 const manifest = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
   version: string;
@@ -40,8 +45,8 @@ const registry = readFileSync(
   'utf8',
 );
 
-describe('the setting of NetBox', () => {
-  it('decides by Use HTTPS about the scheme, and by Verify SSL about the certificate alone', () => {
+describe('NetBox setting', () => {
+  it('takes the scheme from useHttps and certificate verification from verifySsl', () => {
     for (const [useHttps, verifySsl, url] of [
       [false, true, 'http://netbox.example.net:8000/netbox'],
       [true, true, 'https://netbox.example.net:8000/netbox'],
@@ -62,17 +67,23 @@ describe('the setting of NetBox', () => {
       assert.equal(aggregatorConfigSchema.safeParse({ clusters, netbox }).success, true);
     }
   });
-  it('names the field that cannot be used, and takes an empty one for none', () => {
+  it('names the invalid field, and treats an empty setting as unset', () => {
     assert.equal(parseNetBoxSetting({}), null);
     assert.match(JSON.stringify(parseNetBoxSetting({ host: 'a', overwrite: { vm_nmae: true } })), /vm_nmae/);
-    assert.match(JSON.stringify(parseNetBoxSetting({ host: 'https://a' })), /host: give a host name/);
-    assert.match(JSON.stringify(parseNetBoxSetting({ host: 'a:b:c' })), /host: this is not a host name/);
+    assert.deepEqual(parseNetBoxSetting({ host: 'a:b:c' }), {
+      fault: `host: ${settingMessages.invalidHost()}`,
+    });
+    assert.ok(
+      JSON.stringify(parseNetBoxSetting({ host: 'https://a' })).includes(
+        `host: ${settingMessages.hostHasUrlParts()}`,
+      ),
+    );
     const pinned = { host: 'a', useHttps: false, fingerprint: Array(32).fill('AB').join(':') };
     assert.match(JSON.stringify(parseNetBoxSetting(pinned)), /fingerprint: .* only be pinned with https/);
   });
 });
 
-/** Those that the registry names, and those of the table of verbs. */
+/** Returns the commands in the registry's list and in the table of operations. */
 function registeredCommands(): string[] {
   const written = [...registry.matchAll(/^ {2}'(proxbox\.[\w.]+)',$/gm)].map((match) => match[1] ?? '');
   return [...written, ...Object.values(verbWords).map(({ command }) => command)];
@@ -88,7 +99,7 @@ describe('manifest', () => {
     for (const items of Object.values(manifest.contributes.menus))
       for (const item of items) if ('command' in item) assert.ok(declared.has(item.command), item.command);
   });
-  it('fills every submenu it opens, and opens every one it fills', () => {
+  it('defines items for exactly the submenus that it uses', () => {
     const declared = manifest.contributes.submenus.map(({ id }) => id).sort();
     const menus = Object.entries(manifest.contributes.menus);
     const opened = menus.flatMap(([, items]) =>
@@ -103,7 +114,7 @@ describe('manifest', () => {
       declared,
     );
   });
-  it('contributes to the menus of pages only registered commands, under conditions that pages can meet', () => {
+  it('uses only registered commands and known context keys in page menus', () => {
     const items = manifest.contributes.menus['webview/context'] ?? [];
     const known = new Set(registeredCommands());
     const pages = new Set(['haStatus', 'guest', 'timeline']);
@@ -117,7 +128,7 @@ describe('manifest', () => {
         named.every((page) => pages.has(page)),
         when,
       );
-      // What the extension says of itself, such as proxbox.netboxKept, holds everywhere.
+      // Context keys that the extension sets, such as proxbox.netboxKept, are available everywhere.
       for (const [, key = ''] of when.matchAll(/(?:^|&& !?\(?)(\w+)/g))
         assert.ok(
           [
@@ -139,7 +150,7 @@ describe('manifest', () => {
         command,
       );
   });
-  it('offers each grouping of guests once, ticked while it is the current one', () => {
+  it('offers each guest grouping once, with a check mark on the current one', () => {
     const items = manifest.contributes.menus['proxbox.groupBy'] ?? [];
     for (const grouping of guestGroupings) {
       const shown = items.flatMap((item) =>
@@ -157,11 +168,11 @@ describe('manifest', () => {
       assert.equal(ticked?.title, `✓ ${guestGroupingLabels[grouping]}`);
     }
   });
-  it('shows every setting among the user’s, also in remote windows, where machine scope would hide them', () => {
+  it('gives every setting window scope, because machine scope hides user settings in remote windows', () => {
     const { properties } = manifest.contributes.configuration;
     for (const key of Object.keys(properties)) assert.equal(properties[key]?.scope, 'window', key);
   });
-  it('has a switch for each kind of notice, which is on', () => {
+  it('has a setting for each notification kind, enabled by default', () => {
     const { properties } = manifest.contributes.configuration;
     const switches = Object.entries(properties).filter(
       ([key, { type }]) => key.startsWith('proxbox.notifications.') && type === 'boolean',
@@ -172,14 +183,14 @@ describe('manifest', () => {
     );
     for (const [key, property] of switches) assert.equal(property.default, true, key);
   });
-  it('has the version that the product tells', () => {
+  it('has the same version as the product', () => {
     assert.equal(manifest.version, productVersion);
   });
 });
 
 describe('connection settings', () => {
   const demo = { id: 'demo', name: 'Demo', kind: 'demo' };
-  it('are read entry by entry: nonsense costs its own entry and says which field', () => {
+  it('skip only the invalid entries, and name the invalid field', () => {
     const { connections, problems } = parseConnectionSettings([
       demo,
       { id: 'bad', name: 'x', kind: 'aggregator', host: 'https://h', port: 8800 },
@@ -196,7 +207,7 @@ describe('connection settings', () => {
   });
   const proxmox = (...clusters: unknown[]): object => ({ id: 'pve', name: 'pve', kind: 'proxmox', clusters });
   const cluster = (name: string, host: string) => ({ name, endpoints: [{ host }] });
-  it('refuse a host that makes no address', () => {
+  it('reject an invalid host', () => {
     for (const host of ['pve1:8006', '%zz', 'a b', 'x@y', 'pve1/x'])
       assert.equal(parseConnectionSettings([proxmox(cluster('lab', host))]).connections.length, 0, host);
     const aggregator = { id: 'a', name: 'a', kind: 'aggregator', host: 'agg:8800', port: 8800 };
@@ -204,7 +215,7 @@ describe('connection settings', () => {
     for (const host of ['pve1', '10.0.0.1', '2001:db8::1', '[2001:db8::1]', 'pve1.example.net'])
       assert.deepEqual(parseConnectionSettings([proxmox(cluster('lab', host))]).problems, [], host);
   });
-  it('cost a cluster that is written wrongly itself, not its connection', () => {
+  it('skip an invalid cluster but keep its connection', () => {
     const good = cluster('lab', 'pve1');
     const list = [cluster('bad', '%zz'), good, cluster('lab', 'pve9'), 'nonsense'];
     const { connections, problems } = parseConnectionSettings([proxmox(...list)]);
@@ -221,17 +232,17 @@ describe('connection settings', () => {
     const saved = keepUnusable(proxmox(...list), { ...setting, name: 'renamed' }) as { clusters: unknown[] };
     assert.deepEqual(saved.clusters.slice(1), [list[0], list[2], list[3]]);
   });
-  it('name every fault of a connection of which no cluster can be used', () => {
-    assert.match(
-      parseConnectionSettings([proxmox(cluster('bad', '%zz'))]).problems[0]?.message ?? '',
-      /^clusters\.0\.endpoints\.0\.host: this is not a host name/,
+  it('report the cluster error if no cluster of a connection is valid', () => {
+    assert.equal(
+      parseConnectionSettings([proxmox(cluster('bad', '%zz'))]).problems[0]?.message,
+      `clusters.0.endpoints.0.host: ${settingMessages.invalidHost()}`,
     );
   });
-  it('refuse a list that is none with one message', () => {
+  it('report one error if the setting is not a list', () => {
     assert.equal(parseConnectionSettings({ a: 1 }).problems.length, 1);
     assert.deepEqual(parseConnectionSettings(undefined), { connections: [], problems: [] });
   });
-  it('find a free id for any name', () => {
+  it('derive an unused ID from any name', () => {
     assert.equal(freeConnectionId('Prod API!', new Set()), 'prod-api');
     assert.equal(freeConnectionId('Prod API', new Set(['prod-api'])), 'prod-api-2');
     assert.equal(freeConnectionId('…', new Set()), 'connection');
@@ -253,7 +264,7 @@ describe('the clusters of one connection', () => {
     read: () => Promise.resolve({ state: 'found' as const, secret: { kind: 'proxmox' as const, tokens } }),
   });
 
-  it('are all read when the token of one is missing, which then says so itself', async () => {
+  it('are all configured when one of them has no token', async () => {
     const { clusters } = await proxmoxConfig(setting, holding({ lab: 'ops@pve!console=abc' }));
     const parsed = aggregatorConfigSchema.parse({ clusters });
     assert.deepEqual(
@@ -269,26 +280,29 @@ describe('the clusters of one connection', () => {
     );
   });
 
-  it('are given the time for a call that the setting says, and the usual one without it', async () => {
+  it('use the configured API timeout, or the default', async () => {
     const deadlineMs = async (over: Partial<ProxmoxSetting>) =>
       aggregatorConfigSchema.parse(
         await proxmoxConfig({ ...setting, ...over }, holding({ lab: 'ops@pve!console=abc' })),
       ).callDeadlineMs;
     assert.deepEqual([await deadlineMs({ callDeadlineSeconds: 20 }), await deadlineMs({})], [20_000, 5_000]);
     const { connections } = parseConnectionSettings([{ ...setting, callDeadlineSeconds: 3 }]);
-    assert.deepEqual(connections, [], 'Proxmox takes 3 s to refuse a token');
+    assert.deepEqual(connections, [], 'Proxmox takes 3 seconds to reject a token');
   });
 
-  it('are not asked for at all without any token', async () => {
+  it('fail to connect if none has a token', async () => {
     for (const tokens of [
       {},
       { constructor: 'x' },
       JSON.parse('{"__proto__":"x"}') as Record<string, string>,
     ])
-      await assert.rejects(proxmoxConfig(setting, holding(tokens)), /no token is stored for lab, prod/);
+      await assert.rejects(
+        proxmoxConfig(setting, holding(tokens)),
+        messagePattern(extensionMessages.tokenNotStored, { clusters: 'lab, prod' }),
+      );
   });
 
-  it('stay verified when the check of one node is turned off', () => {
+  it('stay verified when verification is turned off for one node', () => {
     const off = (endpoint: string | null): string[] | null => {
       const changed = withoutVerify(setting, endpoint) as ProxmoxSetting | null;
       return (
@@ -308,7 +322,7 @@ describe('the clusters of one connection', () => {
   });
 });
 
-describe('leaving HTTPS', () => {
+describe('turning off HTTPS', () => {
   const server: ConnectionSetting = {
     id: 'a',
     name: 'prod-api',
@@ -321,26 +335,26 @@ describe('leaving HTTPS', () => {
   };
   const fingerprint = 'AB'.repeat(32);
 
-  it('is asked first, with what it gives away', () => {
+  it('requires a confirmation that explains the risk', () => {
     const plain = withoutHttps(server);
     assert.ok(plain?.state === 'ask');
-    assert.match(plain.detail, /Key and data are then sent unencrypted/);
+    assert.equal(plain.detail, tlsPromptMessages.disableHttpsDetail());
     assert.deepEqual(plain.changed, { ...server, useHttps: false });
   });
 
-  it('is refused for a connection that is pinned', () => {
+  it('is rejected for a connection with a pinned certificate', () => {
     assert.equal(withoutHttps({ ...server, fingerprint })?.state, 'refused');
     const { problems } = parseConnectionSettings([{ ...server, useHttps: false, fingerprint }]);
-    assert.match(problems[0]?.message ?? '', /^fingerprint: a pinned certificate needs "useHttps"/);
+    assert.equal(problems[0]?.message, `fingerprint: ${settingMessages.pinRequiresHttps()}`);
     assert.deepEqual(parseConnectionSettings([{ ...server, fingerprint }]).problems, []);
   });
 
-  it('takes the pin with it where somebody chooses it while editing', () => {
+  it('removes the pinned certificate in the wizard', () => {
     const draft = settingToDraft({ ...server, fingerprint });
     assert.deepEqual(draftToSetting({ ...draft, useHttps: false }, 'a'), { ...server, useHttps: false });
   });
 
-  it('is never done without the question', () => {
+  it('is never done directly by a page action', () => {
     const code = readFileSync(
       new URL('../../../src/extension/commands/pageAction.ts', import.meta.url),
       'utf8',
@@ -367,13 +381,13 @@ describe('editing a connection', () => {
     ],
   };
 
-  it('keeps the TLS choices of every node', () => {
+  it('keeps the TLS settings of every node', () => {
     const draft = settingToDraft(mixed);
     assert.equal(verifiesSsl(draft), null);
     assert.deepEqual(draftToSetting({ ...draft, name: 'pve' }, 'pve'), mixed);
   });
 
-  it('changes all nodes, or the one that is meant, and verifies a node that is new', () => {
+  it('changes all nodes or a selected one, and verifies new nodes', () => {
     const draft = settingToDraft(mixed);
     chooseTls(draft, { verifySsl: false }, ({ host }) => host === 'n2');
     draft.nodes.push(draftNode('n4', 8006));
@@ -398,17 +412,17 @@ describe('typed addresses', () => {
     ['[2001:db8::1]:8006', { host: '2001:db8::1', port: 8006, https: null }],
   ];
   for (const [typed, expected] of cases) {
-    it(`take "${typed}" apart`, () => assert.deepEqual(parseTypedAddress(typed), expected));
+    it(`parse "${typed}"`, () => assert.deepEqual(parseTypedAddress(typed), expected));
   }
   for (const typed of ['', 'ftp://x', 'https://root:pw@x', 'a b', 'host:99999']) {
-    it(`refuse "${typed}" with words`, () => assert.ok('fault' in parseTypedAddress(typed)));
+    it(`reject "${typed}" with a message`, () => assert.ok('fault' in parseTypedAddress(typed)));
   }
-  it('tell a port that is none from an address that is none', () => {
+  it('distinguish an invalid port from an invalid address', () => {
     const fault = (typed: string) => Reflect.get(parseTypedAddress(typed), 'fault');
-    assert.equal(fault('pve1:99999'), 'A port is 1 to 65535.');
-    assert.match(String(fault('a b')), /^This is not an address/);
+    assert.equal(fault('pve1:99999'), connectionSetupMessages.portOutOfRange());
+    assert.equal(fault('a b'), connectionSetupMessages.addressInvalid());
   });
-  it('match the endpoint that an error names', () => {
+  it('match the endpoint in an error', () => {
     assert.equal(isEndpoint({ host: 'PVE1', port: 8006 }, 'pve1:8006'), true);
     assert.equal(isEndpoint({ host: 'pve2', port: 8006 }, 'pve1:8006'), false);
     assert.equal(isEndpoint({ host: '::1', port: 1 }, '[::1]:1'), true);
@@ -416,7 +430,7 @@ describe('typed addresses', () => {
 });
 
 describe('the URL of a connection', () => {
-  it('follows from Use HTTPS alone', () => {
+  it('takes its scheme only from useHttps', () => {
     assert.equal(connectionUrl({ host: 'h', port: 1, useHttps: false }), 'http://h:1');
     assert.equal(connectionUrl({ host: 'h', port: 1, useHttps: true }), 'https://h:1');
     assert.equal(connectionUrl({ host: '::1', port: 1, useHttps: true }), 'https://[::1]:1');

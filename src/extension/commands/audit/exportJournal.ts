@@ -1,17 +1,18 @@
 import { plainText } from '../../../base/text.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { askServer, pickServer } from '../pickServer.ts';
 import { saveExport } from '../saveExport.ts';
 
-/** Saves every row of a server's journal, with the hashes of its chain, as JSON or CSV by the name's ending. */
+/** Exports a server's whole audit journal, including its hash chain, as JSON or CSV. */
 export async function exportJournal(views: WriteViews): Promise<void> {
-  const server = await pickServer(views, 'Export the audit journal of which server?');
+  const server = await pickServer(views, editorCommandMessages.selectJournalToExport());
   if (server === undefined) return;
-  const owner = plainText(server.name, 60);
+  const name = plainText(server.name, 60);
   await saveExport({
-    owner,
-    what: 'audit journal',
-    title: `Export Audit Journal of ${owner}`,
+    title: editorCommandMessages.exportJournalTitle({ name }),
+    progressTitle: editorCommandMessages.exportingJournal({ name }),
+    savedMessage: (file) => editorCommandMessages.journalSaved({ name, file }),
     fileName: `${server.connectionId}-audit.json`,
     read: (format) => askServer(server, (intent) => intent.exportAudit(format)),
   });

@@ -1,11 +1,12 @@
 import * as vscode from 'vscode';
 import { journalUri } from '../../deletion/journalDocument.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickServer } from '../pickServer.ts';
 
-/** Opens the newest entries of a server's journal as a text that can be searched; opening it again reads it anew. */
+/** Opens the latest entries of a server's audit journal as a read-only document, and reloads it if it is already open. */
 export async function openJournal(write: WriteFeature): Promise<void> {
-  const server = await pickServer(await write.load(), 'Open the audit journal of which server?');
+  const server = await pickServer(await write.load(), editorCommandMessages.selectJournalToOpen());
   if (server === undefined) return;
   const uri = journalUri(server.connectionId);
   write.renew(uri);

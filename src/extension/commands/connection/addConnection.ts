@@ -4,21 +4,24 @@ import {
   draftToSetting,
   emptyDraft,
 } from '../../connections/connectionDraft.ts';
+import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { runConnectionWizard } from '../../connections/connectionWizard.ts';
 import type { Services } from '../../services.ts';
 import { freeConnectionId } from '../../settings/connectionSettings.ts';
 import { offerToRemoveDemo } from '../demo/removeDemo.ts';
 
-/** Answers of a wizard that was closed before its end, without the secret; the next one in this window begins with them. */
+/** The Add Connection command. */
+
+/** Answers from a canceled wizard, without the secret. They prefill the next wizard in this window. */
 let unfinished: ConnectionDraft | null = null;
 
-/** Asks for a new connection, tries it, and saves it. The secret is stored before the setting that uses it. */
+/** Runs the connection wizard and saves the result. The secret is stored before the setting that refers to it. */
 export async function addConnection(services: Services): Promise<void> {
   services.secrets.check();
   const draft = unfinished ?? emptyDraft();
   const finished = await runConnectionWizard(
     draft,
-    { title: 'Add Connection', askKind: true, askSecret: true },
+    { title: connectionSetupMessages.addTitle(), askKind: true, askSecret: true },
     {
       open: services.openOptions,
       storedSecret: async () => ({ state: 'absent' }),

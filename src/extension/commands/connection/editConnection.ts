@@ -1,17 +1,18 @@
 import { draftToSetting, settingToDraft } from '../../connections/connectionDraft.ts';
+import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { runConnectionWizard } from '../../connections/connectionWizard.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
 
-/** Changes address, TLS choices and name of a connection; its key stays as stored. */
+/** Edits the address, TLS settings and name of a connection. The stored key is unchanged. */
 export async function editConnection(services: Services, argument: unknown): Promise<void> {
-  const setting = await pickConnection(services.registry, argument, 'Edit which connection?');
+  const setting = await pickConnection(services.registry, argument, connectionSetupMessages.selectToEdit());
   if (setting === undefined) return;
   const draft = settingToDraft(setting);
   const finished = await runConnectionWizard(
     draft,
-    { title: `Edit ${setting.name}`, askKind: false, askSecret: false },
+    { title: connectionSetupMessages.editTitle({ name: setting.name }), askKind: false, askSecret: false },
     {
       open: services.openOptions,
       storedSecret: () => services.secrets.read(setting.id),
@@ -21,13 +22,13 @@ export async function editConnection(services: Services, argument: unknown): Pro
   if (finished) await services.registry.save(keepRest(setting, draftToSetting(draft, setting.id)));
 }
 
-/** The wizard changes the first cluster of a connection; further ones, written by hand, stay. */
+/** The wizard edits only the first cluster of a connection. Preserves any others that were added in the settings. */
 function keepRest(before: ConnectionSetting, after: ConnectionSetting): ConnectionSetting {
   const enabled = before.enabled;
   if (before.kind !== 'proxmox' || after.kind !== 'proxmox') return { ...after, enabled };
   const [first] = after.clusters;
   const [known, ...rest] = before.clusters;
   if (first === undefined || known === undefined) return { ...after, enabled };
-  // The cluster's key stays: ids, and the token stored under it, hang on it.
+  // Keep the cluster key, because IDs and the stored token depend on it.
   return { ...after, enabled, clusters: [{ ...first, name: known.name }, ...rest] };
 }

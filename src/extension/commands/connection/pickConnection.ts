@@ -1,16 +1,19 @@
 import { parseConsoleId } from '../../../domain/fleet/fleetModel.ts';
 import type { ConnectionRegistry } from '../../connections/connectionRegistry.ts';
+import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { chooseOne } from '../../pick.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { OperatorError, rowIdOf } from '../commandRegistry.ts';
 
+/** Determines which connection a command applies to. */
+
 const kindWords: Readonly<Record<ConnectionSetting['kind'], string>> = {
-  demo: 'demo',
-  proxmox: 'Proxmox nodes',
-  aggregator: 'aggregator server',
+  demo: connectionSetupMessages.kindDemo(),
+  proxmox: connectionSetupMessages.kindProxmox(),
+  aggregator: connectionSetupMessages.kindAggregator(),
 };
 
-/** The connection a command was called on (its row, a row of one of its clusters, its id), or one that is picked. */
+/** Returns the connection that a command was invoked on (by its row, a row below it, or its ID), or prompts for one. */
 export async function pickConnection(
   registry: ConnectionRegistry,
   argument: unknown,
@@ -22,7 +25,7 @@ export async function pickConnection(
   if (named !== undefined && accepts(named)) return named;
   const candidates = registry.settings.filter(accepts);
   if (candidates.length === 0 && registry.settings.length > 0)
-    throw new OperatorError('This applies to none of your connections. Nothing was changed.');
+    throw new OperatorError(connectionSetupMessages.notApplicable());
   if (candidates.length <= 1) return candidates[0];
   const chosen = await chooseOne(
     candidates.map((setting) => ({ label: setting.name, description: kindWords[setting.kind], setting })),

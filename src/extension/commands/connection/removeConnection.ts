@@ -1,15 +1,16 @@
+import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { askModal } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { pickConnection } from './pickConnection.ts';
 
-/** Removes a connection and its stored key after asking once. */
+/** Removes a connection and its stored key after confirmation. */
 export async function removeConnection(services: Services, argument: unknown): Promise<void> {
-  const setting = await pickConnection(services.registry, argument, 'Remove which connection?');
+  const setting = await pickConnection(services.registry, argument, connectionSetupMessages.selectToRemove());
   if (setting === undefined) return;
-  const remove = 'Remove Connection';
+  const remove = connectionSetupMessages.removeButton();
   const answer = await askModal(
-    `Remove the connection ${setting.name}?`,
-    'Its key is deleted from the secret storage. Nothing changes in Proxmox.',
+    connectionSetupMessages.removeQuestion({ name: setting.name }),
+    connectionSetupMessages.removeDetail(),
     remove,
   );
   if (answer === remove) await services.registry.remove(setting.id);

@@ -11,6 +11,7 @@ import { isEndpoint } from '../../connections/endpointAddress.ts';
 import { type ProbedCluster, type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
 import { askPick } from '../../connections/quickSteps.ts';
 import { everythingVerified, isAllVerified } from '../../connections/tlsChoices.ts';
+import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import {
   confirmAuthority,
   confirmCertificate,
@@ -23,19 +24,19 @@ import { OperatorError } from '../commandRegistry.ts';
 import { pickConnection } from './pickConnection.ts';
 
 /**
- * Shows the certificates that are refused, or that were never checked, and lets the operator trust them. Called from a banner
- * it is about the address that the banner names.
+ * Shows the rejected or unverified certificates of a connection and lets the user trust them. When invoked from a
+ * banner, it shows only the certificate of that banner's address.
  */
 export async function reviewCertificate(services: Services, argument: unknown): Promise<void> {
   const setting = await pickConnection(
     services.registry,
     argument,
-    'Review the certificate of which connection?',
+    tlsPromptMessages.selectToReview(),
     (candidate) => candidate.kind === 'proxmox' || (candidate.kind === 'aggregator' && candidate.useHttps),
   );
   if (setting === undefined) return;
   const verified = everythingVerified(setting);
-  const result = await withNotice(`Reading the certificates of ${setting.name}…`, () =>
+  const result = await withNotice(tlsPromptMessages.readingCertificates({ name: setting.name }), () =>
     probeConnection(
       verified,
       { ...services.openOptions, secrets: services.secrets },
@@ -52,17 +53,15 @@ export async function reviewCertificate(services: Services, argument: unknown): 
     return;
   }
   if (result.state !== 'reached')
-    throw new OperatorError(
-      `${setting.name}: no certificate could be read, because nothing answers. Test the connection.`,
-    );
+    throw new OperatorError(tlsPromptMessages.certificatesUnreachable({ name: setting.name }));
   if (isAllVerified(setting)) {
-    await showInfo(`${setting.name}: every certificate is accepted as it is. Nothing to review.`);
+    await showInfo(tlsPromptMessages.nothingToReview({ name: setting.name }));
     return;
   }
-  const turnOn = 'Turn On Verify SSL';
+  const turnOn = tlsPromptMessages.enableVerifyButton();
   const answer = await askModal(
-    `${plainText(setting.name, 60)}: the certificate is trusted. Check it from now on?`,
-    'Verify SSL is off, so any server could pose as this one.',
+    tlsPromptMessages.enableVerifyQuestion({ name: plainText(setting.name, 60) }),
+    tlsPromptMessages.enableVerifyDetail(),
     turnOn,
   );
   if (answer === turnOn) await services.registry.save(verified);
@@ -72,7 +71,7 @@ interface RefusedCertificate {
   readonly certificate: Certificate;
   /** `host:port`. */
   readonly endpoint: string | null;
-  /** Cluster that the address belongs to; `null` for an aggregator. */
+  /** The cluster that the address belongs to, or `null` for an aggregator. */
   readonly cluster: ProbedCluster | null;
 }
 
@@ -89,7 +88,7 @@ function refusedCertificates(result: ProbeResult): RefusedCertificate[] {
   );
 }
 
-/** The setting with what the operator chose to trust; `null` when that is nothing. */
+/** Returns the setting with the certificates that the user chose to trust, or `null` if the user declined. */
 async function trustRefused(
   setting: ConnectionSetting,
   refused: readonly RefusedCertificate[],
@@ -110,7 +109,7 @@ async function trustRefused(
   return isTrusted ? withPins(setting, refused) : null;
 }
 
-/** Where other addresses tell which authority signed the certificate, trusting that one ends the questions. */
+/** Offers to trust the cluster's CA if other nodes report that it signed the certificate. That avoids future prompts. */
 async function offerAuthority(
   setting: ProxmoxSetting,
   { certificate }: RefusedCertificate,
@@ -122,18 +121,22 @@ async function offerAuthority(
     (node) => node.signedByCluster === true && node.fingerprint256 === certificate.fingerprint256,
   );
   if (!isSigned) return 'certificate';
-  const answer = await askPick({ title: 'Review Certificate', step: 1, totalSteps: 1, isBack: false }, name, [
-    {
-      label: `$(shield) Trust the Authority of ${plainText(name, 40)}…`,
-      description: 'all nodes, also those that join later and renewed certificates',
-      value: 'authority' as const,
-    },
-    {
-      label: '$(key) Trust the Certificate…',
-      description: 'you are asked again when it is renewed',
-      value: 'certificate' as const,
-    },
-  ]);
+  const answer = await askPick(
+    { title: tlsPromptMessages.reviewTitle(), step: 1, totalSteps: 1, isBack: false },
+    name,
+    [
+      {
+        label: `$(shield) ${tlsPromptMessages.trustAuthorityItem({ cluster: plainText(name, 40) })}`,
+        description: tlsPromptMessages.trustAuthorityDescription(),
+        value: 'authority' as const,
+      },
+      {
+        label: `$(key) ${tlsPromptMessages.trustCertificateItem()}`,
+        description: tlsPromptMessages.renewalDescription(),
+        value: 'certificate' as const,
+      },
+    ],
+  );
   if (typeof answer !== 'object') return null;
   if (answer.value === 'certificate') return 'certificate';
   if (!(await confirmAuthority(addresses.authority, name))) return null;
@@ -148,7 +151,7 @@ async function offerAuthority(
   };
 }
 
-/** The setting with each certificate pinned where it was offered: a cluster's nodes each have their own. */
+/** Pins each certificate to the endpoint that presented it, because each node has its own. */
 function withPins(setting: ConnectionSetting, refused: readonly RefusedCertificate[]): ConnectionSetting {
   const [first] = refused;
   if (setting.kind === 'aggregator' && first !== undefined)
@@ -166,7 +169,7 @@ function withPins(setting: ConnectionSetting, refused: readonly RefusedCertifica
   };
 }
 
-/** The address that a banner's button is about. */
+/** Returns the address passed by a banner's button. */
 function endpointOf(argument: unknown): string | null {
   if (typeof argument !== 'object' || argument === null || !('endpoint' in argument)) return null;
   return typeof argument.endpoint === 'string' ? argument.endpoint : null;

@@ -1,12 +1,13 @@
+import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { chooseSome } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 
-/** Chooses which connections are on. One that is off is not read and shows nothing; its key stays stored. */
+/** Lets the user enable and disable connections. A disabled connection is hidden and not polled, but keeps its key. */
 export async function selectConnections(services: Services): Promise<void> {
   const settings = services.registry.settings;
   const chosen = await chooseSome(
     settings.map((setting) => ({ label: setting.name, picked: setting.enabled, setting })),
-    { placeHolder: 'Which connections are on?' },
+    { placeHolder: connectionSetupMessages.selectEnabled() },
   );
   if (chosen === undefined) return;
   const on = new Set(chosen.map((item) => item.setting.id));

@@ -1,19 +1,20 @@
 import * as vscode from 'vscode';
-import { plural } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import { explainFleetError } from '../../../domain/text/errorText.ts';
+import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { type ProbeResult, probeConnection } from '../../connections/probeConnection.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { showError, showInfo, withNotice } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import type { ConnectionSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
 
-/** Opens the connection a second time, beside the running one, and tells what was reached and what was not. */
+/** Tests a connection by opening a second, temporary one, and shows which clusters were reachable. */
 export async function testConnection(services: Services, argument: unknown): Promise<void> {
-  const setting = await pickConnection(services.registry, argument, 'Test which connection?');
+  const setting = await pickConnection(services.registry, argument, connectionSetupMessages.selectToTest());
   if (setting === undefined) return;
   const result = await withNotice(
-    `Testing ${setting.name}…`,
+    connectionSetupMessages.testingNamed({ name: setting.name }),
     (_report, token) => {
       const abort = new AbortController();
       token.onCancellationRequested(() => abort.abort());
@@ -29,16 +30,20 @@ type Outcome = Exclude<ProbeResult, { readonly state: 'stopped' }>;
 async function tell(setting: ConnectionSetting, result: Outcome): Promise<void> {
   const lines = resultLines(setting, result);
   const failed = result.state !== 'reached' || result.clusters.some((cluster) => cluster.error !== null);
-  const edit = 'Edit Connection';
+  const edit = connectionSetupMessages.editButton();
   const choice = failed
-    ? await showError(lines.join(' '), edit, 'Open Log')
+    ? await showError(lines.join(' '), edit, extensionMessages.openLog())
     : await showInfo(lines.join(' '));
   if (choice === edit) await vscode.commands.executeCommand('proxbox.connection.edit', setting.id);
   else if (choice !== undefined) await vscode.commands.executeCommand('proxbox.view.openLog');
 }
 
 function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
-  if (result.state === 'timedOut') return [`${setting.name}: no answer in time. Check address and port.`];
+  if (result.state === 'timedOut')
+    return [
+      connectionSetupMessages.testTimedOut({ name: setting.name }),
+      connectionSetupMessages.testTimedOutNextStep(),
+    ];
   const explain = (error: Parameters<typeof explainFleetError>[0], clusterName?: string): string => {
     const { who, what, why, next } = explainFleetError(error, { connectionName: setting.name, clusterName });
     return [`${who}: ${what}`, why, next].filter((part) => part !== null && part !== '').join(' ');
@@ -46,9 +51,18 @@ function resultLines(setting: ConnectionSetting, result: Outcome): string[] {
   if (result.state === 'failed') return [explain(result.error)];
   const good = result.clusters
     .filter((cluster) => cluster.error === null)
-    .map((cluster) => `${plainText(cluster.name, 60)} (${plural(cluster.nodeCount, 'node')})`);
+    .map((cluster) =>
+      connectionSetupMessages.clusterWithNodes({
+        name: plainText(cluster.name, 60),
+        count: cluster.nodeCount,
+      }),
+    );
   const bad = result.clusters.flatMap((cluster) =>
     cluster.error === null ? [] : [explain(cluster.error, cluster.name)],
   );
-  return [`${setting.name}: reached${good.length > 0 ? `, found ${good.join(', ')}` : ''}.`, ...bad];
+  return [
+    connectionSetupMessages.testSucceeded({ name: setting.name }),
+    ...(good.length > 0 ? [connectionSetupMessages.foundClusters({ clusters: good.join(', ') })] : []),
+    ...bad,
+  ];
 }

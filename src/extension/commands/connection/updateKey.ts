@@ -1,17 +1,18 @@
 import { type PveToken, parsePveToken, pveTokenText } from '../../../contract/pveToken.ts';
+import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { askText, type StepPosition } from '../../connections/quickSteps.ts';
 import { askTokenId, askTokenSecret } from '../../connections/tokenQuestions.ts';
 import type { Services } from '../../services.ts';
 import type { AggregatorSetting, ProxmoxSetting } from '../../settings/connectionSettings.ts';
 import { pickConnection } from './pickConnection.ts';
 
-/** Asks for a new key or token and stores it; the connection comes back by itself with it. */
+/** Prompts for a new API key or token and stores it. The connection then reconnects automatically. */
 export async function updateKey(services: Services, argument: unknown): Promise<void> {
   services.secrets.check();
   const setting = await pickConnection(
     services.registry,
     argument,
-    'Update the key of which connection?',
+    connectionSetupMessages.selectToUpdateKey(),
     (candidate) => candidate.kind !== 'demo',
   );
   if (setting === undefined) return;
@@ -20,10 +21,10 @@ export async function updateKey(services: Services, argument: unknown): Promise<
 }
 
 async function updateAggregatorKey(services: Services, setting: AggregatorSetting): Promise<void> {
-  const answer = await askText(alone(`New key for ${setting.name}`), {
-    prompt: 'It is kept in the secret storage.',
+  const answer = await askText(alone(connectionSetupMessages.newKeyTitle({ name: setting.name })), {
+    prompt: connectionSetupMessages.keyPrompt(),
     password: true,
-    check: (text) => (text === '' ? 'A key is needed.' : null),
+    check: (text) => (text === '' ? connectionSetupMessages.keyRequired() : null),
   });
   if (typeof answer === 'object')
     await services.secrets.store(setting.id, { kind: 'aggregator', apiKey: answer.value });
@@ -35,14 +36,17 @@ async function updateTokens(services: Services, setting: ProxmoxSetting): Promis
   const tokens: Record<string, string> = { ...known };
   for (const { name } of setting.clusters) {
     const before = Object.hasOwn(known, name) ? parsePveToken(known[name] ?? '') : null;
-    const token = await askToken(`Token for ${name}`, before?.id ?? null);
+    const token = await askToken(connectionSetupMessages.tokenTitle({ name }), before?.id ?? null);
     if (token === null) return;
     tokens[name] = pveTokenText(token);
   }
   await services.secrets.store(setting.id, { kind: 'proxmox', tokens });
 }
 
-/** Asks for the secret alone where the id is known; a whole token brings another id. `null`: the operator stopped. */
+/**
+ * Prompts only for the secret if the token ID is known. A full token replaces the ID. Returns `null` if the user
+ * cancels.
+ */
 async function askToken(title: string, knownId: string | null): Promise<PveToken | null> {
   let id = knownId;
   if (id === null) {
@@ -55,7 +59,7 @@ async function askToken(title: string, knownId: string | null): Promise<PveToken
   return typeof answer === 'object' ? answer.value : null;
 }
 
-/** A question that is no part of a row of steps. */
+/** Returns the position of a prompt that is not part of a wizard. */
 function alone(title: string): StepPosition {
   return { title, step: 1, totalSteps: 1, isBack: false };
 }

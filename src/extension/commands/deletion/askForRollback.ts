@@ -1,48 +1,49 @@
-import { plainText } from '../../../base/text.ts';
 import { parseConsoleId } from '../../../domain/model/fleetIds.ts';
 import { errorSentence } from '../../../domain/text/errorText.ts';
 import { aboutDeletion } from '../../../ui/approvals/deletionPage.ts';
 import { snapshotChoices } from '../../../ui/approvals/snapshotChoices.ts';
 import { guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { changeLabel } from '../../../ui/changes/planWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { askLine, showInfo } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { approvalCommandMessages } from './approvalCommandMessages.ts';
 
-/** Asks a second person to agree to rolling a guest back; the snapshot is chosen from those it has now. */
+/** Prompts for a snapshot and a reason, then creates an approval request to roll the guest back. */
 export async function askForRollback(views: WriteViews, pages: ConsolePages, guestId: string): Promise<void> {
   const { model, registry } = views.services;
   const guest = model.guest(guestId);
   const active = registry.active.get(parseConsoleId(guestId)?.connectionId ?? '');
   if (guest === undefined || active === undefined)
-    throw new OperatorError('The connection of this guest is off. Switch it on first.');
+    throw new OperatorError(extensionMessages.guestConnectionDisabled());
   const { intent, setting, connection } = active;
-  const { cluster, vmid, node, kind, name } = guest;
-  const who = `${cluster}/${kind === 'lxc' ? 'ct' : 'vm'} ${vmid} ${plainText(name ?? '', 60)}`.trim();
+  const { cluster, vmid, node, kind } = guest;
+  const label = approvalCommandMessages.guestOnCluster({ guest: changeLabel(guest), cluster });
   const me = await intent.me().catch((error: unknown) => {
     throw new OperatorError(intentSentence(error, setting.name));
   });
   if (!me.guarded_actions.includes('rollback'))
-    throw new OperatorError(`${setting.name}: this server offers no rollbacks. Update it, or use Proxmox.`);
+    throw new OperatorError(approvalCommandMessages.rollbackUnsupported({ name: setting.name }));
   const { snapshots, snapshotsError, serverTimeMs } = await connection.guestDetail(cluster, vmid, 'hour');
   if (snapshots === null || node === null || kind === 'unknown')
     throw new OperatorError(
       snapshotsError === null
-        ? `${who}: its snapshots were not reported. Try again.`
+        ? approvalCommandMessages.snapshotsNotReported({ guest: label })
         : errorSentence(snapshotsError, { connectionName: setting.name }),
     );
-  if (snapshots.length === 0) throw new OperatorError(`${who} has no snapshots to go back to.`);
+  if (snapshots.length === 0) throw new OperatorError(approvalCommandMessages.noSnapshots({ guest: label }));
   const chosen = await chooseOne(snapshotChoices(snapshots, serverTimeMs), {
-    placeHolder: `Roll ${who} back to which snapshot?`,
+    placeHolder: approvalCommandMessages.selectSnapshot({ guest: label }),
   });
   if (chosen === undefined) return;
   const reason = await askLine({
-    title: `Ask to Roll Back ${who} to ${chosen.label}`,
-    prompt:
-      'Why? The second person reads this, and it stays in the journal. Nothing happens until they approve.',
-    validateInput: (text) => (text.trim().length <= 255 ? null : 'Enter at most 255 characters.'),
+    title: approvalCommandMessages.rollbackTitle({ guest: label, snapshot: chosen.label }),
+    prompt: approvalCommandMessages.rollbackReasonPrompt(),
+    validateInput: (text) => (text.trim().length <= 255 ? null : extensionMessages.maxLength({ max: 255 })),
   });
   if (reason === undefined) return;
   try {
@@ -55,9 +56,9 @@ export async function askForRollback(views: WriteViews, pages: ConsolePages, gue
       snapshot: chosen.name,
       ...(reason.trim() === '' ? {} : { reason: reason.trim() }),
     });
-    // The editor names the frame of a page once, so the page has to know what it is about.
+    // VS Code sets a webview's accessible name only once, so load the request before opening its page.
     await views.desk.refresh();
-    void showInfo(`${guestLabel(request)}: requested. Somebody else has to approve it.`);
+    void showInfo(approvalCommandMessages.rollbackRequested({ guest: guestLabel(request) }));
     await pages.open('proxbox.deletion', aboutDeletion({ connectionId: setting.id, requestId: request.id }));
   } catch (error) {
     throw new OperatorError(intentSentence(error, setting.name));

@@ -7,43 +7,61 @@ import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import { wordsOf } from '../../../ui/changes/requestWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError, rowIdOf } from '../commandRegistry.ts';
+import { approvalCommandMessages } from './approvalCommandMessages.ts';
+
+/** Selects the approval request that a command applies to, and sends decisions to its aggregator. */
 
 const addressSchema = z.object({
   connectionId: z.string().min(1),
   requestId: z.number().int().min(1),
 });
 
+/** An action that a user can take on an approval request. */
 export type Verb = 'approve' | 'reject' | 'execute';
 
-/** A request that somebody wants to do something about, as it is now and with its cluster named as on screen. */
+const notPermittedMessages = {
+  approve: approvalCommandMessages.cannotApprove,
+  reject: approvalCommandMessages.cannotReject,
+  execute: approvalCommandMessages.cannotExecute,
+};
+const noCandidateMessages = {
+  approve: approvalCommandMessages.noneToApprove,
+  reject: approvalCommandMessages.noneToReject,
+  execute: approvalCommandMessages.noneToExecute,
+};
+
+/** The current state of the selected request. Its cluster has the display name, not the key. */
 export interface Chosen {
   readonly address: DeletionAddress;
   readonly request: DeletionRequest;
 }
 
-/** The request as it is now; told why when the person at the keyboard may not do this to it. */
+/** Fetches a request, and throws if the current user is not permitted to make this decision. */
 export async function readChosen(views: WriteViews, address: DeletionAddress, verb: Verb): Promise<Chosen> {
   const read = await ask(views, address, (intent) => intent.deletionRequest(address.requestId));
   const request = asShown(views.services.model, address.connectionId, read);
   const allowance = allowanceOf(request, verb);
   if (allowance?.allowed !== true)
     throw new OperatorError(
-      `${guestLabel(request)}: ${verb} is off. ${allowance?.message ?? 'The server did not report whether you may.'}`,
+      notPermittedMessages[verb]({
+        guest: guestLabel(request),
+        reason: allowance?.message ?? approvalCommandMessages.permissionUnknown(),
+      }),
     );
   return { address, request };
 }
 
-/** Asks the server of a request; rejects with a sentence for the operator. */
+/** Calls the aggregator that holds a request, and converts any failure into a user-facing error. */
 export async function ask<T>(
   { services }: WriteViews,
   { connectionId }: DeletionAddress,
   question: (intent: IntentClient) => Promise<T>,
 ): Promise<T> {
   const active = services.registry.active.get(connectionId);
-  if (active === undefined)
-    throw new OperatorError('The connection of this request is off. Switch it on first.');
+  if (active === undefined) throw new OperatorError(extensionMessages.requestConnectionDisabled());
   try {
     return await question(active.intent);
   } catch (error) {
@@ -51,7 +69,7 @@ export async function ask<T>(
   }
 }
 
-/** Sends a decision, and shows what came of it; rejects with a sentence for the operator. */
+/** Sends a decision, then refreshes the views whether or not it succeeded. */
 export async function send(
   views: WriteViews,
   { address }: Chosen,
@@ -64,7 +82,7 @@ export async function send(
   }
 }
 
-/** The request that a command was called on, or one that is picked from those to which it applies. */
+/** Returns the request that a command was invoked on, or prompts for one that allows the decision. */
 export async function chooseAddress(
   views: WriteViews,
   argument: unknown,
@@ -77,18 +95,18 @@ export async function chooseAddress(
       .filter((request) => verb === null || allowanceOf(request, verb)?.allowed === true)
       .map((request) => ({
         label: guestLabel(request),
-        description: `${connectionName} · ${wordsOf(request).noun} · ${deletionState(request).label}`,
+        description: `${connectionName} · ${wordsOf(request).name()} · ${deletionState(request).label}`,
         address: { connectionId, requestId: request.id },
       })),
   );
   if (items.length === 0)
     throw new OperatorError(
-      verb === null ? 'Nothing waits for a second person.' : `There is no request that you may ${verb}.`,
+      verb === null ? approvalCommandMessages.noRequests() : noCandidateMessages[verb](),
     );
-  return (await chooseOne(items, { placeHolder: 'Which request?' }))?.address;
+  return (await chooseOne(items, { placeHolder: approvalCommandMessages.selectRequest() }))?.address;
 }
 
-/** Pages hand over an address, menus of the view the row, notices its id. */
+/** Pages pass an address, view menus pass a row, and notifications pass a row ID. */
 function addressOf(argument: unknown): DeletionAddress | null {
   const given = addressSchema.safeParse(argument);
   if (given.success) return given.data;
@@ -99,7 +117,7 @@ function addressOf(argument: unknown): DeletionAddress | null {
     : { connectionId, requestId: Number(requestId) };
 }
 
-/** Requests among the rows that are selected, when several rows are. */
+/** Returns the requests in a multiple selection. */
 export function selectedAddresses(all: unknown): DeletionAddress[] {
   return Array.isArray(all) ? all.map(addressOf).filter((address) => address !== null) : [];
 }

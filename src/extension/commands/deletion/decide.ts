@@ -1,7 +1,6 @@
 import * as vscode from 'vscode';
 import { systemClock } from '../../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
-import { capitalized } from '../../../base/text.ts';
 import type { DeletionRequest, DeletionTarget } from '../../../contract/intent/deletionRequest.ts';
 import {
   approveConfirmation,
@@ -15,12 +14,16 @@ import { asShown, guestLabel } from '../../../ui/changes/guestLabel.ts';
 import { wordsOf } from '../../../ui/changes/requestWords.ts';
 import { taskOfRequest } from '../../../ui/changes/taskLogText.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { watchInNotice } from '../../intent/watchInNotice.ts';
 import { showError, showInfo, showWarning } from '../../messages.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import { ask, type Chosen, chooseAddress, readChosen, selectedAddresses, send } from './chosenRequest.ts';
+
+/** Commands that open, compare, approve and execute approval requests. */
 
 /** Opens the page of a request. */
 export async function openDeletion(views: WriteViews, pages: ConsolePages, argument: unknown): Promise<void> {
@@ -28,24 +31,22 @@ export async function openDeletion(views: WriteViews, pages: ConsolePages, argum
   if (address !== undefined) await pages.open('proxbox.deletion', aboutDeletion(address));
 }
 
+/** Opens a diff between the guest at the time of the request and the guest now. */
 export async function compareDeletion(views: WriteViews, argument: unknown): Promise<void> {
   const address = await chooseAddress(views, argument, null);
   if (address !== undefined) await views.comparisons.open(address);
 }
 
-/** Agrees to a deletion that somebody else asked for, after the VMID was typed. */
+/** Approves another user's request after the VMID is typed as confirmation. */
 export async function approveDeletion(views: WriteViews, argument: unknown, all: unknown): Promise<void> {
   const chosen = await choose(views, argument, all, 'approve');
   if (chosen === undefined) return;
   if (!(await confirmed(approveConfirmation(chosen.request, serverNowOf(views, chosen.address))))) return;
   await send(views, chosen, (intent) => intent.approveDeletion(chosen.request.id, targetOf(chosen.request)));
-  const { noun, done } = wordsOf(chosen.request);
-  void showInfo(
-    `${guestLabel(chosen.request)}: ${noun} approved. Nothing is ${done} before somebody executes it.`,
-  );
+  void showInfo(wordsOf(chosen.request).approvedNotification({ guest: guestLabel(chosen.request) }));
 }
 
-/** Destroys the guest of an approved request, after its name was typed, and follows to the end. */
+/** Executes an approved request after the guest's name is typed as confirmation, and shows its progress and result. */
 export async function executeDeletion(views: WriteViews, argument: unknown, all: unknown): Promise<void> {
   const chosen = await choose(views, argument, all, 'execute');
   if (
@@ -56,7 +57,7 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
   const { request, address } = chosen;
   await send(views, chosen, (intent) => intent.executeDeletion(request.id, targetOf(request)));
   const seen = watchEnd(views, address);
-  const watched = await watchInNotice(`${capitalized(wordsOf(request).doing)} ${guestLabel(request)}`, {
+  const watched = await watchInNotice(wordsOf(request).progress({ guest: guestLabel(request) }), {
     who: guestLabel(request),
     ended: seen.ended,
     task: () => {
@@ -69,34 +70,32 @@ export async function executeDeletion(views: WriteViews, argument: unknown, all:
     },
   });
   seen.dispose();
-  // The view and the page go on showing it; no end is claimed that was not seen.
+  // The result is still unknown. The view and the page continue to show the request.
   if (watched === 'stopped') return;
   const last = views.desk.request(address.connectionId, address.requestId);
   const isOn = views.services.registry.active.has(address.connectionId);
   if (isOn && last?.state === 'approved') {
-    const why = last.error ?? last.history.at(-1)?.note ?? `Nothing was ${wordsOf(request).done}.`;
-    void showWarning(`${guestLabel(request)}: ${why} The request stays approved and can be executed again.`);
+    const why = last.error ?? last.history.at(-1)?.note ?? wordsOf(request).notExecuted();
+    void showWarning(approvalCommandMessages.notExecuted({ guest: guestLabel(request), reason: why }));
     return;
   }
   if (last === undefined || last.state === 'executing' || last.state === 'approved') {
-    void showWarning(
-      `${guestLabel(request)}: not followed any more, because its connection was switched off. Whether it was ${wordsOf(request).done} is not known; look at the request once it is on again.`,
-    );
+    void showWarning(approvalCommandMessages.resultUnknown({ guest: guestLabel(request) }));
     return;
   }
   const task = taskOfRequest(address.connectionId, last);
   const isGood = last.state === 'succeeded';
   const show = !isGood ? showError : last.outcome === 'done_with_warnings' ? showWarning : showInfo;
-  // The notice may stand for long; what was asked for is over.
+  // Not awaited: the notification can stay open long after the command has finished.
   void show(
     endSentence(asShown(views.services.model, address.connectionId, last)),
-    ...(task === null ? [] : ['Open Task Log']),
+    ...(task === null ? [] : [extensionMessages.openTaskLog()]),
   ).then((choice) =>
     choice === undefined ? undefined : vscode.commands.executeCommand('proxbox.intent.openTaskLog', task),
   );
 }
 
-/** Its end is the request not executing any more. A server that is silent is waited for. */
+/** Waits until the request is no longer executing. Keeps waiting while the aggregator is unreachable. */
 function watchEnd(
   views: WriteViews,
   { connectionId, requestId }: DeletionAddress,
@@ -108,7 +107,7 @@ function watchEnd(
       const isOn = views.services.registry.active.has(connectionId);
       const { state, executed_at: orderedS } = views.desk.request(connectionId, requestId) ?? {};
       hasBegun ||= state === 'executing';
-      // A server that was restarted goes on with an order that it did not give.
+      // After a restart, the aggregator resumes an execution that was requested earlier.
       const isOrdered = state === 'approved' && (!hasBegun || orderedS !== null);
       if (isOn && (state === 'executing' || isOrdered)) return;
       owned.dispose();
@@ -121,24 +120,24 @@ function watchEnd(
   return { ended, dispose: () => owned.dispose() };
 }
 
-/** The time by the clock of a request's server. */
+/** Returns the current time on the clock of the request's aggregator. */
 function serverNowOf(views: WriteViews, { connectionId }: DeletionAddress): number {
   return systemClock.now() - views.services.model.clockOffsetMs(connectionId);
 }
 
-/** What is repeated to the server is what was on screen, not what it holds meanwhile. */
+/** Returns the target that the user saw and confirmed, so that the aggregator can detect a mismatch. */
 function targetOf({ vmid, node, kind, action, snapshot }: DeletionRequest): DeletionTarget {
   if (node === null || kind === 'unknown' || action === 'unknown')
-    throw new OperatorError('The server did not report which guest this is. Nothing was sent.');
-  // Older servers know deletions alone, and refuse words that they do not know.
+    throw new OperatorError(approvalCommandMessages.targetUnknown());
+  // Older aggregators support only deletions and reject unknown fields.
   return action === 'destroy'
     ? { vmid, node, kind }
     : { vmid, node, kind, action, ...(snapshot === null ? {} : { snapshot: snapshot.name }) };
 }
 
 /**
- * The request to approve or execute, compared with its guest. Never several at once: each is looked at, typed and answered
- * for by itself.
+ * Selects the request to approve or execute, and checks it against the live guest. A multiple selection is rejected,
+ * because each request must be reviewed and confirmed individually.
  */
 async function choose(
   views: WriteViews,
@@ -147,11 +146,15 @@ async function choose(
   verb: 'approve' | 'execute',
 ): Promise<Chosen | undefined> {
   if (selectedAddresses(all).length > 1)
-    throw new OperatorError(`Only one request at a time can be ${verb}d. Select one.`);
+    throw new OperatorError(
+      verb === 'approve'
+        ? approvalCommandMessages.approveOneAtATime()
+        : approvalCommandMessages.executeOneAtATime(),
+    );
   const address = await chooseAddress(views, argument, verb);
   if (address === undefined) return undefined;
   const chosen = await readChosen(views, address, verb);
-  // The page may have been open for long; what is asked to be typed is about the guest as it is now.
+  // The page may be out of date, and the confirmation must apply to the guest's current state.
   const comparison = await ask(views, address, (intent) => intent.compareDeletion(address.requestId));
   const obstacle = deletionObstacle(chosen.request, comparison);
   if (obstacle !== null) throw new OperatorError(obstacle);

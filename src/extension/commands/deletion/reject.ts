@@ -2,20 +2,23 @@ import { rejectionQuestion, rejectionReport } from '../../../ui/approvals/reject
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { askLine, showInfo } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import { chooseAddress, readChosen, selectedAddresses, send } from './chosenRequest.ts';
 
-/** Says no to one request or to all that are selected, with a reason that the askers read. */
+/** Rejects the selected approval requests with a reason that their requesters can see. */
 export async function rejectDeletion(views: WriteViews, argument: unknown, all: unknown): Promise<void> {
   const selected = selectedAddresses(all);
   const one = selected.length > 1 ? null : await chooseAddress(views, argument, 'reject');
   if (one === undefined) return;
   const addresses = one === null ? selected : [one];
-  // One that may not be rejected stops all, before anything is asked: the reason is about what was selected.
+  // Check all permissions before prompting, because the reason applies to the whole selection.
   const chosen = await Promise.all(addresses.map((address) => readChosen(views, address, 'reject')));
   const reason = await askLine({
     ...rejectionQuestion(chosen.map(({ request }) => request)),
     validateInput: (text) =>
-      text.trim().length >= 3 && text.trim().length <= 255 ? null : 'Enter 3 to 255 characters.',
+      text.trim().length >= 3 && text.trim().length <= 255
+        ? null
+        : approvalCommandMessages.rejectReasonLength(),
   });
   if (reason === undefined) return;
   const failures: string[] = [];

@@ -1,7 +1,10 @@
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
+import { demoCommandMessages } from './demoCommandMessages.ts';
 import { nodePath, pickDemoNode } from './pickDemoNode.ts';
 import { commandSimulator } from './simulatorAdmin.ts';
+
+/** The Change Simulated Node command. */
 
 interface Change {
   readonly label: string;
@@ -12,56 +15,56 @@ interface Change {
 
 const changes: readonly Change[] = [
   {
-    label: '$(debug-disconnect) Cut the Network',
-    detail: 'The node loses quorum; with HA guests on it, its watchdog resets it after a minute.',
+    label: `$(debug-disconnect) ${demoCommandMessages.disconnectNetwork()}`,
+    detail: demoCommandMessages.disconnectNetworkDetail(),
     action: 'partition',
     body: { isolated: true },
   },
   {
-    label: '$(plug) Connect the Network Again',
-    detail: 'The node sees the others again.',
+    label: `$(plug) ${demoCommandMessages.reconnectNetwork()}`,
+    detail: demoCommandMessages.reconnectNetworkDetail(),
     action: 'partition',
     body: { isolated: false },
   },
   {
-    label: '$(tools) Enter Maintenance',
-    detail: 'HA guests leave the node as far as they can.',
+    label: `$(tools) ${demoCommandMessages.enterMaintenance()}`,
+    detail: demoCommandMessages.enterMaintenanceDetail(),
     action: 'maintenance',
     body: { enabled: true },
   },
   {
-    label: '$(check) Leave Maintenance',
-    detail: 'HA guests that came from here return.',
+    label: `$(check) ${demoCommandMessages.leaveMaintenance()}`,
+    detail: demoCommandMessages.leaveMaintenanceDetail(),
     action: 'maintenance',
     body: { enabled: false },
   },
   {
-    label: '$(debug-restart) Reboot',
-    detail: 'The operating system ends the HA daemons first; services are frozen meanwhile.',
+    label: `$(debug-restart) ${demoCommandMessages.reboot()}`,
+    detail: demoCommandMessages.rebootDetail(),
     action: 'shutdown',
     body: { kind: 'reboot' },
   },
   {
-    label: '$(dashboard) Load Its Guests',
-    detail: 'Every guest on the node takes all of its processors.',
+    label: `$(dashboard) ${demoCommandMessages.addLoad()}`,
+    detail: demoCommandMessages.addLoadDetail(),
     action: 'load',
     body: { share: 1 },
   },
   {
-    label: '$(pulse) Take the Load Away',
-    detail: 'Every guest on the node is nearly idle.',
+    label: `$(pulse) ${demoCommandMessages.removeLoad()}`,
+    detail: demoCommandMessages.removeLoadDetail(),
     action: 'load',
     body: { share: 0.05 },
   },
 ];
 
-/** Does something to a simulated node that happens to real ones. */
+/** Prompts for a simulated node and an event, such as a network failure, and triggers the event. */
 export async function changeNode(services: Services, argument: unknown): Promise<void> {
-  const node = await pickDemoNode(services, argument, 'Change which simulated node?', () => true);
+  const node = await pickDemoNode(services, argument, demoCommandMessages.selectNode(), () => true);
   if (node === undefined) return;
   const change = await chooseOne([...changes], {
-    title: `Simulated node ${node.name} of ${node.clusterName}`,
-    placeHolder: 'What should happen?',
+    title: demoCommandMessages.nodeTitle({ node: node.name, cluster: node.clusterName }),
+    placeHolder: demoCommandMessages.selectEvent(),
   });
   if (change !== undefined)
     await commandSimulator(services, node.connectionId, nodePath(node, change.action), change.body);

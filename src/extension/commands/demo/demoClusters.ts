@@ -2,12 +2,14 @@ import { clusterNameByKey } from '../../../domain/fleet/clusterNames.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 
-/** What the tree calls a simulated cluster; the simulator knows it by its key. */
+/** Helpers to name and select the demo's simulated clusters. */
+
+/** Returns the display name of a simulated cluster. The simulator identifies clusters by key. */
 export function demoClusterName({ model }: Services, connectionId: string, key: string): string {
   return clusterNameByKey(model, connectionId, key);
 }
 
-/** The key of a simulated cluster that is picked by its name; `undefined` when the list was closed. */
+/** Prompts for a simulated cluster and returns its key, or `undefined` if the user cancels. */
 export async function pickDemoCluster(
   services: Services,
   connectionId: string,

@@ -6,16 +6,18 @@ import type { Services } from '../../services.ts';
 import { rowIdOf } from '../commandRegistry.ts';
 import { demoClusterName } from './demoClusters.ts';
 
+/** Determines which simulated node a demo command applies to. */
+
 /** A simulated node. */
 export interface DemoNode {
   readonly connectionId: string;
-  /** Key of its cluster, as the simulator knows it. */
+  /** The cluster's key in the simulator. */
   readonly cluster: string;
   readonly clusterName: string;
   readonly name: string;
 }
 
-/** The simulated node a command was called on, or one of those that fit, which is picked. */
+/** Returns the simulated node that a command was invoked on, or prompts for one that matches the predicate. */
 export async function pickDemoNode(
   services: Services,
   argument: unknown,
@@ -42,7 +44,7 @@ export async function pickDemoNode(
   return chosen?.node;
 }
 
-/** Path of the simulator's admin routes about a node. */
+/** Returns the path of a simulator admin route for a node. */
 export function nodePath({ cluster, name }: DemoNode, action: string): string {
   return `/clusters/${encodeURIComponent(cluster)}/nodes/${encodeURIComponent(name)}/${action}`;
 }

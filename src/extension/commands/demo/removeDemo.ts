@@ -1,18 +1,16 @@
 import { showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
+import { demoCommandMessages } from './demoCommandMessages.ts';
 
-/** Removes the simulated clusters. Nothing is asked: they hold nothing, and come back with Try the Demo. */
+/** Removes the demo connection. No confirmation is needed, because it holds no user data and can be started again. */
 export async function removeDemo({ registry }: Services): Promise<void> {
   for (const { id } of registry.settings.filter(({ kind }) => kind === 'demo')) await registry.remove(id);
 }
 
-/** After a real connection was added: simulated clusters beside real ones are a trap. */
+/** Offers to remove the demo after a real connection is added, because the two are easy to confuse. */
 export async function offerToRemoveDemo(services: Services): Promise<void> {
   if (!services.registry.settings.some(({ kind }) => kind === 'demo')) return;
-  const remove = 'Remove Demo';
-  const answer = await showInfo(
-    'The simulated clusters are still listed beside your own, marked "demo".',
-    remove,
-  );
+  const remove = demoCommandMessages.removeButton();
+  const answer = await showInfo(demoCommandMessages.stillListed(), remove);
   if (answer === remove) await removeDemo(services);
 }

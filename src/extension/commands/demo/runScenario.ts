@@ -6,7 +6,10 @@ import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { demoClusterName, pickDemoCluster } from './demoClusters.ts';
+import { demoCommandMessages } from './demoCommandMessages.ts';
 import { askSimulator, commandSimulator, demoConnectionId } from './simulatorAdmin.ts';
+
+/** The Run Scenario command of the demo. */
 
 const sceneSchema = z.object({
   scenarios: z.array(
@@ -25,12 +28,12 @@ type Scene = z.infer<typeof sceneSchema>;
 
 const lookEveryMs = 1_000;
 
-/** Plays a scripted situation on a simulated cluster, and tells in a notification what happens. */
+/** Runs a scripted scenario on a simulated cluster and narrates it in a progress notification. */
 export async function runScenario(services: Services): Promise<void> {
   const connectionId = demoConnectionId(services);
   const read = async (): Promise<Scene> => {
     const parsed = sceneSchema.safeParse(await askSimulator(services, connectionId, '/scenario'));
-    if (!parsed.success) throw new OperatorError('Demo: the simulator said something unexpected.');
+    if (!parsed.success) throw new OperatorError(demoCommandMessages.unexpectedResponse());
     return parsed.data;
   };
   const { scenarios, playing } = await read();
@@ -42,21 +45,21 @@ export async function runScenario(services: Services): Promise<void> {
     scenarios
       .filter(({ clusters }) => clusters.length > 0)
       .map((scenario) => ({ label: scenario.title, detail: scenario.description, scenario })),
-    { title: 'Run Scenario', placeHolder: 'What should happen to a simulated cluster?' },
+    { title: demoCommandMessages.scenarioTitle(), placeHolder: demoCommandMessages.selectScenario() },
   );
   if (chosen === undefined) return;
   const { id, clusters } = chosen.scenario;
   const cluster =
     clusters.length === 1
       ? clusters[0]
-      : await pickDemoCluster(services, connectionId, clusters, 'On which simulated cluster?');
+      : await pickDemoCluster(services, connectionId, clusters, demoCommandMessages.selectCluster());
   if (cluster === undefined) return;
   await commandSimulator(services, connectionId, '/scenario', { id, cluster });
   const begun = (await read()).playing;
   if (begun !== null) await watch(services, connectionId, begun, read);
 }
 
-/** Shows what is said until the end; cancelling stops the scenario, which puts back what it changed. */
+/** Shows the narration until the scenario ends. Canceling stops the scenario and reverts its changes. */
 async function watch(
   services: Services,
   connectionId: string,
@@ -64,11 +67,13 @@ async function watch(
   read: () => Promise<Scene>,
 ): Promise<void> {
   await withNotice(
-    `Scenario on ${plainText(demoClusterName(services, connectionId, first.cluster), 60)}`,
+    demoCommandMessages.scenarioProgress({
+      cluster: plainText(demoClusterName(services, connectionId, first.cluster), 60),
+    }),
     async (report, cancelled) => {
       for (let scene: Scene['playing'] = first; scene !== null && !scene.isOver; ) {
-        const said = scene.said.at(-1)?.text;
-        if (said !== undefined) report(plainText(said, 200));
+        const narration = scene.said.at(-1)?.text;
+        if (narration !== undefined) report(plainText(narration, 200));
         await untilNextLook(cancelled);
         if (cancelled.isCancellationRequested) {
           await commandSimulator(services, connectionId, '/scenario/stop', {});

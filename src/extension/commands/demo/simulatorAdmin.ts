@@ -2,13 +2,15 @@ import * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { demoCommandMessages } from './demoCommandMessages.ts';
 
-/** Deadline of one call to the simulator on this machine, milliseconds. */
+/** Client for the admin API of the demo's simulator. */
+
 const callDeadlineMs = 5_000;
 
 const refusalSchema = z.object({ error: z.string() });
 
-/** Tells the demo's simulator to do something to its world. */
+/** Sends a command to the simulator. */
 export async function commandSimulator(
   services: Services,
   connectionId: string,
@@ -18,12 +20,12 @@ export async function commandSimulator(
   await callSimulator(services, connectionId, 'POST', path, body);
 }
 
-/** Reads from the demo's simulator. */
+/** Reads data from the simulator. */
 export function askSimulator(services: Services, connectionId: string, path: string): Promise<unknown> {
   return callSimulator(services, connectionId, 'GET', path, undefined);
 }
 
-/** The demo connection that runs now. */
+/** Returns the ID of the running demo connection, and throws if there is none. */
 export function demoConnectionId({ registry }: Services): string {
   for (const { setting } of registry.active.values()) if (setting.kind === 'demo') return setting.id;
   throw notRunning();
@@ -49,12 +51,12 @@ async function callSimulator(
   if (reply.ok) return said;
   const refusal = refusalSchema.safeParse(said);
   throw new OperatorError(
-    `Demo: the simulator refused. ${refusal.success ? plainText(refusal.data.error, 200) : `It answered ${reply.status}.`}`,
+    refusal.success
+      ? demoCommandMessages.rejected({ reason: plainText(refusal.data.error, 200) })
+      : demoCommandMessages.rejectedWithStatus({ status: reply.status }),
   );
 }
 
 function notRunning(): OperatorError {
-  return new OperatorError(
-    'Demo: the simulated clusters are not running. Turn the demo connection on first.',
-  );
+  return new OperatorError(demoCommandMessages.notRunning());
 }

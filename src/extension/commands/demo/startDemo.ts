@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { Services } from '../../services.ts';
 import { freeConnectionId } from '../../settings/connectionSettings.ts';
 
-/** Adds the demo connection, or turns the known one on, and shows the tree. */
+/** Adds or enables the demo connection, and focuses the Clusters view. */
 export async function startDemo(services: Services): Promise<void> {
   const { settings } = services.registry;
   const known = settings.find((setting) => setting.kind === 'demo');

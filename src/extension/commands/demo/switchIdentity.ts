@@ -1,26 +1,33 @@
 import { plainText } from '../../../base/text.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { showInfo } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { demoCommandMessages } from './demoCommandMessages.ts';
 
-/** Chooses who acts on the demo: the keys of its identities were made when it started and live in memory only. */
+/** Switches the current user of the demo. The users' keys are generated at startup and exist only in memory. */
 export async function switchIdentity(services: Services, views: WriteViews): Promise<void> {
   const demo = [...services.registry.active.values()].find(({ setting }) => setting.kind === 'demo');
   const identities = (await demo?.identities()) ?? null;
   if (demo === undefined || identities === null)
-    throw new OperatorError('Only the demo has identities to switch between. Start it first.');
+    throw new OperatorError(demoCommandMessages.identitiesUnavailable());
   const chosen = await chooseOne(
     identities.actors.map((actor) => ({
       label: actor,
-      description: actor === identities.current ? 'now' : '',
-      detail: 'May plan, apply, ask for deletions and decide on those of others.',
+      description: actor === identities.current ? extensionMessages.current() : '',
+      detail: demoCommandMessages.identityDetail(),
     })),
-    { title: 'Switch Identity', placeHolder: `Who acts on ${plainText(demo.setting.name, 60)}?` },
+    {
+      title: demoCommandMessages.identityTitle(),
+      placeHolder: demoCommandMessages.selectIdentity({ name: plainText(demo.setting.name, 60) }),
+    },
   );
   if (chosen === undefined || chosen.label === identities.current) return;
   identities.use(chosen.label);
   await views.desk.identityChanged(demo.setting.id);
-  void showInfo(`You are ${chosen.label} on ${plainText(demo.setting.name, 60)} now.`);
+  void showInfo(
+    demoCommandMessages.identitySwitched({ actor: chosen.label, name: plainText(demo.setting.name, 60) }),
+  );
 }

@@ -4,10 +4,11 @@ import { chooseSome } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
 
-/** Asks what happens when the nodes it was called on fail, or those that are picked. */
+/** Opens the What If page for a failure of the selected nodes. Prompts for nodes if none are selected. */
 export async function askWhatIf(
   { model }: Services,
   pages: ConsolePages,
@@ -28,22 +29,22 @@ export async function askWhatIf(
   await pages.open('proxbox.whatIf', aboutForesight({ clusterId, nodes, mode: 'failure' }));
 }
 
-/** Several nodes of the cluster it was called on, or one of any cluster. */
+/** Prompts for several nodes of the given cluster or, without a cluster, for one node of any cluster. */
 async function pickNodes(model: FleetModel, called: string | null): Promise<readonly string[]> {
   const clusterId = called === null ? undefined : model.clusterIdOf(called);
   if (clusterId === undefined) {
-    const question = 'Which node fails? To ask for several, choose What If… on their cluster.';
+    const question = editorCommandMessages.selectFailingNode();
     const hit = await pickBySearch(model, 'is:node', question);
     return hit === undefined ? [] : [hit.id];
   }
   const nodes = [...model.index(clusterId).ids.node];
   if (nodes.length === 0)
     throw new OperatorError(
-      `${model.cluster(clusterId)?.name ?? 'This cluster'}: its nodes have not been read yet, so nothing can be predicted.`,
+      editorCommandMessages.nodesNotLoaded({ cluster: model.cluster(clusterId)?.name ?? clusterId }),
     );
   const chosen = await chooseSome(
     nodes.map((id) => ({ id, label: model.node(id)?.name ?? id })),
-    { placeHolder: 'Which nodes fail?' },
+    { placeHolder: editorCommandMessages.selectFailingNodes() },
   );
   return (chosen ?? []).map(({ id }) => id);
 }

@@ -1,10 +1,11 @@
 import { aboutForesight } from '../../../ui/prediction/foresightPage.ts';
 import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
 
-/** Asks what taking the node it was called on out of service would do, or one that is picked. */
+/** Opens the maintenance readiness check for the selected node. Prompts for a node if none is selected. */
 export async function checkMaintenance(
   { model }: Services,
   pages: ConsolePages,
@@ -13,7 +14,7 @@ export async function checkMaintenance(
   const called = knownRecordId(model, argument) ?? '';
   const id =
     model.node(called) === undefined
-      ? (await pickBySearch(model, 'is:node', 'Take which node out of service?'))?.id
+      ? (await pickBySearch(model, 'is:node', editorCommandMessages.selectMaintenanceNode()))?.id
       : called;
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);

@@ -8,17 +8,21 @@ import { NotDone } from '../../../ui/plans/notDone.ts';
 import type { ApplyRefusal } from '../../../ui/plans/planGate.ts';
 import type { RunFollower } from '../../../ui/plans/runFollower.ts';
 import { runSentence } from '../../../ui/plans/runSection.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntent } from '../../intent/openIntent.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { watchInNotice } from '../../intent/watchInNotice.ts';
 import { showError, showInfo, showWarning } from '../../messages.ts';
 import { protectionOf } from '../../settings/protectionSetting.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 import { pickDocument } from './pickDocument.ts';
 
-/** Applies the plan that is shown, after the confirmation that the cluster's protection asks for. */
+/** Commands that apply the plan of an intent document and cancel the resulting run. */
+
+/** Applies the current plan after the confirmation that the cluster's protection level requires. */
 export async function applyPlan(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const open = await pickDocument(workbench, argument, 'Apply the plan of which document?');
+  const open = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToApply());
   if (open === undefined) return;
   const { session } = open;
   await workbench.pages.openPlan(open);
@@ -34,34 +38,32 @@ export async function applyPlan(workbench: IntentWorkbench, argument: unknown): 
     session.subjectName() ?? undefined,
   );
   if (!(await confirmed(question))) return;
-  // The dialog may have stood open for long: what was confirmed must still be what is applied.
+  // The plan may have been replaced while the dialog was open. Apply only the plan that was confirmed.
   if (session.plan !== plan)
-    throw new NotDone(
-      `${who(open)}: not applied, a new plan was made meanwhile. Nothing was changed. Look at it, then apply.`,
-    );
+    throw new NotDone(intentCommandMessages.planReplaced({ document: documentLabel(open) }));
   if (await isRefused(open)) return;
   let follower: RunFollower;
   try {
     follower = await session.apply();
   } catch (error) {
-    await showFailure(open, error instanceof Error ? error.message : 'An unexpected failure.');
+    await showFailure(open, error instanceof Error ? error.message : extensionMessages.unexpectedError());
     return;
   }
   await followInNotice(workbench, open, follower);
 }
 
-/** Leaves out what the run of a document has not begun. */
+/** Cancels the steps of a document's run that have not started yet. */
 export async function cancelRest(workbench: IntentWorkbench, argument: unknown): Promise<void> {
   const running = workbench.documents.sessions.filter(({ session }) => session.follower?.isOver === false);
   const [only] = running;
   const open =
     argument === undefined && running.length === 1
       ? only
-      : await pickDocument(workbench, argument, 'Cancel the rest of the run of which document?');
+      : await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToCancel());
   const follower = open?.session.follower;
   if (open === undefined) return;
   if (follower == null || follower.isOver)
-    throw new NotDone(`${who(open)}: no run is under way, so there is nothing to cancel.`);
+    throw new NotDone(intentCommandMessages.nothingToCancel({ document: documentLabel(open) }));
   await follower.cancelRest();
 }
 
@@ -71,95 +73,113 @@ async function followInNotice(
   follower: RunFollower,
 ): Promise<void> {
   const connectionId = open.session.subject()?.connection.id;
-  const watched = await watchInNotice(`Applying to ${plainText(follower.picture().cluster, 60)}`, {
-    who: who(open),
-    ended: follower.ended(),
-    task: () => (connectionId === undefined ? null : taskOfRun(connectionId, follower.run)),
-    progress: {
-      tell: () => progressOf(follower),
-      onDidChange: follower.onDidChange,
-      cancel: () => {
-        void workbench.pages.openPlan(open);
-        follower
-          .cancelRest()
-          .catch((error: unknown) =>
-            showFailure(open, error instanceof Error ? error.message : 'An unexpected failure.'),
-          );
+  const watched = await watchInNotice(
+    intentCommandMessages.applying({ cluster: plainText(follower.picture().cluster, 60) }),
+    {
+      who: documentLabel(open),
+      ended: follower.ended(),
+      task: () => (connectionId === undefined ? null : taskOfRun(connectionId, follower.run)),
+      progress: {
+        tell: () => progressOf(follower),
+        onDidChange: follower.onDidChange,
+        cancel: () => {
+          void workbench.pages.openPlan(open);
+          follower
+            .cancelRest()
+            .catch((error: unknown) =>
+              showFailure(open, error instanceof Error ? error.message : extensionMessages.unexpectedError()),
+            );
+        },
       },
     },
-  });
-  // What was asked for and done shows beside it at once.
+  );
+  // Show any new approval requests and activity immediately.
   void vscode.commands.executeCommand('proxbox.deletion.refresh');
-  // The page goes on showing it; no end is claimed that was not seen.
+  // Report a result only if the run was seen to finish. Otherwise the page continues to track it.
   if (watched === 'ended' && follower.run?.state === 'done') await tellEnd(workbench, open, follower);
 }
 
-/** "1 of 3, vm 141" and how much of it that is, of 100. */
+/** Returns a progress message, such as "1 of 3, VM 141", and the percentage completed. */
 function progressOf(follower: RunFollower): { readonly words: string; readonly share: number } {
   const items = follower.run?.results ?? [];
   const ended = items.filter(isItemEnded).length;
   const current = items.find(({ status }) => status === 'running');
   const { trouble, cancelling } = follower.picture();
-  const words = [
-    `${ended} of ${items.length}`,
+  const parts = [
+    extensionMessages.progressCount({ done: ended, total: items.length }),
     current === undefined ? null : changeLabel(current),
-    cancelling ? 'the rest is left out' : null,
-    trouble === null ? null : 'not followed now',
+    cancelling ? intentCommandMessages.canceling() : null,
+    trouble === null ? null : intentCommandMessages.progressUnavailable(),
   ];
   return {
-    words: words.filter((word) => word !== null).join(', '),
+    words: parts.filter((part) => part !== null).join(', '),
     share: items.length === 0 ? 0 : (100 * ended) / items.length,
   };
 }
 
-/** One notice at the end; a good end on a page that is seen needs none. */
+/** Shows the result in a notification, unless the run succeeded and its page is visible. */
 async function tellEnd(workbench: IntentWorkbench, open: OpenIntent, follower: RunFollower): Promise<void> {
   const { run } = follower;
   if (run === null) return;
-  const text = `${who(open)}: ${runSentence(run)}`;
+  const text = `${documentLabel(open)}: ${runSentence(run)}`;
   const isGood = isRunGood(run);
   if (isGood && workbench.pages.isVisible(open)) return;
   const show = isGood ? showInfo : showWarning;
   const connectionId = open.session.subject()?.connection.id;
   const task = connectionId === undefined ? null : taskOfRun(connectionId, run);
-  const choice = await show(text, 'Open Run', ...(task === null ? [] : ['Open Task Log']), 'Copy Report');
-  if (choice === 'Open Task Log') await vscode.commands.executeCommand('proxbox.intent.openTaskLog', task);
-  if (choice === 'Open Run') await workbench.pages.openPlan(open);
-  if (choice === 'Copy Report') await vscode.env.clipboard.writeText(open.session.view().run?.report ?? text);
+  const choice = await show(
+    text,
+    intentCommandMessages.openRun(),
+    ...(task === null ? [] : [extensionMessages.openTaskLog()]),
+    intentCommandMessages.copyReport(),
+  );
+  if (choice === extensionMessages.openTaskLog())
+    await vscode.commands.executeCommand('proxbox.intent.openTaskLog', task);
+  if (choice === intentCommandMessages.openRun()) await workbench.pages.openPlan(open);
+  if (choice === intentCommandMessages.copyReport())
+    await vscode.env.clipboard.writeText(open.session.view().run?.report ?? text);
 }
 
-/** Tells why the plan may not be applied, with the step that helps. */
+/** If the plan cannot be applied, shows the reason and returns `true`. */
 async function isRefused(open: OpenIntent): Promise<boolean> {
   const [refusal] = open.session.refusals();
   if (refusal === undefined) return false;
-  await showFailure(open, `${who(open)}: not applied, ${refusal.short}. ${refusal.sentence}`, refusal);
+  await showFailure(
+    open,
+    intentCommandMessages.notApplied({ document: documentLabel(open), reason: refusal.sentence }),
+    refusal,
+  );
   return true;
 }
 
 async function showFailure(open: OpenIntent, message: string, refusal?: ApplyRefusal): Promise<void> {
   const choice = await showError(message, buttonFor(refusal));
   const clusterId = open.session.subject()?.id;
-  if (choice === 'Plan Again') await vscode.commands.executeCommand('proxbox.intent.plan', open.uri);
-  if (choice === 'Open HA Status')
+  if (choice === intentCommandMessages.planAgain())
+    await vscode.commands.executeCommand('proxbox.intent.plan', open.uri);
+  if (choice === extensionMessages.openHaStatus())
     await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', clusterId);
-  if (choice === 'Manage Workspace Trust') await vscode.commands.executeCommand('workbench.trust.manage');
+  if (choice === intentCommandMessages.manageTrust())
+    await vscode.commands.executeCommand('workbench.trust.manage');
 }
 
 function buttonFor(refusal: ApplyRefusal | undefined): string {
-  switch (refusal?.short) {
-    case 'no quorum':
-    case 'quorum unknown':
-      return 'Open HA Status';
-    case 'restricted mode':
-      return 'Manage Workspace Trust';
+  switch (refusal?.code) {
+    case 'noQuorum':
+    case 'quorumUnknown':
+      return extensionMessages.openHaStatus();
+    case 'restrictedMode':
+      return intentCommandMessages.manageTrust();
     default:
-      return 'Plan Again';
+      return intentCommandMessages.planAgain();
   }
 }
 
-/** "shop.proxbox-intent.yaml for lab". */
-function who({ uri, session }: OpenIntent): string {
+/** Returns a label such as "shop.proxbox-intent.yaml for lab". */
+function documentLabel({ uri, session }: OpenIntent): string {
   const name = plainText(uri.path.split('/').at(-1) ?? '', 100);
   const cluster = session.subjectName();
-  return cluster === null ? name : `${name} for ${plainText(cluster, 60)}`;
+  return cluster === null
+    ? name
+    : intentCommandMessages.documentForCluster({ file: name, cluster: plainText(cluster, 60) });
 }

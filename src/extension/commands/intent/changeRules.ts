@@ -1,4 +1,3 @@
-import { plural } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import type { IntentSettings, IntentSettingsPatch } from '../../../contract/intent/settings.ts';
 import { nameOf } from '../../../domain/text/actorName.ts';
@@ -14,27 +13,28 @@ import { askLine, showInfo } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { askServer, pickServer } from '../pickServer.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** What is asked for, and how it is reported once it is so. */
+/** The Change Approval Rules command. */
+
+/** A settings patch, and the message to show after it is saved. */
 interface Change {
   readonly patch: IntentSettingsPatch;
   readonly reported: string;
 }
 
-/** Changes a rule that holds for everyone on a server: self-approval, time to decide, warning of passwords. */
+/** Changes a server-wide rule: self-approval, request expiration, or the warning about plaintext passwords. */
 export async function changeRules(views: WriteViews): Promise<void> {
-  const server = await pickServer(views, 'Change the approval rules of which server?');
+  const server = await pickServer(views, intentCommandMessages.selectRulesServer());
   if (server === undefined) return;
   const name = plainText(server.name, 60);
   const [me, settings] = await askServer(server, (intent) => Promise.all([intent.me(), intent.settings()]));
-  // The server refuses it anyway; asked first, nobody types a confirmation for nothing.
+  // The server enforces this too. Checking first saves the user from typing a pointless confirmation.
   if (!me.permissions.includes('admin'))
-    throw new OperatorError(
-      `${name}: ${nameOf(me.actor)} may not change rules. Ask somebody with the permission "admin".`,
-    );
+    throw new OperatorError(intentCommandMessages.rulesRequireAdmin({ actor: nameOf(me.actor), name }));
   const row = await chooseOne(approvalRuleRows(settings), {
-    title: `Approval Rules of ${name}`,
-    placeHolder: 'They apply to everyone on this server. Which one should change?',
+    title: intentCommandMessages.rulesTitle({ name }),
+    placeHolder: intentCommandMessages.selectRule(),
   });
   const change = row === undefined ? undefined : await changeOf(row.rule, settings, server.name);
   if (change === undefined) return;
@@ -55,14 +55,14 @@ async function changeOf(
       return {
         patch: { intent_apply_authorization_self_approve_allowed: allowed },
         reported: allowed
-          ? 'people may approve their own deletions now.'
-          : 'a deletion needs a second person again.',
+          ? intentCommandMessages.selfApprovalEnabled()
+          : intentCommandMessages.selfApprovalDisabled(),
       };
     }
     case 'ttl': {
       const text = await askLine({
-        title: 'Time to Decide',
-        prompt: 'After how many days without a decision does a request expire?',
+        title: intentCommandMessages.expiryTitle(),
+        prompt: intentCommandMessages.expiryPrompt(),
         value: String(settings.intent_deletion_request_ttl_days ?? ''),
         validateInput: ttlFault,
       });
@@ -70,14 +70,16 @@ async function changeOf(
       const days = Number(text.trim());
       return {
         patch: { intent_deletion_request_ttl_days: days },
-        reported: `deletions are to be decided within ${plural(days, 'day')}.`,
+        reported: intentCommandMessages.expiryChanged({ days }),
       };
     }
     case 'plaintextWarning': {
       const on = !settings.intent_warn_plaintext_password;
       return {
         patch: { intent_warn_plaintext_password: on },
-        reported: `plans ${on ? 'warn' : 'do not warn'} of plain-text passwords.`,
+        reported: on
+          ? intentCommandMessages.passwordWarningEnabled()
+          : intentCommandMessages.passwordWarningDisabled(),
       };
     }
   }

@@ -2,23 +2,26 @@ import * as z from 'zod';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** A row of the Activity view: it opens the run that it is about. */
+/** Commands that pause, resume and cancel a run from the Activity view. */
+
+/** A row of the Activity view. The argument of its `open` command identifies the run. */
 const runRow = z.object({
   open: z.object({ argument: z.object({ connectionId: z.string(), runUuid: z.string() }) }),
 });
 
-/** Has a run begin nothing more for now, go on, or leave out what it has not begun. */
+/** Pauses or resumes a run, or cancels the steps that have not started yet. */
 export async function changeRun(
   { services, desk }: WriteViews,
   change: 'pause' | 'resume' | 'cancel',
   argument: unknown,
 ): Promise<void> {
   const row = runRow.safeParse(argument);
-  if (!row.success) throw new OperatorError('Choose a run in the Activity view.');
+  if (!row.success) throw new OperatorError(intentCommandMessages.selectRunInView());
   const { connectionId, runUuid } = row.data.open.argument;
   const active = services.registry.active.get(connectionId);
-  if (active === undefined) throw new OperatorError('The connection of this run is off. Switch it on first.');
+  if (active === undefined) throw new OperatorError(intentCommandMessages.runConnectionDisabled());
   try {
     await active.intent[`${change}Run`](runUuid);
   } catch (error) {

@@ -5,17 +5,18 @@ import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntents } from '../../intent/openIntents.ts';
 import type { Services } from '../../services.ts';
 import { pickClusterId } from '../pickRow.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** Opens a new document with one guest of each kind of change. Nothing is written before somebody saves it. */
+/** Opens an untitled intent document with an example of each kind of change. */
 export async function newDocument({ model }: Services, { documents }: IntentWorkbench): Promise<void> {
-  const clusterId = await pickClusterId(model, undefined, 'For which cluster?');
+  const clusterId = await pickClusterId(model, undefined, intentCommandMessages.selectClusterForDocument());
   if (clusterId === undefined && model.clusters().length > 0) return;
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
   const text = newIntentText(newIntentPlace(entry?.record.key ?? 'lab', entry));
   await documents.openNew(await freeUri(documents), text, entry?.connection.id);
 }
 
-/** Opens a new document that changes one guest, with what it has now. */
+/** Opens an untitled intent document that updates one guest, prefilled with its current configuration. */
 export async function changeGuest(
   { model }: Services,
   { documents }: IntentWorkbench,
@@ -25,7 +26,7 @@ export async function changeGuest(
   if (guest === undefined) return;
   const entry = model.entryOf(guestId)?.connection;
   const connection = entry === undefined ? undefined : serverOf(entry);
-  // Without an answer the document has examples instead.
+  // If the request fails, the document contains example values instead.
   const detail = await connection?.guestDetail(guest.cluster, guest.vmid, 'hour').catch(() => null);
   await documents.openNew(
     await freeUri(documents),
@@ -34,7 +35,7 @@ export async function changeGuest(
   );
 }
 
-/** Address of a document that is not saved yet, in the first folder where there is one. */
+/** Returns an unused URI for an untitled document, in the first workspace folder if there is one. */
 async function freeUri(documents: OpenIntents): Promise<vscode.Uri> {
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
   for (let number = 1; ; number += 1) {
@@ -43,10 +44,10 @@ async function freeUri(documents: OpenIntents): Promise<vscode.Uri> {
       folder === undefined
         ? vscode.Uri.from({ scheme: 'untitled', path: name })
         : vscode.Uri.joinPath(folder, name);
-    // After a reload the editor looks for it under the name of its server, and opens it twice if it had none.
+    // After a reload, VS Code looks the document up by its remote authority, and opens it twice if it had none.
     const authority = folder === undefined ? '' : (vscode.env.remoteName ?? target.authority);
     const uri = target.with({ scheme: 'untitled', authority });
-    // The page of a plan or run outlives its document.
+    // Include sessions, because the page of a plan or run outlives its document.
     const isOpen = [...vscode.workspace.textDocuments, ...documents.sessions].some(
       (open) => open.uri.path === uri.path,
     );

@@ -3,17 +3,20 @@ import type { WriteFeature } from '../../deletion/writeFeature.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** What rows of the activity view hand over. */
+/** The Open Run command. */
+
+/** The argument that rows of the Activity view pass. */
 const runArgument = z.object({ connectionId: z.string().min(1), runUuid: z.string().min(1).max(255) });
 
-/** Opens the page of a run, or asks which. */
+/** Opens the page of a run. Prompts for a run if none is given. */
 export async function openRun(intent: IntentFeature, write: WriteFeature, argument: unknown): Promise<void> {
   const address = runArgument.safeParse(argument ?? (await pickRun(write)));
   if (address.success) await (await intent.load()).pages.openRun(address.data);
 }
 
-/** One of the runs that the activity view shows, in its words. */
+/** Prompts for one of the runs in the Activity view. */
 async function pickRun(write: WriteFeature): Promise<unknown> {
   const { activity, desk } = await write.load();
   await desk.refresh();
@@ -21,6 +24,6 @@ async function pickRun(write: WriteFeature): Promise<unknown> {
     .getChildren()
     .filter(({ contextValue }) => /^run\b/.test(contextValue))
     .map(({ label, description, open }) => ({ label, description, address: open?.argument }));
-  if (items.length === 0) throw new OperatorError('Nothing was applied through the connected servers yet.');
-  return (await chooseOne(items, { placeHolder: 'Open which run?' }))?.address;
+  if (items.length === 0) throw new OperatorError(intentCommandMessages.noRuns());
+  return (await chooseOne(items, { placeHolder: intentCommandMessages.selectRun() }))?.address;
 }

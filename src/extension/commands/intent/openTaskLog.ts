@@ -5,10 +5,11 @@ import { taskAddressSchema, taskLogUri } from '../../deletion/taskLogDocument.ts
 import type { WriteFeature } from '../../deletion/writeFeature.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** Shows what a task of Proxmox wrote, as a text that can be searched; opening it again reads it anew. */
+/** Opens the log of a Proxmox task as a read-only document, and reloads it if it is already open. */
 export async function openTaskLog(write: WriteFeature, argument: unknown): Promise<void> {
-  // Menus of a view hand over the row.
+  // View menus pass the whole row.
   const named = argument instanceof Object && 'task' in argument ? argument.task : argument;
   const given = taskAddressSchema.safeParse(named);
   const address = given.success ? given.data : await pickTask(write);
@@ -27,8 +28,7 @@ async function pickTask(write: WriteFeature): Promise<TaskAddress | undefined> {
       address,
     })),
   );
-  if (items.length === 0)
-    throw new OperatorError('No run and no deletion has started a task in Proxmox yet.');
-  const placeHolder = 'Show the log of which task?';
+  if (items.length === 0) throw new OperatorError(intentCommandMessages.noTasks());
+  const placeHolder = intentCommandMessages.selectTask();
   return (await chooseOne(items, { placeHolder }))?.address;
 }

@@ -5,10 +5,14 @@ import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntent } from '../../intent/openIntent.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 
 const mostFiles = 200;
 
-/** The intent document that a command was called on, the one in the editor or behind its plan, or one that is picked. */
+/**
+ * Returns the intent document that a command applies to: its argument, the active editor, the document of the active
+ * plan page, or one that the user picks.
+ */
 export async function pickDocument(
   workbench: IntentWorkbench,
   argument: unknown,
@@ -20,12 +24,12 @@ export async function pickDocument(
   const open = workbench.documents.sessionOf(await vscode.workspace.openTextDocument(uri));
   if (open === null)
     throw new OperatorError(
-      `${path.posix.basename(uri.path)} is not an intent document. Their names end in .proxbox-intent.yaml or .proxbox-intent.json.`,
+      intentCommandMessages.notAnIntentDocument({ file: path.posix.basename(uri.path) }),
     );
   return open;
 }
 
-/** Links, menus and pages give the address itself or its text. */
+/** Links, menus and pages pass either a URI or its string form. */
 function uriOf(argument: unknown): vscode.Uri | undefined {
   if (argument instanceof vscode.Uri) return argument;
   return typeof argument === 'string' && argument.includes(':')
@@ -40,10 +44,7 @@ function activeUri(): vscode.Uri | undefined {
 
 async function pickedUri(placeholder: string): Promise<vscode.Uri | undefined> {
   const files = await vscode.workspace.findFiles(intentFileGlob, undefined, mostFiles);
-  if (files.length === 0)
-    throw new OperatorError(
-      'This workspace has no intent document. Create one with Proxbox: New Intent Document.',
-    );
+  if (files.length === 0) throw new OperatorError(intentCommandMessages.noDocuments());
   const items = files
     .map((uri) => ({
       label: path.posix.basename(uri.path),

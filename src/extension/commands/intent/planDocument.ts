@@ -3,26 +3,29 @@ import type { IntentWorkbench } from '../../intent/intentWorkbench.ts';
 import type { OpenIntent } from '../../intent/openIntent.ts';
 import { withNotice } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 import { pickDocument } from './pickDocument.ts';
 
-/** Plans a document and shows the plan beside it. Planning only reads. */
+/** Creates the plan for a document and shows it to the side. Planning changes nothing. */
 export async function planDocument(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const open = await pickDocument(workbench, argument, 'Plan which document?');
+  const open = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToPlan());
   if (open === undefined || !(await chooseConnection(open))) return;
   await workbench.pages.openPlan(open);
   await makePlan(open);
 }
 
-/** Shows the plan or run of a document without making a new one. */
+/** Shows the existing plan or run of a document. */
 export async function showPlan(workbench: IntentWorkbench, argument: unknown): Promise<void> {
-  const open = await pickDocument(workbench, argument, 'Show the plan of which document?');
+  const open = await pickDocument(workbench, argument, intentCommandMessages.selectDocumentToShow());
   if (open !== undefined) await workbench.pages.openPlan(open);
 }
 
 async function makePlan({ session }: OpenIntent): Promise<void> {
   const cluster = session.target()?.record.name ?? session.read.cluster;
   await withNotice(
-    cluster === null ? 'Planning' : `Planning for ${plainText(cluster, 60)}`,
+    cluster === null
+      ? intentCommandMessages.planning()
+      : intentCommandMessages.planningFor({ cluster: plainText(cluster, 60) }),
     async (_report, token) => {
       const cancelled = new Promise<void>((resolve) => {
         token.onCancellationRequested(() => {
@@ -36,7 +39,7 @@ async function makePlan({ session }: OpenIntent): Promise<void> {
   );
 }
 
-/** Where several connections have a cluster of that key, somebody has to say which. False: they did not. */
+/** Prompts for a connection if several have a cluster with the document's key. Returns `false` if the user cancels. */
 async function chooseConnection({ session }: OpenIntent): Promise<boolean> {
   const candidates = session.candidates();
   if (candidates.length < 2 || session.target() !== null) return true;
@@ -46,7 +49,7 @@ async function chooseConnection({ session }: OpenIntent): Promise<boolean> {
       description: connection.name,
       connectionId: connection.id,
     })),
-    { placeHolder: 'Several connections have this cluster. Plan through which one?' },
+    { placeHolder: intentCommandMessages.selectConnection() },
   );
   if (chosen === undefined) return false;
   session.chooseConnection(chosen.connectionId);

@@ -3,20 +3,24 @@ import { plainText } from '../../../base/text.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { writesConfirmation, writesPhrase } from '../../../ui/changes/applyConfirmation.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import type { IntentFeature } from '../../intent/intentFeature.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { askModal, showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { pickClusterId } from '../pickRow.ts';
+import { intentCommandMessages } from './intentCommandMessages.ts';
 
-/** Lets a server change one cluster: the master switch with its phrase, and the cluster's own switch. */
+/** Commands that turn write access to Proxmox on and off. */
+
+/** Turns on the server's master switch, which requires a typed phrase, and the switch of one cluster. */
 export async function turnOnWrites(
   services: Services,
   intent: IntentFeature,
   argument: unknown,
 ): Promise<void> {
-  const chosen = await chooseCluster(services, argument, 'Turn on writes for which cluster?');
+  const chosen = await chooseCluster(services, argument, intentCommandMessages.selectClusterToEnableWrites());
   if (chosen === undefined || !(await confirmed(writesConfirmation(chosen.setting.name)))) return;
   await change(chosen, {
     netbox_to_proxmox_enabled: true,
@@ -24,24 +28,28 @@ export async function turnOnWrites(
     endpoints: [{ cluster: chosen.key, allow_writes: true }],
   });
   void showInfo(
-    `${plainText(chosen.setting.name, 60)}: writes to ${chosen.name} are on. Deletions still need a second person.`,
+    intentCommandMessages.writesEnabled({ name: plainText(chosen.setting.name, 60), cluster: chosen.name }),
   );
   await (await intent.load()).planAnew(chosen.setting.id);
 }
 
-/** Closes one cluster, or the whole server. Needs no phrase: the safe direction is never made hard. */
+/** Turns off writes for one cluster or the whole server. This is the safe direction, so no phrase is required. */
 export async function turnOffWrites(
   services: Services,
   intent: IntentFeature,
   argument: unknown,
 ): Promise<void> {
-  const chosen = await chooseCluster(services, argument, 'Turn off writes for which cluster?');
+  const chosen = await chooseCluster(
+    services,
+    argument,
+    intentCommandMessages.selectClusterToDisableWrites(),
+  );
   if (chosen === undefined) return;
-  const one = `Only ${chosen.name}`;
-  const all = 'Every Cluster of This Server';
+  const one = intentCommandMessages.onlyCluster({ cluster: chosen.name });
+  const all = intentCommandMessages.allClusters();
   const answer = await askModal(
-    `Turn off writes of ${plainText(chosen.setting.name, 60)}?`,
-    'A run under way stops before its next change.',
+    intentCommandMessages.disableWritesQuestion({ name: plainText(chosen.setting.name, 60) }),
+    intentCommandMessages.disableWritesDetail(),
     one,
     all,
   );
@@ -62,7 +70,9 @@ async function chooseCluster(services: Services, argument: unknown, question: st
   if (entry === undefined) return undefined;
   const active = registry.active.get(entry.connection.id);
   if (active === undefined)
-    throw new OperatorError(`${plainText(entry.connection.name, 60)} is switched off. Switch it on first.`);
+    throw new OperatorError(
+      extensionMessages.connectionDisabled({ name: plainText(entry.connection.name, 60) }),
+    );
   const { intent, setting } = active;
   return { intent, setting, key: entry.record.key, name: plainText(clusterDisplayName(model, entry), 60) };
 }
@@ -75,7 +85,7 @@ async function change(
 ): Promise<void> {
   try {
     await intent.changeSettings(patch);
-    // Whatever asks next whether writes are on shall not be answered from before.
+    // Refresh now, so that the next permission check does not use the old setting.
     await vscode.commands.executeCommand('proxbox.deletion.refresh');
   } catch (error) {
     throw new OperatorError(intentSentence(error, setting.name));

@@ -1,9 +1,13 @@
 import { parseTypedAddress } from '../../connections/connectionDraft.ts';
 import { askPick, askText, runWizard, type WizardStep } from '../../connections/quickSteps.ts';
+import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import { netboxSecretId } from '../../inventory/netboxConnection.ts';
 import { askModal, showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { setUserValue, userValue } from '../../settings/userValue.ts';
+import { netboxCommandMessages } from './netboxCommandMessages.ts';
+
+/** Commands that connect the built-in aggregators to NetBox and disconnect them. */
 
 interface Draft {
   address: { host: string; port: number; path: string; useHttps: boolean };
@@ -11,13 +15,13 @@ interface Draft {
   token: string;
 }
 
-/** What the settings may hold of the server that was connected before. */
+/** The parts of an existing NetBox setting that the wizard reuses. */
 interface Former extends Partial<Draft['address']> {
-  /** Certificate that it is pinned to. */
+  /** Fingerprint of the pinned certificate. */
   readonly fingerprint?: string;
 }
 
-/** Asks where NetBox is and for a token, and has the built-in aggregators keep it. Nothing is written to it by that. */
+/** Prompts for the address and token of NetBox and saves them. This writes nothing to NetBox. */
 export async function connectNetBox(services: Services): Promise<void> {
   const before = userValue('netbox');
   const { fingerprint, ...known }: Former = typeof before === 'object' && before !== null ? before : {};
@@ -26,10 +30,10 @@ export async function connectNetBox(services: Services): Promise<void> {
     trust: 'verified',
     token: '',
   };
-  // Another server has another certificate.
+  // The pinned certificate applies only if the address is unchanged.
   const isPinned = ({ host, port }: Draft['address']): boolean =>
     fingerprint !== undefined && host === known.host && port === (known.port ?? 443);
-  const finished = await runWizard('Connect NetBox', draft, ({ address }) => [
+  const finished = await runWizard(netboxCommandMessages.connectTitle(), draft, ({ address }) => [
     addressStep,
     ...(address.useHttps ? [trustStep(isPinned(address))] : []),
     tokenStep,
@@ -48,18 +52,16 @@ export async function connectNetBox(services: Services): Promise<void> {
   });
   const hasBuiltIn = services.registry.settings.some(({ kind }) => kind === 'proxmox');
   void showInfo(
-    hasBuiltIn
-      ? 'NetBox is connected. The view NetBox shows what differs; nothing is written until you update it.'
-      : 'NetBox is connected. It is kept for connections to Proxmox nodes; an aggregator server has a NetBox of its own configuration.',
+    hasBuiltIn ? netboxCommandMessages.connected() : netboxCommandMessages.connectedWithoutNodes(),
   );
 }
 
-/** Forgets the address and the token. What is in NetBox stays. */
+/** Removes the address and token. The data in NetBox is not affected. */
 export async function disconnectNetBox(services: Services): Promise<void> {
-  const disconnect = 'Disconnect NetBox';
+  const disconnect = netboxCommandMessages.disconnectButton();
   const answer = await askModal(
-    'Disconnect NetBox?',
-    'Address and token are forgotten. What is in NetBox stays.',
+    netboxCommandMessages.disconnectQuestion(),
+    netboxCommandMessages.disconnectDetail(),
     disconnect,
   );
   if (answer !== disconnect) return;
@@ -70,7 +72,7 @@ export async function disconnectNetBox(services: Services): Promise<void> {
 const addressStep: WizardStep<Draft> = async (draft, position) => {
   const { host, port, path, useHttps } = draft.address;
   const answer = await askText(position, {
-    prompt: 'Address of NetBox, as in the browser.',
+    prompt: netboxCommandMessages.addressPrompt(),
     placeholder: 'https://netbox.example.net',
     value: host === '' ? '' : `${useHttps ? 'https' : 'http'}://${host}:${port}${path}`,
     check: (text) => {
@@ -84,7 +86,7 @@ const addressStep: WizardStep<Draft> = async (draft, position) => {
   return 'next';
 };
 
-/** Without a scheme it is HTTPS; its port is that of the scheme. */
+/** Parses a NetBox URL. The scheme defaults to HTTPS, and the port to the scheme's default. */
 function addressOf(text: string): Draft['address'] | { readonly fault: string } {
   const [, origin = '', path = ''] = /^((?:https?:\/\/)?[^/?#]+)(\/[^?#]*)?/i.exec(text.trim()) ?? [];
   const address = parseTypedAddress(origin);
@@ -101,20 +103,24 @@ function addressOf(text: string): Draft['address'] | { readonly fault: string } 
 const trustStep =
   (isPinned: boolean): WizardStep<Draft> =>
   async (draft, position) => {
-    const answer = await askPick<Draft['trust']>(position, 'Verify SSL?', [
+    const answer = await askPick<Draft['trust']>(position, tlsPromptMessages.verifyQuestion(), [
       ...(isPinned
         ? [
             {
-              label: 'Pinned certificate',
-              description: 'the one in your settings, and no other',
+              label: netboxCommandMessages.pinnedCertificate(),
+              description: netboxCommandMessages.pinnedDescription(),
               value: 'pinned' as const,
             },
           ]
         : []),
-      { label: 'Verify SSL', description: 'the certificate must be trusted', value: 'verified' },
       {
-        label: 'Do not verify',
-        description: 'anybody in between could read the token',
+        label: tlsPromptMessages.verify(),
+        description: netboxCommandMessages.verifyDescription(),
+        value: 'verified',
+      },
+      {
+        label: tlsPromptMessages.skipVerification(),
+        description: netboxCommandMessages.skipVerificationDescription(),
         value: 'notVerified',
       },
     ]);
@@ -125,9 +131,14 @@ const trustStep =
 
 const tokenStep: WizardStep<Draft> = async (draft, position) => {
   const answer = await askText(position, {
-    prompt: 'API token of NetBox. It is kept in the secret storage.',
+    prompt: netboxCommandMessages.tokenPrompt(),
     password: true,
-    check: (text) => (text === '' ? 'A token is needed.' : /\s/.test(text) ? 'A token has no spaces.' : null),
+    check: (text) =>
+      text === ''
+        ? netboxCommandMessages.tokenRequired()
+        : /\s/.test(text)
+          ? netboxCommandMessages.tokenHasSpaces()
+          : null,
   });
   if (typeof answer !== 'object') return answer;
   draft.token = answer.value;

@@ -6,21 +6,21 @@ import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { withNotice } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
+import { netboxCommandMessages } from './netboxCommandMessages.ts';
+
+/** Determines which server and objects a NetBox command applies to. */
 
 const targetSchema = z.object({ connectionId: z.string().min(1), subjects: z.array(z.string()) });
 
-/** What of a NetBox a command is about, and how that differs from Proxmox. */
+/** The objects that a command applies to, and the differences between Proxmox and NetBox. */
 export interface ChosenDifference {
   readonly picture: NetBoxPicture;
   readonly difference: NetBoxReport;
-  /** Empty for everything. */
+  /** An empty list selects all objects. */
   readonly subjects: readonly string[];
 }
 
-/**
- * The server and objects that a command was called on: by a page, by rows of the view, or picked where several servers keep a
- * NetBox. Compared now when nobody did so before.
- */
+/** Returns the command's target together with its differences. Runs a comparison first if there is no result yet. */
 export async function chooseDifference(
   views: NetBoxViews,
   argument: unknown,
@@ -31,16 +31,16 @@ export async function chooseDifference(
   const { desk } = views;
   const { connectionId, subjects } = target;
   if (desk.picture(connectionId)?.difference === null)
-    await withNotice('Comparing Proxmox with NetBox', () => desk.compare(connectionId));
+    await withNotice(netboxCommandMessages.comparing(), () => desk.compare(connectionId));
   const picture = desk.picture(connectionId);
-  if (picture === undefined) throw new OperatorError('This server keeps no NetBox any more.');
+  if (picture === undefined) throw new OperatorError(netboxCommandMessages.noLongerConfigured());
   const { difference, failure } = picture;
   if (difference === null)
-    throw new OperatorError(failure ?? `${hostOf(picture)} is being compared. Try again soon.`);
+    throw new OperatorError(failure ?? netboxCommandMessages.comparisonInProgress({ host: hostOf(picture) }));
   return { picture, difference, subjects };
 }
 
-/** The same without a look at the difference. */
+/** Returns the target passed by a page or by rows of the view. Otherwise prompts for a server if several use NetBox. */
 export async function chooseTarget(
   views: NetBoxViews,
   argument: unknown,
@@ -56,7 +56,7 @@ function targetOf(argument: unknown, all: unknown): NetBoxTarget | null {
   const [first] = rows;
   if (first === undefined) return null;
   const own = rows.filter(({ connectionId }) => connectionId === first.connectionId);
-  // The row of a server stands for everything.
+  // A server row selects all of its objects.
   const isAll = own.some(({ subject }) => subject === undefined);
   return {
     connectionId: first.connectionId,
@@ -67,15 +67,12 @@ function targetOf(argument: unknown, all: unknown): NetBoxTarget | null {
 async function pickServer({ desk }: NetBoxViews): Promise<NetBoxTarget | undefined> {
   await desk.refresh();
   const [only, ...others] = desk.pictures;
-  if (only === undefined)
-    throw new OperatorError(
-      'No server keeps a NetBox. Run "Proxbox: Connect NetBox…", or name it in the configuration of your aggregator.',
-    );
+  if (only === undefined) throw new OperatorError(netboxCommandMessages.notConfigured());
   if (others.length === 0) return { connectionId: only.connectionId, subjects: [] };
   const items = desk.pictures.map((picture) => ({
     label: hostOf(picture),
     description: picture.connectionName,
     target: { connectionId: picture.connectionId, subjects: [] },
   }));
-  return (await chooseOne(items, { placeHolder: 'NetBox of which server?' }))?.target;
+  return (await chooseOne(items, { placeHolder: netboxCommandMessages.selectServer() }))?.target;
 }

@@ -1,4 +1,3 @@
-import { plural } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
 import { intentSentence } from '../../../ui/changes/intentErrors.ts';
@@ -9,17 +8,20 @@ import { adoptionText, deletionText } from '../../../ui/netbox/previewText.ts';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { askModal, withNotice } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { netboxCommandMessages } from './netboxCommandMessages.ts';
 import { chooseDifference, chooseTarget } from './netboxTarget.ts';
 
-/** Most objects that a question names one by one. */
+/** Commands that compare Proxmox with NetBox, and update, adopt or clean up NetBox objects. */
+
+/** Maximum number of objects that a confirmation dialog lists. */
 const namedObjects = 30;
 
-/** Compares Proxmox with NetBox anew. */
+/** Runs a new comparison between Proxmox and NetBox. */
 export async function compareNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
   const target = await chooseTarget(views, argument);
   if (target === undefined) return;
   const { desk } = views;
-  await withNotice('Comparing Proxmox with NetBox', async () => {
+  await withNotice(netboxCommandMessages.comparing(), async () => {
     await desk.compare(target.connectionId);
     await desk.refreshObjects();
   });
@@ -27,7 +29,7 @@ export async function compareNetBox(views: NetBoxViews, argument: unknown): Prom
   if (failure !== null) throw new OperatorError(failure);
 }
 
-/** Writes the difference to NetBox, or the selected part of it, after a question that names it. */
+/** Writes all differences, or the selected ones, to NetBox after confirmation. */
 export async function updateNetBox(views: NetBoxViews, argument: unknown, all: unknown): Promise<void> {
   const chosen = await chooseDifference(views, argument, all);
   if (chosen === undefined) return;
@@ -38,10 +40,11 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
         subjects.length === 0 || subjects.includes(subject) || subjects.includes(`cluster:${cluster}`),
     ),
   );
-  if (wanted.length === 0) throw new OperatorError(`${hostOf(picture)}: nothing of this differs.`);
-  const update = 'Update NetBox';
+  if (wanted.length === 0)
+    throw new OperatorError(netboxCommandMessages.noDifferences({ host: hostOf(picture) }));
+  const update = netboxCommandMessages.updateButton();
   const answer = await askModal(
-    `Write ${plural(wanted.length, 'object')} to NetBox at ${hostOf(picture)}?`,
+    netboxCommandMessages.updateQuestion({ count: wanted.length, host: hostOf(picture) }),
     listed(
       wanted.map(
         ({ subject, words }) =>
@@ -55,7 +58,7 @@ export async function updateNetBox(views: NetBoxViews, argument: unknown, all: u
   await send(views, picture, request);
 }
 
-/** Takes objects that people entered in NetBox for those of Proxmox, after a question that names them. */
+/** Links manually created NetBox objects to their Proxmox counterparts after confirmation. */
 export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: unknown): Promise<void> {
   const chosen = await chooseDifference(views, argument, all);
   if (chosen === undefined) return;
@@ -69,12 +72,13 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
     needed.add(difference.questions.find((question) => question.name === name)?.after);
   const questions = difference.questions.filter(({ name }) => needed.has(name));
   const [first, ...others] = questions;
-  if (first === undefined) throw new OperatorError(`${hostOf(picture)}: nothing is asked about.`);
-  const same = others.length === 0 ? 'It Is the Same' : 'They Are the Same';
+  if (first === undefined)
+    throw new OperatorError(netboxCommandMessages.nothingToAdopt({ host: hostOf(picture) }));
+  const adopt = netboxCommandMessages.adoptButton({ count: questions.length });
   const answer = await askModal(
     others.length === 0
-      ? `Is ${plainText(first.object, 60)} in NetBox the one of Proxmox?`
-      : `Are these ${questions.length} objects in NetBox those of Proxmox?`,
+      ? netboxCommandMessages.adoptOneQuestion({ object: plainText(first.object, 60) })
+      : netboxCommandMessages.adoptManyQuestion({ count: questions.length }),
     [
       listed(
         questions.map(
@@ -83,11 +87,11 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
         ),
       ),
       '',
-      'Their descriptions, comments, disks, interfaces and addresses stay as entered. The NetBox page lists every change.',
+      netboxCommandMessages.adoptDetail(),
     ].join('\n'),
-    same,
+    adopt,
   );
-  if (answer !== same) return;
+  if (answer !== adopt) return;
   await send(views, picture, {
     adopt: questions.map(({ name }) => name),
     subjects: questions.map(({ subject }) => subject),
@@ -95,8 +99,8 @@ export async function adoptInNetBox(views: NetBoxViews, argument: unknown, all: 
 }
 
 /**
- * Marks the virtual machines of guests that are gone, or deletes them when all were marked before. The server does it to
- * exactly those that were named here, or refuses.
+ * Marks the virtual machines of deleted guests as decommissioning, or deletes them if all are already marked. The
+ * aggregator rejects the request unless it affects exactly the objects listed in the dialog.
  */
 export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
   const chosen = await chooseDifference(views, argument);
@@ -104,16 +108,15 @@ export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promis
   const { picture, difference } = chosen;
   const { gone, sweepCode } = difference;
   if (sweepCode === null)
-    throw new OperatorError(`${hostOf(picture)}: NetBox has no guest that is gone from Proxmox.`);
+    throw new OperatorError(netboxCommandMessages.nothingToCleanUp({ host: hostOf(picture) }));
   const unmarked = gone.filter(({ isMarked }) => !isMarked);
   const deletes = unmarked.length === 0;
   const meant = deletes ? gone : unmarked;
-  const machines = plural(meant.length, 'virtual machine');
-  const button = deletes ? 'Delete from NetBox' : 'Mark as Decommissioning';
+  const button = deletes ? netboxCommandMessages.deleteButton() : netboxCommandMessages.markButton();
   const answer = await askModal(
     deletes
-      ? `Delete ${machines} from NetBox at ${hostOf(picture)}?`
-      : `Mark ${machines} as decommissioning?`,
+      ? netboxCommandMessages.deleteQuestion({ count: meant.length, host: hostOf(picture) })
+      : netboxCommandMessages.markQuestion({ count: meant.length }),
     [
       listed(
         meant.map(
@@ -122,9 +125,7 @@ export async function sweepNetBox(views: NetBoxViews, argument: unknown): Promis
         ),
       ),
       '',
-      deletes
-        ? 'This cannot be undone. The NetBox page lists everything that is deleted.'
-        : 'Their guests are gone from Proxmox. Once marked, they can be deleted.',
+      deletes ? netboxCommandMessages.deleteDetail() : netboxCommandMessages.markDetail(),
     ].join('\n'),
     button,
   );
@@ -141,5 +142,8 @@ async function send(views: NetBoxViews, picture: NetBoxPicture, request: NetBoxU
 
 function listed(lines: readonly string[]): string {
   const more = lines.length - namedObjects;
-  return [...lines.slice(0, namedObjects), ...(more > 0 ? [`and ${more} more`] : [])].join('\n');
+  return [
+    ...lines.slice(0, namedObjects),
+    ...(more > 0 ? [netboxCommandMessages.moreObjects({ count: more })] : []),
+  ].join('\n');
 }

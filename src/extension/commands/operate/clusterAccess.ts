@@ -5,12 +5,16 @@ import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { haRefusal, type OperateRefusal, operateRefusal } from '../../../ui/operations/operateGate.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { askModal, showWarning } from '../../messages.ts';
 import { protectionOf } from '../../settings/protectionSetting.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 
-/** Asks with buttons, and on a protected cluster for its name as well; `undefined` when either was closed. */
+/** Permission checks and confirmations that precede an operation on a cluster. */
+
+/** Shows a modal dialog. On a protected cluster, the user must also type its name. Returns `undefined` on cancel. */
 export async function askOnCluster<Button extends string>(
   { services: { model } }: WriteViews,
   clusterId: string,
@@ -25,25 +29,25 @@ export async function askOnCluster<Button extends string>(
   const isSure = await confirmed({
     kind: 'typed',
     title: question.title,
-    prompt: `${name} is protected. Type ${name} to go on.`,
+    prompt: operationCommandMessages.protectedClusterPrompt({ cluster: name }),
     expected,
-    mistake: 'That is not the name of this cluster.',
+    mistake: operationCommandMessages.clusterNameMismatch(),
   });
   return isSure ? chosen : undefined;
 }
 
-/** A cluster in which something may be done, and the way there. */
+/** A cluster that the user is permitted to change, and the connection to it. */
 export interface ClusterAccess {
   readonly active: ActiveConnection;
   readonly connection: { readonly id: string; readonly name: string };
-  /** Its key. */
+  /** The cluster's key. */
   readonly cluster: string;
 }
 
 /**
- * Looks whether something may be done in a cluster. Says why not, and resolves to `null` then.
+ * Checks that the user may run an operation on a cluster. If not, shows the reason and resolves to `null`.
  *
- * @param title what is to be done: "Shut Down".
+ * @param title the operation's title, such as "Shut Down".
  */
 export async function accessCluster(
   { services, desk }: WriteViews,
@@ -57,13 +61,13 @@ export async function accessCluster(
   const whyNot = (): OperateRefusal | null =>
     operateRefusal(desk.picture(connection.id), record.key, permission) ??
     (permission === 'manage_ha' ? haRefusal(record) : null);
-  // Somebody may have turned writes on since the server was read.
+  // Another user may have turned on writes since the last poll.
   if (whyNot() !== null) await desk.refresh();
   const refusal = whyNot();
   if (refusal !== null) {
     const choice = await showWarning(
-      `${title}: not done. ${refusal.sentence}`,
-      ...(refusal.remedy === null ? [] : ['Turn On Writes…']),
+      operationCommandMessages.notPossible({ operation: title, reason: refusal.sentence }),
+      ...(refusal.remedy === null ? [] : [extensionMessages.turnOnWrites()]),
     );
     if (choice === undefined) return null;
     await vscode.commands.executeCommand('proxbox.intent.turnOnWrites', clusterId);
@@ -72,6 +76,6 @@ export async function accessCluster(
   }
   const active = services.registry.active.get(connection.id);
   if (active === undefined)
-    throw new OperatorError(`${plainText(connection.name, 60)} is switched off. Switch it on first.`);
+    throw new OperatorError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
   return { active, connection, cluster: record.key };
 }

@@ -2,9 +2,10 @@ import { offSentences } from '../../../ui/operations/offWords.ts';
 import { showWarning } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { knownRecordId } from '../knownRecord.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 
-/** Says what cannot be done to a row now, and why. */
+/** Shows which actions are currently unavailable for a row, and why. */
 export async function explainOff({ model }: Services, argument: unknown): Promise<void> {
   const sentences = offSentences(model, knownRecordId(model, argument) ?? '');
-  await showWarning(sentences.length === 0 ? 'These actions are available again.' : sentences.join(' '));
+  await showWarning(sentences.length === 0 ? operationCommandMessages.availableAgain() : sentences.join(' '));
 }

@@ -9,34 +9,37 @@ import { isItemEnded, isRunGood, waitingMessage } from '../../../ui/changes/runS
 import { taskOfRun } from '../../../ui/changes/taskLogText.ts';
 import { RunFollower } from '../../../ui/plans/runFollower.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { createIntentPort } from '../../intent/intentPorts.ts';
 import { watchInNotice } from '../../intent/watchInNotice.ts';
 import { showInfo, showWarning } from '../../messages.ts';
 import { OperatorError } from '../commandRegistry.ts';
 
+/** Starts a run of operations and reports its progress and result in notifications. */
+
 export interface Operation {
   readonly connection: { readonly id: string; readonly name: string };
-  /** Key of the cluster. */
+  /** The cluster's key. */
   readonly cluster: string;
   readonly steps: readonly OperateStep[];
   readonly atOnce?: number;
-  /** "Shutting down". */
+  /** The start of the progress title, such as "Shutting down". */
   readonly doing: string;
-  /** "vm 105 db-01". */
+  /** The rest of the progress title, such as "VM 105 (db-01)". */
   readonly whom: string;
   readonly isCancellable: boolean;
   /** The `node` of the drain plan that the steps come from. */
   readonly drainNode?: string | null;
-  /** Reports the end of the run in its own way; resolves to `false` to get the usual notification instead. */
+  /** Reports the result in a custom way. Resolves to `false` to show the default notification instead. */
   readonly report?: (run: IntentRun, summary: string) => Promise<boolean>;
 }
 
-/** Begins a run, shows it in a notice until its end, and says how it ended. */
+/** Starts a run, shows a progress notification until it finishes, and then shows the result. */
 export async function followOperation(views: WriteViews, operation: Operation): Promise<void> {
   const { connection, cluster, steps, atOnce, drainNode, doing, whom } = operation;
   const port = createIntentPort(views.services, connection.id);
   if (port === null)
-    throw new OperatorError(`${plainText(connection.name, 60)} is switched off. Switch it on first.`);
+    throw new OperatorError(extensionMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
   const runUuid = randomUUID();
   const first = await port.operate(cluster, {
     runUuid,
@@ -73,7 +76,7 @@ export async function followOperation(views: WriteViews, operation: Operation): 
     if ((await operation.report?.(run, text)) === true) return;
     const choice = isRunGood(run)
       ? await showInfo(text)
-      : await showWarning(text, ...(address === null ? [] : ['Open Task Log']));
+      : await showWarning(text, ...(address === null ? [] : [extensionMessages.openTaskLog()]));
     if (choice !== undefined) await vscode.commands.executeCommand('proxbox.intent.openTaskLog', address);
   } finally {
     follower.dispose();
@@ -87,7 +90,8 @@ function progressOf({ run }: RunFollower): { readonly words: string; readonly sh
     (sum, { status, progress }) => sum + (status === 'running' ? (progress ?? 0) : 0),
     0,
   );
-  const count = items.length > 1 ? `${ended} of ${items.length}` : null;
+  const count =
+    items.length > 1 ? extensionMessages.progressCount({ done: ended, total: items.length }) : null;
   return {
     words: [count, waitingMessage({ results: items })].filter((part) => part !== null).join('. '),
     share: items.length === 0 ? 0 : (100 * (ended + parts)) / items.length,

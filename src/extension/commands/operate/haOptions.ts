@@ -12,7 +12,11 @@ import { resourceFor, wishWords } from '../../../ui/operations/haMeaning.ts';
 import { askLine } from '../../messages.ts';
 import { chooseOne } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { haCommandMessages } from './haCommandMessages.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 import { type AskFor, askForOptions } from './verbOptions.ts';
+
+/** Prompts for the options of operations on HA resources. */
 
 type Asked = { readonly [Verb in HaResourceVerb]?: AskFor<HaResourceVerbOptions<Verb>> };
 type Settings = HaResourceVerbOptions<'change_ha_resource'>;
@@ -21,14 +25,18 @@ interface SettingPick extends vscode.QuickPickItem {
   readonly key: keyof Settings;
 }
 
-/** Asks for what an order to HA takes besides its guests. Verbs that are not here take nothing. */
+/** Returns the option prompt for each HA resource operation. Operations without options are omitted. */
 export function askForHaOptions(model: FleetModel, clusterId: string): Asked {
   const resourceOf = (guest: Guest) => resourceFor(model, clusterId, guest);
   return {
     async add_to_ha(_active, guests) {
       const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
       if (groups.length === 0) return {};
-      const group = await pickGroup(model, clusterId, `Add ${whom(guests)} to HA in which group?`);
+      const group = await pickGroup(
+        model,
+        clusterId,
+        haCommandMessages.selectGroupForGuests({ guests: whom(guests) }),
+      );
       return group === undefined ? undefined : group === '' ? {} : { group };
     },
 
@@ -37,10 +45,13 @@ export function askForHaOptions(model: FleetModel, clusterId: string): Asked {
       const chosen = await chooseOne(
         haWishes.map((state) => ({
           label: state,
-          description: `${state === now ? 'as it is · ' : ''}${wishWords[state]}`,
+          description:
+            state === now
+              ? haCommandMessages.currentState({ description: wishWords[state] })
+              : wishWords[state],
           state,
         })),
-        { placeHolder: `What should HA do with ${whom(guests)}?` },
+        { placeHolder: haCommandMessages.selectState({ guests: whom(guests) }) },
       );
       return chosen === undefined ? undefined : { state: chosen.state };
     },
@@ -52,32 +63,42 @@ export function askForHaOptions(model: FleetModel, clusterId: string): Asked {
         [
           {
             key: 'max_restart',
-            label: 'Max restart',
+            label: haCommandMessages.maxRestart(),
             description: reported(now?.maxRestart),
-            detail: restartHint,
+            detail: haCommandMessages.maxRestartHint(),
           },
           {
             key: 'max_relocate',
-            label: 'Max relocate',
+            label: haCommandMessages.maxRelocate(),
             description: reported(now?.maxRelocate),
-            detail: relocateHint,
+            detail: haCommandMessages.maxRelocateHint(),
           },
           hasGroups
             ? {
                 key: 'group',
-                label: 'Group',
+                label: haCommandMessages.group(),
                 description: now?.group ?? '',
-                detail: 'Nodes that it may use.',
+                detail: haCommandMessages.groupHint(),
               }
             : {
                 key: 'failback',
-                label: 'Failback',
-                description: now?.failback == null ? '' : now.failback ? 'on' : 'off',
-                detail: 'Whether it goes back to a better node by itself.',
+                label: haCommandMessages.failback(),
+                description:
+                  now?.failback == null
+                    ? ''
+                    : now.failback
+                      ? haCommandMessages.failbackOn()
+                      : haCommandMessages.failbackOff(),
+                detail: haCommandMessages.failbackHint(),
               },
-          { key: 'comment', label: 'Comment', description: plainText(now?.comment ?? '', 100), detail: '' },
+          {
+            key: 'comment',
+            label: haCommandMessages.comment(),
+            description: plainText(now?.comment ?? '', 100),
+            detail: '',
+          },
         ],
-        { placeHolder: `Change which HA setting of ${whom(guests)}?` },
+        { placeHolder: haCommandMessages.selectSetting({ guests: whom(guests) }) },
       );
       return chosen === undefined ? undefined : askForSetting(model, clusterId, chosen.key, now);
     },
@@ -87,7 +108,7 @@ export function askForHaOptions(model: FleetModel, clusterId: string): Asked {
   };
 }
 
-/** HA moves guests to where they may go without it. */
+/** HA can move a guest to the same nodes as a regular migration, so this reuses that prompt. */
 function askForTarget(verb: 'migrate_with_ha' | 'relocate_with_ha'): AskFor<{ readonly target: string }> {
   const ask = askForOptions('migrate', verbWords[verb].title);
   return async (active, guests) => {
@@ -95,9 +116,6 @@ function askForTarget(verb: 'migrate_with_ha' | 'relocate_with_ha'): AskFor<{ re
     return options === undefined ? undefined : { target: String(options.target) };
   };
 }
-
-const restartHint = 'How often its node tries to start it before HA takes another node.';
-const relocateHint = 'On how many other nodes HA tries it before it gives up.';
 
 async function askForSetting(
   model: FleetModel,
@@ -107,47 +125,55 @@ async function askForSetting(
 ): Promise<Settings | undefined> {
   switch (key) {
     case 'group': {
-      const group = await pickGroup(model, clusterId, 'Which group?');
+      const group = await pickGroup(model, clusterId, haCommandMessages.selectGroup());
       return group === undefined ? undefined : { group };
     }
     case 'failback': {
       const chosen = await chooseOne(
         [
-          { label: 'on', description: 'goes to a better node as soon as there is one', failback: true },
-          { label: 'off', description: 'stays where it is until its node fails', failback: false },
+          {
+            label: haCommandMessages.failbackOn(),
+            description: haCommandMessages.failbackOnDescription(),
+            failback: true,
+          },
+          {
+            label: haCommandMessages.failbackOff(),
+            description: haCommandMessages.failbackOffDescription(),
+            failback: false,
+          },
         ],
-        { placeHolder: 'Failback' },
+        { placeHolder: haCommandMessages.failback() },
       );
       return chosen === undefined ? undefined : { failback: chosen.failback };
     }
     case 'comment': {
-      const comment = await askLine({ title: 'Comment', value: now?.comment ?? '' });
+      const comment = await askLine({ title: haCommandMessages.comment(), value: now?.comment ?? '' });
       return comment === undefined ? undefined : { comment: comment.trim() };
     }
     default: {
       const value = await askLine({
-        title: key === 'max_restart' ? 'Max restart' : 'Max relocate',
-        prompt: key === 'max_restart' ? restartHint : relocateHint,
+        title: key === 'max_restart' ? haCommandMessages.maxRestart() : haCommandMessages.maxRelocate(),
+        prompt:
+          key === 'max_restart' ? haCommandMessages.maxRestartHint() : haCommandMessages.maxRelocateHint(),
         value: reported(key === 'max_restart' ? now?.maxRestart : now?.maxRelocate),
-        validateInput: (text) =>
-          /^\d{1,2}$/.test(text.trim()) ? null : 'Enter a whole number from 0 to 99.',
+        validateInput: (text) => (/^\d{1,2}$/.test(text.trim()) ? null : haCommandMessages.invalidAttempts()),
       });
       return value === undefined ? undefined : { [key]: Number(value) };
     }
   }
 }
 
-/** `''` for no group. */
+/** Prompts for an HA group. Returns `''` for no group. */
 async function pickGroup(
   model: FleetModel,
   clusterId: string,
   placeHolder: string,
 ): Promise<string | undefined> {
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
-  if (groups.length === 0) throw new OperatorError('This cluster has no HA groups.');
+  if (groups.length === 0) throw new OperatorError(haCommandMessages.noGroups());
   const chosen = await chooseOne(
     [
-      { label: 'No group', description: 'any node', name: '' },
+      { label: haCommandMessages.noGroup(), description: haCommandMessages.noGroupDescription(), name: '' },
       ...groups.map((group) => ({
         label: plainText(group.name, 100),
         description: groupWords(group),
@@ -160,7 +186,9 @@ async function pickGroup(
 }
 
 function whom([first, ...others]: readonly [Guest, ...Guest[]]): string {
-  return others.length === 0 ? changeLabel(first) : `${others.length + 1} guests`;
+  return others.length === 0
+    ? changeLabel(first)
+    : operationCommandMessages.guestCount({ count: others.length + 1 });
 }
 
 function reported(value: number | null | undefined): string {

@@ -1,12 +1,17 @@
 import { compareNatural, plainText } from '../../../base/text.ts';
+import type { HaResource } from '../../../contract/model/placement.ts';
 import type { HaGroupOptions } from '../../../contract/operate/haConfigVerbs.ts';
 import { haSectionName } from '../../../contract/operate/haVerbs.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { resourceLabel } from '../../../domain/text/labels.ts';
 import { nodesText, parseNodes } from '../../../ui/operations/haSections.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { askLine } from '../../messages.ts';
 import { chooseOne, chooseSome } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { haCommandMessages } from './haCommandMessages.ts';
+
+/** Prompts for the fields of an HA rule or group. */
 
 type Nodes = HaGroupOptions['nodes'];
 
@@ -16,7 +21,7 @@ interface Choice {
   readonly description?: string;
 }
 
-/** One of several, by its key. */
+/** Prompts for one of the choices and returns its key. */
 export async function pickOne<Key extends string>(
   choices: { readonly [K in Key]?: Choice | undefined },
   placeHolder: string,
@@ -28,7 +33,7 @@ export async function pickOne<Key extends string>(
   return (await chooseOne(items, { placeHolder }))?.key;
 }
 
-/** Nodes of a cluster, and their order where there are several. */
+/** Prompts for nodes of a cluster and, if several are selected, for their priorities. */
 export async function askNodes(
   model: FleetModel,
   clusterId: string,
@@ -46,8 +51,8 @@ export async function askNodes(
   const nodes = chosen.map(({ label }) => present.find(({ name }) => name === label) ?? { name: label });
   if (nodes.length === 1) return nodes;
   const text = await askLine({
-    title: 'Node Priorities',
-    prompt: `A higher number is preferred, as in ${nodes[0]?.name}:2. Without numbers all are equal.`,
+    title: haCommandMessages.prioritiesTitle(),
+    prompt: haCommandMessages.prioritiesPrompt({ node: nodes[0]?.name ?? '' }),
     value: nodesText(nodes),
     validateInput: (typed) => {
       const read = parseNodes(typed, known);
@@ -58,7 +63,7 @@ export async function askNodes(
   return typeof read === 'string' ? undefined : read;
 }
 
-/** HA resources of a cluster, by their ids. */
+/** Prompts for HA resources of a cluster and returns their IDs. */
 export async function askResources(
   model: FleetModel,
   clusterId: string,
@@ -68,46 +73,52 @@ export async function askResources(
   const resources = [...model.index(clusterId).ids.ha]
     .flatMap((id) => model.resource(id) ?? [])
     .sort((a, b) => (a.vmid ?? 0) - (b.vmid ?? 0));
-  if (resources.length < atLeast)
-    throw new OperatorError('HA manages too few guests here for such a rule. Add them to HA first.');
+  if (resources.length < atLeast) throw new OperatorError(haCommandMessages.tooFewResources());
   const chosen = await chooseSome(
     resources.map((resource) => ({
       label: resourceLabel(resource),
-      description: plainText(`${resource.state ?? 'not reported'} on ${resource.node ?? 'no node'}`, 100),
+      description: plainText(describeResource(resource), 100),
       sid: resource.sid,
       picked: present.includes(resource.sid),
     })),
-    { placeHolder: 'Which guests?' },
+    { placeHolder: haCommandMessages.selectGuests() },
   );
   if (chosen === undefined || chosen.length === 0) return undefined;
-  if (chosen.length < atLeast) throw new OperatorError(`Such a rule needs at least ${atLeast} guests.`);
+  if (chosen.length < atLeast) throw new OperatorError(haCommandMessages.tooFewSelected({ count: atLeast }));
   return chosen.map(({ sid }) => sid);
 }
 
-/** A name that is free. */
+function describeResource({ state, node }: HaResource): string {
+  const label = state ?? haCommandMessages.resourceStateUnknown();
+  return node === null ? label : haCommandMessages.resourceLocation({ state: label, node });
+}
+
+/** Prompts for an unused rule or group name. */
 export async function askName(
   word: 'group' | 'rule',
   taken: readonly string[],
   value: string,
 ): Promise<string | undefined> {
   const name = await askLine({
-    title: `Name of the ${word === 'rule' ? 'Rule' : 'Group'}`,
+    title: word === 'rule' ? haCommandMessages.ruleNameTitle() : haCommandMessages.groupNameTitle(),
     value,
     validateInput: (text) => {
-      if (taken.includes(text.trim())) return `There is a ${word} ${text.trim()} already.`;
-      return haSectionName.safeParse(text.trim()).success
-        ? null
-        : 'Begin with a letter and use letters, digits, dash and underscore.';
+      if (taken.includes(text.trim()))
+        return (word === 'rule' ? haCommandMessages.ruleExists : haCommandMessages.groupExists)({
+          name: text.trim(),
+        });
+      return haSectionName.safeParse(text.trim()).success ? null : haCommandMessages.invalidName();
     },
   });
   return name?.trim();
 }
 
+/** Prompts for the comment of a rule or group. */
 export async function askComment(value: string): Promise<string | undefined> {
   const comment = await askLine({
-    title: 'Comment',
+    title: haCommandMessages.comment(),
     value,
-    validateInput: (text) => (text.length > 500 ? 'Use at most 500 characters.' : null),
+    validateInput: (text) => (text.length > 500 ? extensionMessages.maxLength({ max: 500 }) : null),
   });
   return comment?.trim();
 }

@@ -18,10 +18,11 @@ import { OperatorError } from '../commandRegistry.ts';
 import { accessCluster } from './clusterAccess.ts';
 import { followOperation, type Operation } from './followOperation.ts';
 import { askForHaOptions } from './haOptions.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 import { requirePossible } from './requirePossible.ts';
 import { type AskForOptions, askForOptions } from './verbOptions.ts';
 
-/** Does something to guests: one run for each of their clusters, after the question that the verb asks for. */
+/** Runs an operation on guests, with one run per cluster, after prompting for its options and confirmation. */
 export async function operateGuests(
   views: WriteViews,
   verb: GuestRowVerb,
@@ -31,20 +32,32 @@ export async function operateGuests(
   const byCluster = new Map<string, Guest[]>();
   const refused: string[] = [];
   for (const id of guestIds) {
-    // HA may still have a guest that is gone: then the row of its resource stands for it.
+    // An HA resource can outlive its guest. In that case the resource row represents the guest.
     const resource = model.resource(id);
     const guest = model.guest(id) ?? (resource === undefined ? undefined : missingGuest(resource));
     const clusterId = model.clusterIdOf(id);
     if (guest == null || clusterId === undefined) continue;
     const why = guestRefusal(verb, guest);
-    if (why !== null) refused.push(`${changeLabel(guest)} ${why}`);
+    if (why !== null)
+      refused.push(
+        operationCommandMessages.notPossibleFor({
+          operation: verbWords[verb].title,
+          guest: changeLabel(guest),
+          reason: why,
+        }),
+      );
     else byCluster.set(clusterId, [...(byCluster.get(clusterId) ?? []), guest]);
   }
   if (byCluster.size === 0)
     throw new OperatorError(
       refused.length === 0
-        ? 'These guests are not known any more. Refresh the view.'
-        : `${verbWords[verb].title}: not possible, ${refused[0]}.${refused.length > 1 ? ` So are ${refused.length - 1} more.` : ''}`,
+        ? operationCommandMessages.guestsNotFound()
+        : [
+            refused[0],
+            ...(refused.length > 1
+              ? [operationCommandMessages.moreRejected({ count: refused.length - 1 })]
+              : []),
+          ].join(' '),
     );
   await Promise.all(
     [...byCluster].map(([clusterId, guests]) =>
@@ -82,7 +95,7 @@ async function operateCluster(
   if (options === undefined) return;
   const meaning = isHa
     ? haMeaning(model, clusterId, { verb, guests, options }, systemClock.now())
-    : // Containers cannot move while they run.
+    : // Containers cannot be migrated live.
       verb === 'migrate'
       ? { stops: moveStops('migrate_with_ha', guests) }
       : {};
@@ -97,7 +110,8 @@ async function operateCluster(
     cluster,
     steps,
     doing: verbWords[verb].doing,
-    whom: guests.length === 1 ? changeLabel(only) : `${guests.length} guests`,
+    whom:
+      guests.length === 1 ? changeLabel(only) : operationCommandMessages.guestCount({ count: guests.length }),
     isCancellable: guests.length > 1 || verbWords[verb].isCancellable === true,
   };
   await followOperation(views, {
@@ -106,7 +120,10 @@ async function operateCluster(
   });
 }
 
-/** A storage with a nightly job is always at its backup limit. Resolves to `false` if no step failed for that reason. */
+/**
+ * Offers a protected backup for guests whose storage is at its backup limit, as is usual with a nightly job. Resolves
+ * to `false` if no step failed for that reason.
+ */
 async function offerProtectedBackup(
   views: WriteViews,
   operation: Operation,
@@ -117,12 +134,12 @@ async function offerProtectedBackup(
     .filter((_step, index) => results[index]?.reason === 'backup_limit')
     .map((step) => ({ ...step, options: { ...step.options, protected: true } }));
   if (steps.length === 0) return false;
-  if ((await showWarning(summary, 'Make Protected Backup')) !== undefined)
+  if ((await showWarning(summary, operationCommandMessages.createProtectedBackup())) !== undefined)
     await followOperation(views, { ...operation, steps });
   return true;
 }
 
-/** What the server says against a question is said in words. */
+/** Runs a prompt, and converts any aggregator error into a user-facing error. */
 async function askOptions<T>(ask: () => Promise<T>, connectionName: string): Promise<T> {
   try {
     return await ask();

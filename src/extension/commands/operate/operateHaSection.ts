@@ -23,18 +23,35 @@ import { OperatorError, rowIdsOf } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { accessCluster, askOnCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
+import { haCommandMessages } from './haCommandMessages.ts';
 import { askComment, askName, askNodes, askResources, pickOne } from './haSectionForms.ts';
 import { chooseCluster } from './operateHaStack.ts';
 import { requirePossible } from './requirePossible.ts';
 
-/** What is to be sent, and what is looked at before. */
+/** Commands that create, change and delete HA rules and HA groups. */
+
+const create = { title: haCommandMessages.createTitle, button: haCommandMessages.createButton };
+const edit = { title: haCommandMessages.changeTitle, button: haCommandMessages.changeButton };
+const remove = { title: haCommandMessages.deleteTitle, button: haCommandMessages.deleteButton };
+
+/** The texts of each operation's confirmation dialog. */
+const confirmations = {
+  create_ha_rule: { ...create, label: haCommandMessages.ruleLabel },
+  change_ha_rule: { ...edit, label: haCommandMessages.ruleLabel },
+  delete_ha_rule: { ...remove, label: haCommandMessages.ruleLabel },
+  create_ha_group: { ...create, label: haCommandMessages.groupLabel },
+  change_ha_group: { ...edit, label: haCommandMessages.groupLabel },
+  delete_ha_group: { ...remove, label: haCommandMessages.groupLabel },
+};
+
+/** A rule or group to send to the aggregator, and the change to preview before sending it. */
 interface Section {
   readonly name: string;
   readonly options: Readonly<Record<string, unknown>>;
   readonly change: HaChange;
 }
 
-/** Creates, changes or deletes a rule, after showing what HA makes of it. */
+/** Creates, changes or deletes an HA rule after showing its predicted effect. */
 export async function operateHaRule(
   views: WriteViews,
   verb: HaRuleVerb,
@@ -45,8 +62,7 @@ export async function operateHaRule(
   const clusterId = await chooseCluster(views, argument, verbWords[verb].title);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (clusterId === undefined || cluster === undefined) return;
-  if (cluster.placementModel === 'groups')
-    throw new OperatorError('This cluster has HA groups, not rules: those come with Proxmox VE 9.');
+  if (cluster.placementModel === 'groups') throw new OperatorError(haCommandMessages.rulesUnsupported());
   if (!(await mayChange(views, clusterId, verb))) return;
   const rules = [...model.index(clusterId).ids.rule].flatMap((id) => model.rule(id) ?? []);
   const digest = rules[0]?.digest ?? null;
@@ -73,20 +89,18 @@ export async function operateHaRule(
   }
   const present = draftOfRule(rule);
   if (present === null)
-    throw new OperatorError(
-      `Rule ${plainText(name, 60)} has parts that this console does not write. Change it in Proxmox.`,
-    );
+    throw new OperatorError(haCommandMessages.ruleNotEditable({ name: plainText(name, 60) }));
   const draft = await changedRule(views, clusterId, present);
   if (draft !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
 }
 
-/** @param rows rows that the command was called on: their guests are ticked. */
+/** @param rows the rows that the command was invoked on. Their guests are preselected. */
 async function newRule(
   { services: { model } }: WriteViews,
   clusterId: string,
   rows: readonly string[],
 ): Promise<RuleDraft | undefined> {
-  const kind = await pickOne(ruleKinds, 'What should the rule do with its guests?');
+  const kind = await pickOne(ruleKinds, haCommandMessages.selectRuleType());
   if (kind === undefined) return undefined;
   const called = rows.flatMap(
     (id) => (model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? ''))?.sid ?? [],
@@ -94,7 +108,7 @@ async function newRule(
   const isAboutNodes = kind === 'prefer' || kind === 'only';
   const resources = await askResources(model, clusterId, isAboutNodes ? 1 : 2, called);
   if (resources === undefined) return undefined;
-  const nodes = isAboutNodes ? await askNodes(model, clusterId, 'Which nodes?') : [];
+  const nodes = isAboutNodes ? await askNodes(model, clusterId, haCommandMessages.selectNodes()) : [];
   return nodes === undefined ? undefined : { kind, resources, nodes, isDisabled: false, comment: '' };
 }
 
@@ -108,13 +122,18 @@ async function changedRule(
   const other = ({ apart: 'together', together: 'apart', prefer: 'only', only: 'prefer' } as const)[kind];
   const part = await pickOne(
     {
-      resources: { label: 'Guests…', description: resources.join(', ') },
-      ...(isAboutNodes ? { nodes: { label: 'Nodes…', description: nodesText(nodes) } } : {}),
-      kind: { label: ruleKinds[other].label, description: `instead of: ${ruleKinds[kind].label}` },
-      isDisabled: { label: isDisabled ? 'Enable' : 'Disable' },
-      comment: { label: 'Comment…', description: plainText(comment, 100) },
+      resources: { label: haCommandMessages.editGuests(), description: resources.join(', ') },
+      ...(isAboutNodes
+        ? { nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) } }
+        : {}),
+      kind: {
+        label: ruleKinds[other].label,
+        description: haCommandMessages.currentRuleType({ type: ruleKinds[kind].label }),
+      },
+      isDisabled: { label: isDisabled ? haCommandMessages.enable() : haCommandMessages.disable() },
+      comment: { label: haCommandMessages.editComment(), description: plainText(comment, 100) },
     },
-    'Change what?',
+    haCommandMessages.selectProperty(),
   );
   switch (part) {
     case 'resources': {
@@ -122,7 +141,7 @@ async function changedRule(
       return chosen === undefined ? undefined : { ...present, resources: chosen };
     }
     case 'nodes': {
-      const chosen = await askNodes(model, clusterId, 'Which nodes?', nodes);
+      const chosen = await askNodes(model, clusterId, haCommandMessages.selectNodes(), nodes);
       return chosen === undefined ? undefined : { ...present, nodes: chosen };
     }
     case 'kind':
@@ -138,14 +157,13 @@ async function changedRule(
   }
 }
 
-/** Creates, changes or deletes a group, after showing what HA makes of it. */
+/** Creates, changes or deletes an HA group after showing its predicted effect. */
 export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argument: unknown): Promise<void> {
   const { model } = views.services;
   const clusterId = await chooseCluster(views, argument, verbWords[verb].title);
   const cluster = clusterId === undefined ? undefined : model.cluster(clusterId);
   if (clusterId === undefined || cluster === undefined) return;
-  if (cluster.placementModel === 'rules')
-    throw new OperatorError('This cluster has HA rules, and no groups any more.');
+  if (cluster.placementModel === 'rules') throw new OperatorError(haCommandMessages.groupsUnsupported());
   if (!(await mayChange(views, clusterId, verb))) return;
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
   const digest = groups[0]?.digest ?? null;
@@ -155,10 +173,10 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argum
     change: { group: { name, record: groupOfDraft(draft, cluster.key, name) } },
   });
   if (verb === 'create_ha_group') {
-    const nodes = await askNodes(model, clusterId, 'Which nodes belong to the group?');
+    const nodes = await askNodes(model, clusterId, haCommandMessages.selectGroupNodes());
     if (nodes === undefined) return;
     const { prefer, only } = ruleKinds;
-    const kind = await pickOne({ prefer, only }, 'Where may its guests run?');
+    const kind = await pickOne({ prefer, only }, haCommandMessages.selectGroupRestriction());
     if (kind === undefined) return;
     const taken = groups.map(({ name }) => name);
     const name = await askName('group', taken, freeName(`on-${nodes[0]?.name ?? 'nodes'}`, taken));
@@ -177,12 +195,12 @@ export async function operateHaGroup(views: WriteViews, verb: HaGroupVerb, argum
   }
   const present = draftOfGroup(group);
   if (present === null)
-    throw new OperatorError(`Group ${plainText(name, 60)} was not reported in full. Refresh the view.`);
+    throw new OperatorError(haCommandMessages.groupIncomplete({ name: plainText(name, 60) }));
   const draft = await changedGroup(views, clusterId, present);
   if (draft !== undefined) await sendSection(views, clusterId, verb, drafted(name, draft));
 }
 
-/** Checks what does not depend on the form, before the user fills it in. */
+/** Checks the conditions that do not depend on user input, before the first prompt. */
 async function mayChange(
   views: WriteViews,
   clusterId: string,
@@ -202,19 +220,19 @@ async function changedGroup(
   const { nodes, isRestricted, hasFailback, comment } = present;
   const part = await pickOne(
     {
-      nodes: { label: 'Nodes…', description: nodesText(nodes) },
+      nodes: { label: haCommandMessages.editNodes(), description: nodesText(nodes) },
       isRestricted: isRestricted ? ruleKinds.prefer : ruleKinds.only,
       hasFailback: {
-        label: hasFailback ? 'Turn failback off' : 'Turn failback on',
-        detail: 'Whether its guests go back to a better node by themselves.',
+        label: hasFailback ? haCommandMessages.disableFailback() : haCommandMessages.enableFailback(),
+        detail: haCommandMessages.failbackHint(),
       },
-      comment: { label: 'Comment…', description: plainText(comment, 100) },
+      comment: { label: haCommandMessages.editComment(), description: plainText(comment, 100) },
     },
-    'Change what?',
+    haCommandMessages.selectProperty(),
   );
   switch (part) {
     case 'nodes': {
-      const chosen = await askNodes(model, clusterId, 'Which nodes belong to the group?', nodes);
+      const chosen = await askNodes(model, clusterId, haCommandMessages.selectGroupNodes(), nodes);
       return chosen === undefined ? undefined : { ...present, nodes: chosen };
     }
     case 'isRestricted':
@@ -230,7 +248,7 @@ async function changedGroup(
   }
 }
 
-/** Shows what HA makes of it, then sends it. */
+/** Shows the predicted effect of the change, and sends it after confirmation. */
 async function sendSection(
   views: WriteViews,
   clusterId: string,
@@ -238,26 +256,28 @@ async function sendSection(
   { name, options, change }: Section,
 ): Promise<void> {
   const { model } = views.services;
-  const { title, doing, on } = verbWords[verb];
+  const { title, doing } = verbWords[verb];
   const access = await accessCluster(views, clusterId, title, 'manage_ha');
   const entry = model.clusterEntry(clusterId);
   if (access === null || entry === undefined) return;
   const { lines } = outlookOf(model, clusterId, change, systemClock.now());
   const where = plainText(clusterDisplayName(model, entry), 60);
-  const [button = title] = title.split(' ');
-  const question = { title: `${title} ${plainText(name, 60)} on ${where}`, lines };
+  const confirmation = confirmations[verb];
+  const target = confirmation.label({ name: plainText(name, 60) });
+  const button = confirmation.button();
+  const question = { title: confirmation.title({ target, cluster: where }), lines };
   if ((await askOnCluster(views, clusterId, question, button)) !== button) return;
   await followOperation(views, {
     connection: access.connection,
     cluster: access.cluster,
     steps: [{ verb, name, options }],
     doing,
-    whom: `${on} ${plainText(name, 60)}`,
+    whom: target,
     isCancellable: false,
   });
 }
 
-/** The rule or group that a command was called on, or one that is picked. */
+/** Returns the rule or group that a command was invoked on, or prompts for one. */
 async function chooseNamed<Named extends HaRule | HaGroup>(
   known: readonly Named[],
   called: Named | undefined,
@@ -265,18 +285,22 @@ async function chooseNamed<Named extends HaRule | HaGroup>(
   describe: (record: Named) => string,
 ): Promise<Named | undefined> {
   if (called !== undefined) return called;
-  if (known.length === 0) throw new OperatorError(`This cluster has no HA ${word}s.`);
+  if (known.length === 0)
+    throw new OperatorError(word === 'rule' ? haCommandMessages.noRules() : haCommandMessages.noGroups());
   const choices = Object.fromEntries(
     known.map((record) => [
       record.name,
       { label: plainText(record.name, 100), description: describe(record) },
     ]),
   );
-  const name = await pickOne(choices, `Which ${word}?`);
+  const name = await pickOne(
+    choices,
+    word === 'rule' ? haCommandMessages.selectRule() : haCommandMessages.selectGroup(),
+  );
   return known.find((record) => record.name === name);
 }
 
-/** "apart", then "apart-2". */
+/** Returns the preferred name, with a number appended if it is taken: "apart", then "apart-2". */
 function freeName(wish: string, taken: readonly string[]): string {
   for (let count = 1; ; count += 1) {
     const name = count === 1 ? wish : `${wish}-${count}`;

@@ -9,9 +9,13 @@ import { OperatorError } from '../commandRegistry.ts';
 import { knownRecordId } from '../knownRecord.ts';
 import { accessCluster, askOnCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
+import { haCommandMessages } from './haCommandMessages.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 import { requirePossible } from './requirePossible.ts';
 
-/** The cluster of the row that a command was called on, or one that is picked. */
+/** Commands that arm and disarm HA on a cluster. */
+
+/** Returns the cluster of the row that a command was invoked on, or prompts for one. */
 export async function chooseCluster(
   { services: { model } }: WriteViews,
   argument: unknown,
@@ -21,16 +25,16 @@ export async function chooseCluster(
   if (called !== undefined) return called;
   const entries = model.clusters().filter(({ record }) => record.mode === 'cluster');
   const [only, ...others] = entries;
-  if (only === undefined) throw new OperatorError('No cluster with HA is known yet.');
+  if (only === undefined) throw new OperatorError(haCommandMessages.noHaCluster());
   if (others.length === 0) return only.id;
   const chosen = await chooseOne(
     entries.map((entry) => ({ label: plainText(clusterDisplayName(model, entry), 60), id: entry.id })),
-    { placeHolder: `${title}: which cluster?` },
+    { placeHolder: operationCommandMessages.selectCluster({ operation: title }) },
   );
   return chosen?.id;
 }
 
-/** Arms the HA of one cluster, or disarms it after saying what nobody guards then. */
+/** Arms HA on a cluster, or disarms it after warning that its guests will be unprotected. */
 export async function operateHaStack(views: WriteViews, verb: HaStackVerb, argument: unknown): Promise<void> {
   const { title, doing } = verbWords[verb];
   const { model } = views.services;
@@ -40,7 +44,7 @@ export async function operateHaStack(views: WriteViews, verb: HaStackVerb, argum
   const name = plainText(clusterDisplayName(model, entry), 60);
   const { fencing } = entry.record;
   if (fencing.state === 'notOffered')
-    throw new OperatorError(`HA of ${name} cannot be disarmed: HA manager 5.1.3 and newer can.`);
+    throw new OperatorError(haCommandMessages.disarmUnsupported({ cluster: name }));
   const access = await accessCluster(views, clusterId, title, 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
@@ -51,7 +55,7 @@ export async function operateHaStack(views: WriteViews, verb: HaStackVerb, argum
     const chosen = await askOnCluster(
       views,
       clusterId,
-      { title: `Disarm HA of ${name}`, lines: disarmLines(model, clusterId) },
+      { title: haCommandMessages.disarmTitle({ cluster: name }), lines: disarmLines(model, clusterId) },
       ...modes.map(([, { button }]) => button),
     );
     const mode = modes.find(([, { button }]) => button === chosen)?.[0];
@@ -63,7 +67,7 @@ export async function operateHaStack(views: WriteViews, verb: HaStackVerb, argum
     cluster,
     steps: [{ verb, options }],
     doing,
-    whom: `HA of ${name}`,
+    whom: haCommandMessages.stackLabel({ cluster: name }),
     isCancellable: false,
   });
 }

@@ -17,16 +17,19 @@ import { knownRecordId } from '../knownRecord.ts';
 import { pickBySearch } from '../searchPick.ts';
 import { accessCluster } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 import { requirePossible } from './requirePossible.ts';
 import { openSshTerminal } from './sshTerminal.ts';
 
-/** Guests that are moved at a time: more would share the same network. */
+/** Commands that reboot, shut down, wake and drain nodes, and that toggle their maintenance mode. */
+
+/** More parallel migrations would only compete for the same network. */
 export const movesAtOnce = 2;
 const wakesAtOnce = 10;
-/** The editor truncates a notification after this many characters. */
+/** VS Code truncates a notification after this many characters. */
 const noticeLength = 1_000;
 
-/** The node that a command was called on, or one that is picked, with its cluster and connection. */
+/** Returns the node that a command was invoked on, or prompts for one, and checks access to its cluster. */
 export async function chooseNode(
   views: WriteViews,
   argument: unknown,
@@ -46,7 +49,10 @@ export async function chooseNode(
   return access === null ? undefined : { ...access, node: node.name, clusterId };
 }
 
-/** Reboots a node, switches it off or wakes it; what stops guests asks for its name. Several can only be woken at once. */
+/**
+ * Reboots, shuts down or wakes a node. Operations that stop guests require the node's name as confirmation. Only
+ * waking accepts several nodes.
+ */
 export async function operateNode(
   views: WriteViews,
   verb: NodeVerb,
@@ -58,8 +64,14 @@ export async function operateNode(
   const rows = rowIdsOf(argument, all).flatMap((row) => knownRecordId(model, row) ?? []);
   const selected = rows.filter((id) => model.node(id) !== undefined);
   if (stops !== null && selected.length > 1)
-    throw new OperatorError(`${title}: one at a time. Check the cluster before the next one.`);
-  const chosen = await chooseNode(views, argument, `${title}: which one?`, title, verb);
+    throw new OperatorError(operationCommandMessages.oneNodeAtATime({ operation: title }));
+  const chosen = await chooseNode(
+    views,
+    argument,
+    operationCommandMessages.selectNode({ operation: title }),
+    title,
+    verb,
+  );
   if (chosen === undefined) return;
   const { node, connection, cluster, clusterId } = chosen;
   const others = selected.flatMap((id) =>
@@ -72,9 +84,9 @@ export async function operateNode(
     const isConfirmed = await confirmed({
       kind: 'typed',
       title: `${title} ${node}`,
-      prompt: `${meaning.join(' ')} Type ${node} to go on.`,
+      prompt: `${meaning.join(' ')} ${operationCommandMessages.typeNodeName({ node })}`,
       expected: node,
-      mistake: 'That is not the name of this node.',
+      mistake: operationCommandMessages.nodeNameMismatch(),
     });
     if (!isConfirmed) return;
   }
@@ -84,25 +96,36 @@ export async function operateNode(
     steps: nodes.map((name) => ({ verb, node: name })),
     atOnce: Math.min(nodes.length, wakesAtOnce),
     doing,
-    whom: nodes.length === 1 ? `node ${node}` : `${nodes.length} nodes`,
+    whom:
+      nodes.length === 1
+        ? operationCommandMessages.nodeLabel({ node })
+        : operationCommandMessages.nodeCount({ count: nodes.length }),
     isCancellable: nodes.length > 1,
   });
 }
 
-/** Moves everything off a node that can go elsewhere, and shuts down the rest, after showing what becomes of each. */
+/** Shows the drain plan for a node. After confirmation, migrates the guests that can move and shuts down the rest. */
 export async function drainNode(views: WriteViews, argument: unknown): Promise<void> {
-  const chosen = await chooseNode(views, argument, 'Drain which node?', 'Drain Node');
+  const chosen = await chooseNode(
+    views,
+    argument,
+    operationCommandMessages.selectNodeToDrain(),
+    operationCommandMessages.drainOperation(),
+  );
   if (chosen === undefined) return;
   const { node, connection, cluster, clusterId, active } = chosen;
   const plan = await active.intent.drainPlan(cluster, node).catch((error: unknown) => {
     throw new OperatorError(intentSentence(error, connection.name));
   });
-  if (plan.steps.length === 0) throw new OperatorError(`Nothing runs on ${node}: there is nothing to drain.`);
-  await requirePossible(chosen, 'Drain Node', drainSteps(plan));
+  if (plan.steps.length === 0) throw new OperatorError(operationCommandMessages.nothingToDrain({ node }));
+  await requirePossible(chosen, operationCommandMessages.drainOperation(), drainSteps(plan));
   const undecided = undecidedSteps(plan);
-  const [drain, terminal] = ['Drain…', 'Maintenance Terminal'];
+  const [drain, terminal] = [
+    operationCommandMessages.drainButton(),
+    operationCommandMessages.openMaintenanceTerminal(),
+  ];
   const choice = await askModal(
-    `Drain ${node}?`,
+    operationCommandMessages.drainQuestion({ node }),
     drainLines(plan).join('\n'),
     ...(drainSteps(plan).length + undecided.length === 0 ? [] : [drain]),
     ...(plan.steps.some(({ verb }) => verb === 'maintenance') ? [terminal] : []),
@@ -115,10 +138,10 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
   if (steps.length === 0) return;
   const isConfirmed = await confirmed({
     kind: 'typed',
-    title: `Drain ${node}`,
-    prompt: `Type ${node} to go on.`,
+    title: operationCommandMessages.drainTitle({ node }),
+    prompt: operationCommandMessages.typeNodeName({ node }),
     expected: node,
-    mistake: 'That is not the name of this node.',
+    mistake: operationCommandMessages.nodeNameMismatch(),
   });
   if (!isConfirmed) return;
   await followOperation(views, {
@@ -126,21 +149,27 @@ export async function drainNode(views: WriteViews, argument: unknown): Promise<v
     cluster,
     steps,
     atOnce: movesAtOnce,
-    doing: 'Draining',
-    whom: `node ${node}`,
+    doing: operationCommandMessages.draining(),
+    whom: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,
     drainNode: plan.node,
     async report(run, summary) {
       const lines = leftoverLines(plan, run);
       if (lines.length === 0) return false;
       const nodeId = views.services.model.nodeId(clusterId, node);
-      await offerRetry(views, nodeId, plan, `${summary} The drain of ${node} is incomplete.`, lines);
+      await offerRetry(
+        views,
+        nodeId,
+        plan,
+        `${summary} ${operationCommandMessages.drainIncomplete({ node })}`,
+        lines,
+      );
       return true;
     },
   });
 }
 
-/** Shows the guests that a drain left behind, and offers the ways to finish it. */
+/** Lists the guests that are still on the node after a drain, and offers ways to finish it. */
 async function offerRetry(
   views: WriteViews,
   nodeId: string,
@@ -148,8 +177,12 @@ async function offerRetry(
   summary: string,
   lines: readonly string[],
 ): Promise<void> {
-  const [retry, terminal, all] = ['Retry Drain…', 'Maintenance Terminal', 'Show All'];
-  const text = `${summary} Still on the node: ${lines.join(' ')}`;
+  const [retry, terminal, all] = [
+    operationCommandMessages.retryDrain(),
+    operationCommandMessages.openMaintenanceTerminal(),
+    operationCommandMessages.showAll(),
+  ];
+  const text = `${summary} ${operationCommandMessages.remainingGuests({ guests: lines.join(' ') })}`;
   const choice = await showWarning(
     text,
     retry,
@@ -164,7 +197,7 @@ async function offerRetry(
   }
 }
 
-/** Guests to shut down, of those that may or may not be able to go elsewhere; `undefined` when the list was closed. */
+/** Prompts for the guests to shut down among those without a known target. Returns `undefined` if the user cancels. */
 async function chooseDown(node: string, undecided: readonly DrainStep[]): Promise<number[] | undefined> {
   const chosen = await chooseSome(
     undecided.map((step) => ({
@@ -173,15 +206,14 @@ async function chooseDown(node: string, undecided: readonly DrainStep[]): Promis
       vmid: step.vmid,
     })),
     {
-      title: `Drain ${node}`,
-      placeHolder:
-        'No target node is known for these. Which should be shut down? The others keep running here.',
+      title: operationCommandMessages.drainTitle({ node }),
+      placeHolder: operationCommandMessages.selectGuestsToShutDown(),
     },
   );
   return chosen?.map(({ vmid }) => vmid);
 }
 
-/** Puts a node into HA maintenance or takes it out, which Proxmox offers in the node's shell only. */
+/** Enables or disables HA maintenance mode for a node. Proxmox supports this only in the node's shell. */
 export async function maintainNode(
   { services }: WriteViews,
   isOn: boolean,
@@ -190,13 +222,15 @@ export async function maintainNode(
   const { model } = services;
   const called = knownRecordId(model, argument) ?? '';
   const id =
-    model.node(called) === undefined ? (await pickBySearch(model, 'is:node', 'Which node?'))?.id : called;
+    model.node(called) === undefined
+      ? (await pickBySearch(model, 'is:node', operationCommandMessages.selectMaintenanceNode()))?.id
+      : called;
   if (id === undefined) return;
   const node = model.node(id);
   if (node !== undefined) openMaintenanceTerminal(model, model.clusterIdOf(id), node.name, isOn);
 }
 
-/** Opens a terminal with the command that puts a node into HA maintenance or takes it out. */
+/** Opens a terminal with the `ha-manager` command that toggles maintenance mode. */
 function openMaintenanceTerminal(
   model: FleetModel,
   clusterId: string | undefined,
@@ -204,5 +238,10 @@ function openMaintenanceTerminal(
   isOn: boolean,
 ): void {
   const words = ['ha-manager', 'crm-command', 'node-maintenance', isOn ? 'enable' : 'disable', node];
-  openSshTerminal(model, { clusterId, node, purpose: 'maintenance', words });
+  openSshTerminal(model, {
+    clusterId,
+    node,
+    terminalName: operationCommandMessages.maintenanceTerminalName({ node }),
+    words,
+  });
 }

@@ -10,8 +10,9 @@ import type { WriteViews } from '../../deletion/writeViews.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { chooseGuests } from '../chooseGuests.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 
-/** Does what a verb says to the rows that its command was called on, or to what is picked. */
+/** Dispatches an operation's command to the handler for its kind of target: guests, nodes or HA configuration. */
 export async function operateVerb(
   views: WriteViews,
   verb: string,
@@ -19,7 +20,7 @@ export async function operateVerb(
   all: unknown,
 ): Promise<void> {
   if (isGuestVerb(verb) || isHaVerb(verb)) {
-    const question = `${verbWords[verb].title}: which guest?`;
+    const question = operationCommandMessages.selectGuest({ operation: verbWords[verb].title });
     const ids = await chooseGuests(views.services, [argument, all], 'is:guest', question, verb);
     const meant = isGuestVerb(verb) ? await meantFor(views.services, verb, ids) : ids;
     if (meant.length > 0) await (await import('./operateGuests.ts')).operateGuests(views, verb, meant);
@@ -34,7 +35,7 @@ export async function operateVerb(
   }
 }
 
-/** The guests that a verb is for: one of several, where it is done to one at a time. */
+/** Returns the guests to operate on. Prompts for one of them if the operation handles one guest at a time. */
 async function meantFor(
   { model }: Services,
   verb: GuestVerb,
@@ -46,12 +47,13 @@ async function meantFor(
     const guest = model.guest(id);
     if (guest === undefined) return [];
     const sizeBytes = guest.maxDiskBytes ?? 0;
-    const description = sizeBytes === 0 ? '' : `${formatBytes(sizeBytes)} disk`;
+    const description =
+      sizeBytes === 0 ? '' : operationCommandMessages.diskSize({ size: formatBytes(sizeBytes) });
     return { id, sizeBytes, label: changeLabel(guest), description };
   });
   const chosen = await chooseOne(
     rows.sort((a, b) => b.sizeBytes - a.sizeBytes),
-    { title, placeHolder: `Which guest? One at a time, because ${oneAtATime}` },
+    { title, placeHolder: operationCommandMessages.selectSingleGuest({ reason: oneAtATime }) },
   );
   return chosen === undefined ? [] : [chosen.id];
 }

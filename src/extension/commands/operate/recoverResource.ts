@@ -16,26 +16,30 @@ import {
   recoverSteps,
 } from '../../../ui/operations/recoverWords.ts';
 import type { WriteViews } from '../../deletion/writeViews.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { confirmed } from '../../intent/typedConfirmation.ts';
 import { askModal } from '../../messages.ts';
 import { protectionOf } from '../../settings/protectionSetting.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import { accessCluster, type ClusterAccess } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
+import { haCommandMessages } from './haCommandMessages.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 import { requirePossible } from './requirePossible.ts';
+
+/** The Recover from HA Error command. */
 
 interface InError {
   readonly guest: Guest;
   readonly resource: HaResource;
 }
 
-/** Questions to a server at a time. */
 const atOnce = 4;
 
 /**
- * The way out of HA's error state: says what failed, with the task's log, then disables, waits, and starts again.
+ * Clears HA's error state. Shows what failed and the task's log, then disables each resource, waits, and starts it again.
  *
- * @param guestIds guests of one cluster; those that are not in error are left alone.
+ * @param guestIds guests of one cluster. Those that are not in the error state are skipped.
  */
 export async function recoverResources(views: WriteViews, guestIds: readonly string[]): Promise<void> {
   const { model } = views.services;
@@ -46,19 +50,22 @@ export async function recoverResources(views: WriteViews, guestIds: readonly str
   const [first] = found;
   if (first === undefined || clusterId === undefined)
     throw new OperatorError(nothingToRecover(guestIds.flatMap((id) => model.resource(id) ?? [])));
-  const access = await accessCluster(views, clusterId, 'Recover', 'manage_ha');
+  const access = await accessCluster(views, clusterId, haCommandMessages.recover(), 'manage_ha');
   if (access === null) return;
   const { connection, cluster } = access;
   const disabling = found.flatMap(({ guest, resource }) => recoverSteps(resource, guest).slice(0, 1));
-  await requirePossible(access, 'Recover', disabling);
+  await requirePossible(access, haCommandMessages.recover(), disabling);
   const failed = await whatFailed(access, found).catch((error: unknown) => {
     throw new OperatorError(intentSentence(error, connection.name));
   });
-  const whom = found.length === 1 ? changeLabel(first.guest) : `${found.length} guests`;
+  const whom =
+    found.length === 1
+      ? changeLabel(first.guest)
+      : operationCommandMessages.guestCount({ count: found.length });
   const task = failed.find((one) => one.task !== null)?.task ?? null;
-  const [recover, openLog] = ['Recover', 'Open Task Log'];
+  const [recover, openLog] = [haCommandMessages.recover(), extensionMessages.openTaskLog()];
   const choice = await askModal(
-    `Recover ${whom}?`,
+    haCommandMessages.recoverQuestion({ guests: whom }),
     recoverLines(failed, model.clockOffsetMs(connection.id)).join('\n'),
     recover,
     ...(task === null ? [] : [openLog]),
@@ -66,14 +73,14 @@ export async function recoverResources(views: WriteViews, guestIds: readonly str
   if (choice === openLog && task !== null)
     await vscode.commands.executeCommand('proxbox.intent.openTaskLog', taskAt(clusterId, task.upid));
   if (choice !== recover || !(await mayStop(views, clusterId, found))) return;
-  // The question may have been open for long, and recovering shuts down a guest that somebody has brought back meanwhile.
+  // Check again: recovering would shut down a guest that another user fixed while the dialog was open.
   const left = found.filter(({ guest }) => inError(model, model.guestId(clusterId, guest.vmid)) !== null);
-  if (left.length === 0) throw new OperatorError(`${whom}: no longer in error, so nothing was done.`);
+  if (left.length === 0) throw new OperatorError(haCommandMessages.alreadyRecovered({ guests: whom }));
   await followOperation(views, {
     connection,
     cluster,
     steps: left.flatMap(({ guest, resource }) => recoverSteps(resource, guest)),
-    doing: 'Recovering',
+    doing: haCommandMessages.recovering(),
     whom,
     isCancellable: found.length > 1,
   });
@@ -85,7 +92,7 @@ function inError(model: FleetModel, guestId: string): InError | null {
   return guest === undefined || resource?.state !== 'error' ? null : { guest, resource };
 }
 
-/** On protected clusters, guests that run all the same are shut down only for somebody who says so. */
+/** On a protected cluster, asks for confirmation before shutting down guests that are running despite the error. */
 async function mayStop(views: WriteViews, clusterId: string, found: readonly InError[]): Promise<boolean> {
   const { model } = views.services;
   const entry = model.clusterEntry(clusterId);
@@ -104,7 +111,7 @@ async function whatFailed(
   await forEachBounded(found, atOnce, async ({ guest, resource }) => {
     const { tasks } = await active.connection.guestDetail(cluster, guest.vmid, 'hour');
     const task = failedTask(tasks);
-    // The log only adds to what the task's end says.
+    // The log is optional, because the task's status already contains the error.
     const log =
       task === null || found.length > 1
         ? null

@@ -2,12 +2,13 @@ import { plainText } from '../../../base/text.ts';
 import { maxCheckedSteps, type OperateStep } from '../../../contract/operate/operateRoutes.ts';
 import { OperatorError } from '../commandRegistry.ts';
 import type { ClusterAccess } from './clusterAccess.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /**
- * Asks the aggregator about the steps before the user chooses or types anything, and rejects with its reason if none of them can
- * work. The run checks each step again, so a failed check, as with an older aggregator, blocks nothing.
+ * Has the aggregator check the steps before the user is prompted, and throws its reason if all of them would be rejected. The run
+ * checks each step again, so a failed preflight request (for example, to an older aggregator) is ignored.
  *
- * @param title the command, such as "Shut Down".
+ * @param title the operation's title, such as "Shut Down".
  */
 export async function requirePossible(
   { active, cluster }: ClusterAccess,
@@ -18,5 +19,10 @@ export async function requirePossible(
   const results = await active.intent.checkSteps(cluster, steps).catch(() => []);
   const [first] = results;
   if (first !== undefined && results.every(({ verdict }) => verdict === 'refused'))
-    throw new OperatorError(`${title}: ${plainText(first.message ?? 'The aggregator refused it.', 400)}`);
+    throw new OperatorError(
+      operationCommandMessages.notPossible({
+        operation: title,
+        reason: plainText(first.message ?? operationCommandMessages.rejectedByAggregator(), 400),
+      }),
+    );
 }

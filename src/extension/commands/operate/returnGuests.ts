@@ -11,18 +11,26 @@ import { OperatorError } from '../commandRegistry.ts';
 import { askOnCluster, type ClusterAccess } from './clusterAccess.ts';
 import { followOperation } from './followOperation.ts';
 import { chooseNode, maintainNode, movesAtOnce } from './operateNode.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 import { requirePossible } from './requirePossible.ts';
 
-/** The newest 2,000 runs are searched for guests that left the node. */
+/** The Bring Guests Back command, which reverses a drain. */
+
+/** The latest 2,000 runs are searched for guests that left the node. */
 const runsPerPage = 200;
 const maxPages = 10;
 
-/** How far the list of guests may lag behind an operation, seconds. */
+/** Maximum delay between an operation and its effect on the guest list, in seconds. */
 const guestListLagS = 30;
 
 /** Brings back every guest that left a node and has not returned. */
 export async function returnGuests(views: WriteViews, argument: unknown): Promise<void> {
-  const chosen = await chooseNode(views, argument, 'Bring guests back to which node?', 'Bring Guests Back');
+  const chosen = await chooseNode(
+    views,
+    argument,
+    operationCommandMessages.selectNodeToReturnTo(),
+    operationCommandMessages.returnOperation(),
+  );
   if (chosen === undefined) return;
   const { model } = views.services;
   const { node, connection, cluster, clusterId } = chosen;
@@ -32,20 +40,17 @@ export async function returnGuests(views: WriteViews, argument: unknown): Promis
     node,
     knownGuests(model, clusterId, connection.id),
   );
-  if (all.length === 0)
-    throw new OperatorError(
-      `No guest is known to have left ${node} without returning. Use Migrate to move other guests.`,
-    );
+  if (all.length === 0) throw new OperatorError(operationCommandMessages.nothingToReturn({ node }));
   if (all.some(({ verb }) => verb === 'migrate') && isInMaintenance(model, clusterId, node)) {
     const choice = await askModal(
-      `${node} is still in maintenance.`,
-      'Guests cannot be migrated to it. End the maintenance, then run Bring Guests Back again.',
-      'Maintenance Terminal',
+      operationCommandMessages.stillInMaintenance({ node }),
+      operationCommandMessages.stillInMaintenanceDetail(),
+      operationCommandMessages.openMaintenanceTerminal(),
     );
     if (choice !== undefined) await maintainNode(views, false, model.nodeId(clusterId, node));
     return;
   }
-  await requirePossible(chosen, 'Bring Guests Back', all);
+  await requirePossible(chosen, operationCommandMessages.returnOperation(), all);
   const steps = await confirmSteps(views, clusterId, node, all);
   if (steps.length === 0) return;
   await followOperation(views, {
@@ -53,21 +58,24 @@ export async function returnGuests(views: WriteViews, argument: unknown): Promis
     cluster,
     steps,
     atOnce: movesAtOnce,
-    doing: 'Bringing guests back to',
-    whom: `node ${node}`,
+    doing: operationCommandMessages.returning(),
+    whom: operationCommandMessages.nodeLabel({ node }),
     isCancellable: true,
   });
 }
 
-/** Returns the steps that the user confirmed; none when the question was closed. */
+/** Returns the steps that the user confirmed, or an empty list if the user cancels. */
 async function confirmSteps(
   views: WriteViews,
   clusterId: string,
   node: string,
   steps: readonly OperateStep[],
 ): Promise<readonly OperateStep[]> {
-  const [confirm, choose] = ['Bring Back', 'Choose Guests…'];
-  const title = `Bring guests back to ${node}`;
+  const [confirm, choose] = [
+    operationCommandMessages.returnButton(),
+    operationCommandMessages.chooseGuestsButton(),
+  ];
+  const title = operationCommandMessages.returnTitle({ node });
   const lines = returnLines(steps, haFollowers(views.services.model, clusterId, node, steps));
   const choice = await askOnCluster(
     views,
@@ -79,7 +87,7 @@ async function confirmSteps(
   if (choice !== choose) return choice === confirm ? steps : [];
   const picked = await chooseSome(
     steps.map((step) => ({ label: stepLabel(step), description: step.verb, picked: true, step })),
-    { title, placeHolder: 'Clear the guests that should stay as they are.' },
+    { title, placeHolder: operationCommandMessages.deselectGuests() },
   );
   if (picked === undefined || picked.length === 0) return [];
   return confirmSteps(

@@ -4,29 +4,31 @@ import { lockReason } from '../../../ui/operations/lockReason.ts';
 import { askModal } from '../../messages.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 import { openSshTerminal } from './sshTerminal.ts';
 
 /**
- * Says why a guest is locked, and offers the command that unlocks it. Proxmox lets only root do so, with a password and for
- * containers in the node's shell alone, so the command is typed into a terminal and not sent.
+ * Explains why a guest is locked and offers the command that unlocks it. Proxmox allows this only for root with a
+ * password, and for containers only in the node's shell, so the command is typed into a terminal for the user to run.
  */
 export async function unlockGuest({ model }: Services, guestId: string): Promise<void> {
   const guest = model.guest(guestId);
   if (guest === undefined || guest.node === null)
-    throw new OperatorError('Where this guest is was not reported, so it cannot be unlocked from here.');
+    throw new OperatorError(operationCommandMessages.unlockNodeUnknown());
   const { lock, kind, vmid, node } = guest;
-  if (lock === null) throw new OperatorError(`${changeLabel(guest)} is not locked.`);
-  const button = 'Open Terminal';
+  if (lock === null)
+    throw new OperatorError(operationCommandMessages.notLocked({ guest: changeLabel(guest) }));
+  const button = operationCommandMessages.openTerminal();
   const chosen = await askModal(
-    `${changeLabel(guest)} is locked: ${plainText(lock, 40)}`,
-    `${lockReason(lock)} Unlock it only when no task is working on it.`,
+    operationCommandMessages.locked({ guest: changeLabel(guest), lock: plainText(lock, 40) }),
+    `${lockReason(lock)} ${operationCommandMessages.unlockAdvice()}`,
     button,
   );
   if (chosen !== button) return;
   openSshTerminal(model, {
     clusterId: model.clusterIdOf(guestId),
     node,
-    purpose: `unlock ${vmid}`,
+    terminalName: operationCommandMessages.unlockTerminalName({ node, vmid }),
     words: [kind === 'lxc' ? 'pct' : 'qm', 'unlock', String(vmid)],
   });
 }

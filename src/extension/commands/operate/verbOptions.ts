@@ -8,17 +8,20 @@ import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import { askLine } from '../../messages.ts';
 import { chooseName, chooseOne, chooseSome } from '../../pick.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 
-/** Asks for what a verb takes besides its guests; `undefined` when that was closed. */
+/** Prompts for the options of a guest operation, based on the operation's definition. */
+
+/** Prompts for the options of an operation. Resolves to `undefined` if the user cancels. */
 export type AskFor<Options> = (
   active: ActiveConnection,
   guests: readonly [Guest, ...Guest[]],
 ) => Promise<Options | undefined>;
 
-/** The same for a verb that is known only when it runs. */
+/** A prompt for an operation that is known only at runtime. */
 export type AskForOptions = AskFor<Readonly<Record<string, unknown>>>;
 
-/** Asks for everything that a verb needs, one after the other, as it is declared. */
+/** Creates a prompt that asks for each required option of an operation, in the order of its definition. */
 export function askForOptions(verb: GuestVerb, title = declarationOf(verb).title): AskForOptions {
   const { takes, suggested } = declarationOf(verb);
   return async (active, guests) => {
@@ -28,7 +31,7 @@ export function askForOptions(verb: GuestVerb, title = declarationOf(verb).title
     for (const [name, option] of Object.entries(takes)) {
       if (option.isOptional === true) continue;
       const value = await askForOption(option, {
-        title: `${title}: ${guests.length === 1 ? changeLabel(first) : `${guests.length} guests`}`,
+        title: `${title}: ${guests.length === 1 ? changeLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`,
         begun: String(begun[name] ?? ''),
         list: () => listed(active, first, { verb, option: name, given }),
       });
@@ -41,9 +44,9 @@ export function askForOptions(verb: GuestVerb, title = declarationOf(verb).title
 
 interface Question {
   readonly title: string;
-  /** Text to begin with. */
+  /** The prefilled text. */
   readonly begun: string;
-  /** What the server has to choose from. */
+  /** Fetches the available choices from the aggregator. */
   readonly list: () => Promise<readonly OptionRow[]>;
 }
 
@@ -71,8 +74,8 @@ async function askForOption(option: VerbOption, { title, begun, list }: Question
     case 'word':
       return chooseName(option.of, words);
     case 'flag': {
-      const chosen = await chooseName(['Yes', 'No'], words);
-      return chosen === undefined ? undefined : chosen === 'Yes';
+      const chosen = await chooseName([operationCommandMessages.yes(), operationCommandMessages.no()], words);
+      return chosen === undefined ? undefined : chosen === operationCommandMessages.yes();
     }
   }
 }
@@ -85,11 +88,17 @@ async function chooseListed(
   const [only, ...others] = rows;
   const chosen = isClearAlone && others.length === 0 ? only : await chooseOne(rows, words);
   if (chosen !== undefined && chosen.obstacle !== null)
-    throw new OperatorError(`${words.title}: not done. ${chosen.label} ${chosen.obstacle}.`);
+    throw new OperatorError(
+      operationCommandMessages.choiceUnavailable({
+        operation: words.title,
+        choice: chosen.label,
+        problem: chosen.obstacle,
+      }),
+    );
   return chosen?.value;
 }
 
-/** What an option can be for a guest, by the text options that were given before it. */
+/** Fetches the choices for an option, given the text options that were entered before it. */
 async function listed(
   { intent }: ActiveConnection,
   guest: Guest,

@@ -7,21 +7,25 @@ import { changeLabel } from '../../../ui/changes/planWords.ts';
 import { sideName } from '../../../ui/guest/snapshotComparison.ts';
 import type { ActiveConnection } from '../../connections/connectionRegistry.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { snapshotUri } from '../../snapshots/snapshotDocument.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 
-/** The snapshot that a page names beside the guest; `undefined` when it leaves the choice to the operator. */
+/** The Compare Snapshots command. */
+
+/** Returns the snapshot name that a page passed with the guest, or `undefined` if the user should choose. */
 export function snapshotOf(argument: unknown): string | undefined {
   const { data } = z.object({ snapshot: z.string().min(1) }).safeParse(argument);
   return data?.snapshot;
 }
 
 /**
- * Shows how the configuration of a guest differs between a snapshot and now, or between two snapshots.
+ * Opens a diff of a guest's configuration between a snapshot and now, or between two snapshots.
  *
- * @param wanted name of the snapshot that is compared with now; without it both sides are asked for.
+ * @param wanted the snapshot to compare with the current configuration. If omitted, the user picks both sides.
  */
 export async function compareSnapshots(
   { model, registry }: Services,
@@ -32,7 +36,7 @@ export async function compareSnapshots(
   const guest = model.guest(guestId);
   const active = registry.active.get(parseConsoleId(guestId)?.connectionId ?? '');
   if (guest === undefined || active === undefined)
-    throw new OperatorError('The connection of this guest is off. Switch it on first.');
+    throw new OperatorError(extensionMessages.guestConnectionDisabled());
   const { cluster, vmid } = guest;
   const who = changeLabel(guest);
   const sides = wanted === undefined ? await pickSides(active.connection, guest, who) : [wanted, null];
@@ -45,7 +49,7 @@ export async function compareSnapshots(
   }));
   if (left === undefined || right === undefined) return;
   const uris = [snapshotUri(left), snapshotUri(right)];
-  // What is open already is read anew.
+  // Reload any documents that are already open.
   for (const uri of uris) write.renew(uri);
   await vscode.commands.executeCommand(
     'vscode.diff',
@@ -55,24 +59,27 @@ export async function compareSnapshots(
   );
 }
 
-/** The older side first; `undefined` when the choice was closed. */
+/** Prompts for both sides and returns the older one first, or `undefined` if the user cancels. */
 async function pickSides(
   connection: ActiveConnection['connection'],
   { cluster, vmid }: Guest,
   who: string,
 ): Promise<readonly (string | null)[] | undefined> {
   const { snapshots, serverTimeMs } = await connection.guestDetail(cluster, vmid, 'hour');
-  if (snapshots === null)
-    throw new OperatorError(`${who}: its snapshots were not reported. Open its page to see why.`);
+  if (snapshots === null) throw new OperatorError(editorCommandMessages.snapshotsNotReported({ guest: who }));
   const choices = snapshotChoices(snapshots, serverTimeMs).map(({ detail: _loss, ...choice }) => choice);
   const [only] = choices;
-  if (only === undefined) throw new OperatorError(`${who} has no snapshots to compare.`);
+  if (only === undefined) throw new OperatorError(editorCommandMessages.noSnapshotsToCompare({ guest: who }));
   if (choices.length === 1) return [only.name, null];
   const ask = (placeHolder: string, items: readonly Side[]) => chooseOne(items, { placeHolder });
-  const first = await ask(`Compare which snapshot of ${who}?`, choices);
+  const first = await ask(editorCommandMessages.selectFirstSnapshot({ guest: who }), choices);
   if (first === undefined) return undefined;
-  const now = { label: 'Now', description: 'the guest as it is', name: null };
-  const second = await ask(`Compare ${first.label} with what?`, [
+  const now = {
+    label: editorCommandMessages.currentConfigLabel(),
+    description: editorCommandMessages.currentConfigDescription(),
+    name: null,
+  };
+  const second = await ask(editorCommandMessages.selectSecondSnapshot({ snapshot: first.label }), [
     now,
     ...choices.filter(({ name }) => name !== first.name),
   ]);

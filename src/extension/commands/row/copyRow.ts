@@ -3,11 +3,12 @@ import { systemClock } from '../../../base/clock.ts';
 import { clusterSummary, copyId, copyJson, copyMarkdown, copyName } from '../../../ui/tree/copyText.ts';
 import type { Services } from '../../services.ts';
 import { rowIdsOf } from '../commandRegistry.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickClusterId } from '../pickRow.ts';
 
 export type CopyForm = 'id' | 'name' | 'markdown' | 'json';
 
-/** Copies the rows a command was called on, one line (or one JSON document) each. */
+/** Copies the selected rows to the clipboard, as one line or one JSON document each. */
 export async function copyRows(
   services: Services,
   form: CopyForm,
@@ -20,9 +21,9 @@ export async function copyRows(
   if (texts.length > 0) await vscode.env.clipboard.writeText(texts.join('\n'));
 }
 
-/** Copies what a ticket wants to know about the cluster a command was called on, or one that is picked. */
+/** Copies a summary of a cluster to the clipboard, for use in a support ticket. */
 export async function copyClusterSummary(services: Services, argument: unknown): Promise<void> {
-  const id = await pickClusterId(services.model, argument, 'Copy the summary of which cluster?');
+  const id = await pickClusterId(services.model, argument, editorCommandMessages.selectClusterToSummarize());
   const summary = id === undefined ? null : clusterSummary(services.model, id, systemClock.now());
   if (summary !== null) await vscode.env.clipboard.writeText(summary);
 }

@@ -1,9 +1,10 @@
 import * as vscode from 'vscode';
 import type { NetBoxViews } from '../../inventory/netboxViews.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 
-/** Opens a cluster, node or guest in NetBox's own interface. */
+/** Opens a cluster, node or guest in the NetBox web interface. */
 export async function openInNetBox(views: NetBoxViews, argument: unknown): Promise<void> {
   const { model } = views.services;
   const recordId = knownRecordId(model, argument);
@@ -13,7 +14,6 @@ export async function openInNetBox(views: NetBoxViews, argument: unknown): Promi
   const id = guest === undefined || clusterId === undefined ? recordId : model.guestId(clusterId, guest.vmid);
   if ((model.netbox(id)?.object ?? null) === null) await views.desk.refreshObjects();
   const object = model.netbox(id)?.object ?? null;
-  if (object === null)
-    throw new OperatorError('NetBox does not have this yet. Look at the difference, then update NetBox.');
+  if (object === null) throw new OperatorError(editorCommandMessages.notInNetBox());
   await vscode.env.openExternal(vscode.Uri.parse(object.url, true));
 }

@@ -10,20 +10,20 @@ import { rangeMs, type TimelineChoice, timelineChoiceSchema } from '../../../ui/
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickClusterId } from '../pickRow.ts';
 import { saveExport } from '../saveExport.ts';
 
 /**
- * Saves events as JSON or CSV, by the ending of the chosen name: what a page shows, when it is the page that asks, everything
- * of a cluster otherwise.
+ * Exports timeline events as JSON or CSV: the events that a page shows if a page invoked the command, and otherwise
+ * all events of a cluster.
  */
 export async function exportTimeline(services: Services, argument: unknown): Promise<void> {
   const { model } = services;
   const asked = timelineChoiceSchema.safeParse(argument);
   const choice = asked.success ? asked.data : await wholeCluster(services, argument);
   if (choice === null) return;
-  if (choice.kinds.length === 0)
-    throw new OperatorError('No kind of event is shown, so there is nothing to export. Tick one first.');
+  if (choice.kinds.length === 0) throw new OperatorError(editorCommandMessages.noEventTypes());
   const chosen = chosenConnections(model, choice);
   const picked =
     chosen.length < 2
@@ -31,16 +31,16 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
       : (
           await chooseOne(
             chosen.map((each) => ({ label: plainText(each.connection.name, 60), each })),
-            { placeHolder: 'Export the timeline of which server?' },
+            { placeHolder: editorCommandMessages.selectTimelineServer() },
           )
         )?.each;
   if (picked === undefined) return;
   const { connection, cluster } = picked;
-  const owner = plainText(cluster ?? connection.name, 60);
+  const name = plainText(cluster ?? connection.name, 60);
   await saveExport({
-    owner,
-    what: 'timeline',
-    title: `Export Timeline of ${owner}`,
+    title: editorCommandMessages.exportTimelineTitle({ name }),
+    progressTitle: editorCommandMessages.exportingTimeline({ name }),
+    savedMessage: (file) => editorCommandMessages.timelineSaved({ name, file }),
     fileName: `${cluster ?? connection.id}-timeline.csv`,
     read: (format) =>
       readOrExplain(connection.name, () => serverOf(connection).exportEvents(filterOf(), format)),
@@ -53,14 +53,14 @@ export async function exportTimeline(services: Services, argument: unknown): Pro
       ...(cluster === null ? {} : { cluster }),
       ...(guest === null ? {} : { vmid: guest }),
       ...(kinds.length === fleetEventKinds.length ? {} : { kinds }),
-      // From outside a page everything that is kept is wanted.
+      // Without a page's time range, export all stored events.
       ...(asked.success ? { sinceMs } : {}),
     };
   }
 }
 
 async function wholeCluster({ model }: Services, argument: unknown): Promise<TimelineChoice | null> {
-  const cluster = await pickClusterId(model, argument, 'Export the timeline of which cluster?');
+  const cluster = await pickClusterId(model, argument, editorCommandMessages.selectTimelineCluster());
   return cluster === undefined ? null : { cluster, guest: null, kinds: [...fleetEventKinds], range: 'month' };
 }
 

@@ -3,7 +3,7 @@ import type { Services } from '../../services.ts';
 import type { ConsolePages } from '../../webviews/consolePages.ts';
 import { knownRecordId } from '../knownRecord.ts';
 
-/** Opens the timeline of the cluster or guest that it was called on, else of all clusters, among which the page can choose. */
+/** Opens the timeline of the cluster or guest that the command was invoked on, or otherwise of all clusters. */
 export async function openTimeline(
   { model }: Services,
   pages: ConsolePages,

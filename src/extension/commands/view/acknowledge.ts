@@ -6,12 +6,13 @@ import { nameOf } from '../../../domain/text/actorName.ts';
 import type { WriteFeature } from '../../deletion/writeFeature.ts';
 import { showInfo } from '../../messages.ts';
 import type { Services } from '../../services.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 
 /**
- * Quietens one alarm, by default the loudest, in the name that its server knows us by. It stays listed. Everybody who looks at
- * the same server sees it, where that server keeps acknowledgements; else it holds for this user alone.
+ * Acknowledges an alarm on behalf of the current user. The alarm stays listed. If the aggregator stores acknowledgments, all its
+ * users see this one. Otherwise it applies only to this user.
  *
- * @param alarmId id of the alarm.
+ * @param alarmId the alarm to acknowledge. Defaults to the most severe one.
  */
 export async function acknowledgeAlarm(
   services: Services,
@@ -22,7 +23,7 @@ export async function acknowledgeAlarm(
   const open = alarms.all().filter(({ acknowledged }) => acknowledged === null);
   const alarm = typeof alarmId === 'string' ? open.find(({ id }) => id === alarmId) : open[0];
   if (alarm === undefined) {
-    void showInfo('There is no alarm to acknowledge.');
+    void showInfo(editorCommandMessages.noAlarmToAcknowledge());
     return;
   }
   if (await isShared(services, alarm)) return;
@@ -30,7 +31,7 @@ export async function acknowledgeAlarm(
   alarms.acknowledgements.add([alarm], me === null ? 'you' : nameOf(me.actor), systemClock.now());
 }
 
-/** Has the server tell everybody; `false` where it does not keep acknowledgements or cannot now. */
+/** Stores the acknowledgment on the aggregator. Returns `false` if that is unsupported or fails. */
 async function isShared({ model, registry, logger }: Services, alarm: Alarm): Promise<boolean> {
   const cluster = alarm.clusterId === null ? undefined : model.cluster(alarm.clusterId);
   const server = registry.active.get(alarm.connectionId);
@@ -40,8 +41,8 @@ async function isShared({ model, registry, logger }: Services, alarm: Alarm): Pr
     return true;
   } catch (error) {
     if (!isNotOffered(error)) {
-      logger.warn('an acknowledgement could not be shared', { error });
-      void showInfo('Acknowledged for you alone: the server could not keep it. The log says why.');
+      logger.warn('Failed to share an acknowledgment', { error });
+      void showInfo(editorCommandMessages.acknowledgedLocally());
     }
     return false;
   }

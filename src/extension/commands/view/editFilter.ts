@@ -1,22 +1,23 @@
 import * as vscode from 'vscode';
 import type { TreeFilter } from '../../../ui/tree/treeRow.ts';
 import type { Services } from '../../services.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { setFilter } from './setFilter.ts';
 
 type Flag = 'problemsOnly' | 'haOnly' | 'showTemplates';
 
 const flagLabels: readonly { readonly flag: Flag; readonly label: string }[] = [
-  { flag: 'problemsOnly', label: 'Problems only' },
-  { flag: 'haOnly', label: 'HA-managed guests only' },
-  { flag: 'showTemplates', label: 'Show templates' },
+  { flag: 'problemsOnly', label: editorCommandMessages.filterProblemsOnly() },
+  { flag: 'haOnly', label: editorCommandMessages.filterHaOnly() },
+  { flag: 'showTemplates', label: editorCommandMessages.filterShowTemplates() },
 ];
 
-/** Text and switches of the tree's filter in one quick pick; what is typed filters at once. */
+/** Edits the tree's filter text and options in a quick pick. The tree is filtered as the user types. */
 export function editFilter(services: Services): void {
   const pick = vscode.window.createQuickPick<vscode.QuickPickItem & { readonly flag: Flag }>();
   const before = services.tree.filter;
-  pick.title = 'Filter Clusters';
-  pick.placeholder = 'Words that a row must contain';
+  pick.title = editorCommandMessages.filterTitle();
+  pick.placeholder = editorCommandMessages.filterPlaceholder();
   pick.canSelectMany = true;
   pick.ignoreFocusOut = true;
   pick.value = before.text;

@@ -5,38 +5,42 @@ import {
   guestGroupings,
   parseGuestGrouping,
 } from '../../../ui/tree/guestGrouping.ts';
+import { extensionMessages } from '../../extensionMessages.ts';
 import { chooseOne } from '../../pick.ts';
 import type { Services } from '../../services.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
+
+/** Commands that change how the Clusters view groups guests. */
 
 const memoryKey = 'proxbox.guestGrouping';
 
-/** Brings back how this window last grouped its guests. */
+/** Restores this window's last guest grouping. */
 export function restoreGuestGrouping(services: Services): void {
   show(services, parseGuestGrouping(services.windowState.get<unknown>(memoryKey)));
 }
 
-/** Groups the guests of the tree, and remembers it for this window. */
+/** Sets the guest grouping and saves it for this window. */
 export async function groupGuests(services: Services, grouping: GuestGrouping): Promise<void> {
   show(services, grouping);
   await services.windowState.update(memoryKey, grouping);
 }
 
-/** Asks how to group, the current choice marked. */
+/** Prompts for a guest grouping. */
 export async function pickGuestGrouping(services: Services): Promise<void> {
   const current = services.tree.guestGrouping;
   const picked = await chooseOne(
     guestGroupings.map((grouping) => ({
       grouping,
       label: guestGroupingLabels[grouping],
-      ...(grouping === current ? { description: 'current' } : {}),
+      ...(grouping === current ? { description: extensionMessages.current() } : {}),
     })),
-    { title: 'Group Guests By', placeHolder: 'How the guests of each cluster are listed' },
+    { title: editorCommandMessages.groupByTitle(), placeHolder: editorCommandMessages.groupByPlaceholder() },
   );
   if (picked !== undefined) await groupGuests(services, picked.grouping);
 }
 
 function show(services: Services, grouping: GuestGrouping): void {
   services.tree.guestGrouping = grouping;
-  // The editor ticks no menu entry of an extension, so each choice has an entry with a tick, shown by this key.
+  // Extensions cannot check menu items, so this context key swaps in a menu item with a check mark in its title.
   void vscode.commands.executeCommand('setContext', 'proxbox.guestGrouping', grouping);
 }

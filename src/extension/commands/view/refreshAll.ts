@@ -4,8 +4,9 @@ import { explainFleetError } from '../../../domain/text/errorText.ts';
 import { serverOf } from '../../../ui/serverOf.ts';
 import type { Services } from '../../services.ts';
 import { OperatorError } from '../commandRegistry.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 
-/** Reads everything now. What fails is said once, for all connections together; the old picture stays. */
+/** Refreshes all connections, and reports any failures in a single message. Failed connections keep their last data. */
 export async function refreshAll(services: Services): Promise<void> {
   const failures = await vscode.window.withProgress({ location: { viewId: 'proxbox.clusters' } }, () =>
     Promise.all(
@@ -15,7 +16,11 @@ export async function refreshAll(services: Services): Promise<void> {
           return null;
         } catch (error) {
           const text = explainFleetError(toFleetError(error), { connectionName: entry.name });
-          return `${text.who}: not refreshed, ${text.what} ${text.next}`;
+          return editorCommandMessages.refreshFailed({
+            name: text.who,
+            reason: text.what,
+            nextStep: text.next,
+          });
         }
       }),
     ),

@@ -1,14 +1,11 @@
 import * as vscode from 'vscode';
 import type { Services } from '../../services.ts';
+import { editorCommandMessages } from '../editorCommandMessages.ts';
 import { pickBySearch } from '../searchPick.ts';
 
-/** Finds an object over all clusters and opens its page, or shows it in the tree when it has none. */
+/** Searches all clusters and opens the page of the selected object, or reveals it in the tree if it has no page. */
 export async function searchEverything(services: Services): Promise<void> {
-  const hit = await pickBySearch(
-    services.model,
-    '',
-    'Id, name, IP address, node, tag; state:error  cluster:lab  node:pve2  is:ha  is:problem  is:down  ! negates',
-  );
+  const hit = await pickBySearch(services.model, '', editorCommandMessages.searchPlaceholder());
   if (hit === undefined) return;
   if (hit.target.kind === 'guest')
     await vscode.commands.executeCommand('proxbox.guest.open', hit.target.guestId);

@@ -1,0 +1,33 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Prompts and results of the commands that create, approve, reject and execute approval requests. */
+export const approvalCommandMessages = defineMessages('approvalCommand', {
+  guestOnCluster: '{guest} on {cluster}',
+  rollbackUnsupported: '{name} does not support rollbacks. Update the aggregator or roll back in Proxmox.',
+  snapshotsNotReported: 'The snapshots of {guest} could not be read. Try again.',
+  noSnapshots: '{guest} has no snapshots to roll back to.',
+  selectSnapshot: 'Select the snapshot to roll {guest} back to',
+  rollbackTitle: 'Request Rollback of {guest} to {snapshot}',
+  rollbackReasonPrompt:
+    'Enter a reason for the approver and the audit journal. Nothing changes until the request is approved.',
+  rollbackRequested: 'A rollback of {guest} was requested. Another user must approve it.',
+  rejectReasonLength: 'Enter 3 to 255 characters.',
+
+  selectRequest: 'Select a request',
+  noRequests: 'There are no pending approvals.',
+  noneToApprove: 'There are no requests that you can approve.',
+  noneToReject: 'There are no requests that you can reject.',
+  noneToExecute: 'There are no requests that you can execute.',
+  cannotApprove: 'You cannot approve the request for {guest}. {reason}',
+  cannotReject: 'You cannot reject the request for {guest}. {reason}',
+  cannotExecute: 'You cannot execute the request for {guest}. {reason}',
+  permissionUnknown: 'The aggregator did not report whether you have permission.',
+  approveOneAtATime: 'Requests must be approved one at a time. Select a single request.',
+  executeOneAtATime: 'Requests must be executed one at a time. Select a single request.',
+  targetUnknown: 'Nothing was sent because the aggregator did not report which guest the request is for.',
+
+  notExecuted:
+    'The request for {guest} was not executed. {reason} It remains approved, and you can execute it again.',
+  resultUnknown:
+    'The result for {guest} is unknown because its connection was disabled. Enable the connection and check the request.',
+});
