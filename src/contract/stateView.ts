@@ -1,8 +1,11 @@
-/** Severity and colour in one. See the tone table in `console/states/states.ts` for ranks. */
+import type { MessageParams } from '../base/messageCatalog.ts';
+import type { TimedText } from './timedText.ts';
+
+/** The severities of a state. Each has its own color. */
 export const tones = ['fail', 'unknown', 'warn', 'held', 'busy', 'ok', 'calm', 'off'] as const;
 export type Tone = (typeof tones)[number];
 
-/** Order in roll-ups: the highest rank wins. */
+/** Precedence of the tones in a summary: the highest rank wins. */
 export const toneRank: Readonly<Record<Tone, number>> = {
   fail: 6,
   unknown: 5,
@@ -14,16 +17,24 @@ export const toneRank: Readonly<Record<Tone, number>> = {
   off: 0,
 };
 
-/** A state in words, as every screen shows it. Made only by `console/states/states.ts`. */
+/** A state as all views display it. Created by `stateView` in `domain/states/states.ts`. */
 export interface StateView {
-  /** Short words, without age: "quorate 3/3 · can lose 1". */
+  /** Identifies the state: the code of its label's message. Logic and tests use this instead of the label. */
+  readonly code: string;
+  /** The parameters of the label's message. */
+  readonly params: MessageParams;
+  /** The label without an elapsed time: "Quorate, 3/3 votes (tolerates 1 failure)". */
   readonly label: string;
+  /** The label without figures and details: "Quorate". */
+  readonly shortLabel: string;
+  /** The label with the time since `sinceMs`: "Offline for 20s". Defaults to `defaultTimedText(label)`. */
+  readonly timedLabel?: TimedText;
   readonly tone: Tone;
   /** Codicon id without `$()`. */
   readonly icon: string;
-  /** One plain sentence. */
+  /** What the state means, in whole sentences. */
   readonly explanation: string;
   readonly nextStep: string | null;
-  /** Epoch milliseconds (console clock) from which an age or stopwatch ticks behind the label; `null` for none. */
+  /** Start of the elapsed time shown with the label, in epoch milliseconds on the local clock; `null` for none. */
   readonly sinceMs: number | null;
 }

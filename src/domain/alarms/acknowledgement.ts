@@ -1,4 +1,4 @@
-/** That somebody has taken notice of an alarm. */
+/** Records who acknowledged an alarm, and when. */
 export interface Acknowledgement {
   readonly by: string;
   /** Epoch milliseconds. */

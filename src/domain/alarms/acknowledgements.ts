@@ -3,40 +3,43 @@ import type { SharedAcknowledgement } from '../../contract/model/acknowledgement
 import type { Acknowledgement } from './acknowledgement.ts';
 import type { Alarm } from './alarm.ts';
 
-/** As it is kept between two sessions. */
+/** An acknowledgement as it is stored between sessions. */
 export interface KeptAcknowledgement extends Acknowledgement {
   readonly alarmId: string;
-  /** Guests that suffered then; one more makes the alarm news again. */
+  /** The guests that were affected at that time. If another guest is affected later, the alarm becomes active again. */
   readonly guests: readonly string[];
 }
 
-/** A month later nobody remembers why an alarm was to be quiet, milliseconds. */
+/** Stored acknowledgements expire after 30 days. */
 const keptForMs = 30 * 24 * 3_600_000;
 
-/** An acknowledgement that its server keeps, of an alarm that is over. */
+/** An acknowledgement stored on a server for an alarm that has ended. */
 export interface EndedAcknowledgement extends Pick<SharedAcknowledgement, 'alarm' | 'atMs'> {
   readonly connectionId: string;
-  /** Key of the cluster. */
+  /** The key of the cluster. */
   readonly cluster: string;
 }
 
-/** Who has acknowledged which alarm: what this console keeps, for servers that keep nothing, and what the others tell. */
+/**
+ * Tracks acknowledged alarms. It combines those reported by servers with local ones, for servers that cannot store
+ * them.
+ */
 export class Acknowledgements {
   readonly #kept = new Map<string, KeptAcknowledgement>();
   readonly #changed = new Emitter<void>();
   readonly #toKeep = new Emitter<readonly KeptAcknowledgement[]>();
-  /** Alarms read differently now. */
+  /** Fires when acknowledgements were added or restored. */
   readonly onDidChange = this.#changed.event;
-  /** What is to be kept from now on. */
+  /** Fires with the local acknowledgements whenever they need to be saved. */
   readonly onDidKeep = this.#toKeep.event;
   readonly #ended = new Emitter<EndedAcknowledgement>();
-  /** A server keeps one that has had its time. */
+  /** Fires for each acknowledgement that a server should delete because its alarm has ended. */
   readonly onDidEnd = this.#ended.event;
 
   /**
-   * What holds for an alarm as it is now; `null` when nobody has acknowledged it, or more guests suffer since.
+   * Returns the acknowledgement that applies to an alarm; `null` if there is none, or if more guests are affected now.
    *
-   * @param shared what the server of its cluster reports.
+   * @param shared the acknowledgements reported by the cluster's server.
    */
   of(alarm: Alarm, shared: readonly KeptAcknowledgement[]): Acknowledgement | null {
     const own = this.#kept.get(alarm.id);
@@ -48,7 +51,7 @@ export class Acknowledgements {
     return holding === undefined ? null : { by: holding.by, atMs: holding.atMs };
   }
 
-  /** Quietens alarms until they end or get worse. */
+  /** Acknowledges alarms until they end or get worse. */
   add(alarms: readonly Alarm[], by: string, atMs: number): void {
     for (const { id, guests } of alarms)
       this.#kept.set(id, { alarmId: id, by, atMs, guests: guests.map((guest) => guest.id) });
@@ -56,18 +59,18 @@ export class Acknowledgements {
     this.#toKeep.fire([...this.#kept.values()]);
   }
 
-  /** Forgets what was said of alarms that ended, so that they are news when they return. */
+  /** Removes the local acknowledgements of alarms that have ended, so that they are active if they recur. */
   end(alarmIds: readonly string[]): void {
     const ended = alarmIds.filter((id) => this.#kept.delete(id));
     if (ended.length > 0) this.#toKeep.fire([...this.#kept.values()]);
   }
 
-  /** The same of those that servers keep, who have to be told. */
+  /** Requests the removal of acknowledgements that are stored on a server. */
   endShared(ended: readonly EndedAcknowledgement[]): void {
     for (const one of ended) this.#ended.fire(one);
   }
 
-  /** Takes up what was kept; what is no such thing is left out. */
+  /** Restores saved acknowledgements, skipping invalid and expired entries. */
   restore(kept: unknown, nowMs: number): void {
     for (const one of Array.isArray(kept) ? kept : [])
       if (isKept(one) && nowMs - one.atMs < keptForMs) this.#kept.set(one.alarmId, one);
@@ -75,9 +78,9 @@ export class Acknowledgements {
   }
 }
 
-/** Whether it was said of the alarm as it is now. */
+/** Whether an acknowledgement still covers the alarm. */
 function isAbout(said: KeptAcknowledgement, { guests, sinceMs }: Alarm): boolean {
-  // One that began later is another one.
+  // An alarm that started after the acknowledgement is a new occurrence.
   if (sinceMs !== null && sinceMs > said.atMs) return false;
   const then = new Set(said.guests);
   return guests.every(({ id }) => then.has(id));

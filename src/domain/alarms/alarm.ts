@@ -1,65 +1,101 @@
+import type { Message, MessageParams } from '../../base/messageCatalog.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import type { TimedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
+import { type StateLabel, toMessage } from '../states/states.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
 import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 
-/** Whether nothing is lost yet: such an alarm tells what hurts only once something else fails. */
+/** Whether an alarm describes a risk, which has an impact only if something else fails. */
 export function isRisk({ kind }: Pick<Alarm, 'kind'>): boolean {
   return alarmKind(kind).isRisk === true;
 }
 
-/** Whether it is how the cluster was set up rather than news: such alarms are listed, and lead no row and no status bar. */
+/**
+ * Whether an alarm describes the cluster's configuration rather than an event. Such alarms never lead a row or the
+ * status bar.
+ */
 export function isStanding({ kind }: Pick<Alarm, 'kind'>): boolean {
   return alarmKind(kind).isPersistent === true;
 }
 
-/** A guest that an alarm concerns. */
+/** A guest that an alarm affects. */
 export interface AlarmGuest {
-  /** Console id of the guest. */
+  /** The fleet id of the guest. */
   readonly id: string;
-  /** "105 db-01". */
+  /** The id and name: "105 db-01". */
   readonly label: string;
+  /** The name, or the id if the guest has no name: "db-01". */
+  readonly name: string;
 }
 
-/** Something that an operator must act on. It lasts as long as its cause, whatever HA has done about it. */
+/** A condition that needs an operator's attention. It lasts as long as its cause, regardless of what HA has done about it. */
 export interface Alarm {
-  /** The same as long as it lasts: its kind and what it is about. */
+  /** Stable for as long as the alarm lasts. Acknowledgements store it, so its format must not change. */
   readonly id: string;
   readonly kind: AlarmKind;
+  /** The message code of the condition. It is more specific than the kind. */
+  readonly code: string;
+  /** The message parameters of the condition. */
+  readonly params: MessageParams;
   readonly tone: 'fail' | 'unknown' | 'warn';
   /** Codicon id. */
   readonly icon: string;
   readonly connectionId: string;
-  /** `null` for a connection that has reported no cluster. */
+  /** `null` for a connection that has not reported any cluster. */
   readonly clusterId: string | null;
-  /** Console id of the record it is about. */
+  /** The fleet id of the record that the alarm is about. */
   readonly about: string;
-  /** What the news begin with; `null` for the cluster or connection itself, whose name stands beside them. */
+  /** The start of the headline; `null` if the alarm is about the cluster or connection itself. */
   readonly subject: string | null;
-  /** "lost", "no quorum 2/5". */
+  /** The condition: "offline", "No quorum (2/5 votes)". */
   readonly what: string;
-  /** Epoch milliseconds (console clock) from which a stopwatch runs behind {@link what}; `null` when that is not known. */
+  /** The condition with the time since `sinceMs`. Defaults to "offline for 20s". */
+  readonly timedWhat?: TimedText;
+  /** The start of the condition, in epoch milliseconds on the local clock; `null` if unknown. */
   readonly sinceMs: number | null;
-  /** What it costs in a few words: "11 guests down"; `null` when nothing is known to suffer. */
+  /** Whether the condition already existed when it was first observed, so that it may have started before `sinceMs`. */
+  readonly mayBeOlder?: boolean;
+  /** The impact in a few words, such as "11 guests down"; `null` if none is known. */
   readonly cost: string | null;
-  /** What it means for guests, in whole sentences. Nothing is promised that What If would not promise. */
+  /** The impact with its code and parameters. */
+  readonly costMessage: Message | null;
+  /** The consequences for guests, in whole sentences. Predictions agree with those of What If. */
   readonly meaning: string;
   readonly nextStep: string;
-  /** The guests that suffer, by number. */
+  /** The affected guests, sorted by VMID. */
   readonly guests: readonly AlarmGuest[];
-  /** What helps, or shows more. */
+  /** Whether the headline names at least one of the guests. */
+  readonly namesGuestInHeadline?: boolean;
+  /** Whether the subject and the explanation together name all of the guests. */
+  readonly namesAllGuests?: boolean;
+  /** Buttons that fix the problem or show details. */
   readonly actions: readonly ActionButton[];
-  /** Of a lost node: HA has started elsewhere what it can, and the rest waits for people. */
+  /** For an offline node: whether HA has recovered all the guests that it can. */
   readonly haIsDone: boolean;
-  /** Who has taken notice; it is quiet then, and stays listed. */
+  /** An acknowledged alarm stays listed, but is no longer highlighted. */
   readonly acknowledged: Acknowledgement | null;
 }
 
-/** What differs from one alarm of a cluster to the next. */
-type Particulars = Pick<Alarm, 'kind' | 'tone' | 'icon' | 'what' | 'meaning' | 'nextStep'> & Partial<Alarm>;
+type TextFields = Pick<Alarm, 'code' | 'params' | 'what' | 'cost' | 'costMessage'>;
 
-/** What an alarm says of the state that it comes from. */
+/** The fields that an alarm rule provides. All others have defaults. */
+export interface AlarmDetails
+  extends Pick<Alarm, 'kind' | 'tone' | 'icon' | 'meaning' | 'nextStep'>,
+    Partial<Omit<Alarm, keyof TextFields | 'kind' | 'tone' | 'icon' | 'meaning' | 'nextStep'>> {
+  readonly what: StateLabel;
+  readonly cost?: StateLabel | null;
+}
+
+/** Returns the fields of an alarm that derive from the messages for its condition and its impact. */
+export function alarmTextFields(condition: StateLabel, impact: StateLabel | null): TextFields {
+  const { code, params, text } = toMessage(condition);
+  const costMessage = impact === null ? null : toMessage(impact);
+  return { code, params, what: text, cost: costMessage?.text ?? null, costMessage };
+}
+
+/** Returns the fields that an alarm takes from the state that causes it. */
 export function saidBy({
   tone,
   icon,
@@ -74,21 +110,27 @@ export function saidBy({
   };
 }
 
-/** An alarm of a cluster; without a record of its own it is about the cluster as a whole. */
-export function clusterAlarm(entry: ClusterEntry, particulars: Particulars): Alarm {
-  const about = particulars.about ?? entry.id;
+/** Returns the label of a state as a message, for use as the condition of an alarm. */
+export function labelMessage({ code, params, label }: StateView): Message {
+  return { code, params, text: label };
+}
+
+/** Creates an alarm of a cluster. Unless `about` is set, it is about the cluster as a whole. */
+export function clusterAlarm(entry: ClusterEntry, { what, cost = null, ...details }: AlarmDetails): Alarm {
+  const about = details.about ?? entry.id;
+  const isEscalated = details.tone === 'fail' && alarmKind(details.kind).escalates === true;
   return {
-    id: `${particulars.kind} ${about}${particulars.tone === 'fail' && alarmKind(particulars.kind).escalates === true ? ' critical' : ''}`,
+    id: `${details.kind} ${about}${isEscalated ? ' critical' : ''}`,
     connectionId: entry.connection.id,
     clusterId: entry.id,
     about,
     subject: null,
     sinceMs: null,
-    cost: null,
     guests: [],
     actions: [],
     haIsDone: false,
     acknowledged: null,
-    ...particulars,
+    ...details,
+    ...alarmTextFields(what, cost),
   };
 }

@@ -6,28 +6,29 @@ import type { ModelChange } from '../model/modelChange.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Alarm, isRisk } from './alarm.ts';
 import { type AlarmKind, alarmKind, alarmKinds } from './alarmKinds.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { steadyNews } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
 import { connectionAlarm } from './readingAlarms.ts';
 import { sharedAcknowledgements } from './sharedAcknowledgements.ts';
 
-/** Load that lasts shorter is a peak, and no alarm; milliseconds. */
+/** High load must last at least this long to raise an alarm. */
 const peakMs = 2 * 60_000;
 
-/** The alarms of all clusters, recomputed only for clusters that changed. Every screen reads them here. */
+/** Computes and caches the alarms of all clusters, and recomputes them only for clusters that changed. */
 export class AlarmRegistry {
   readonly acknowledgements = new Acknowledgements();
   readonly #source: AlarmSource;
   readonly #clock: Clock;
   readonly #known = new Map<string, readonly Alarm[]>();
-  /** Since when nodes have been exhausted, by id of the alarm. */
+  /** When each node became overloaded, by cluster id and alarm id. */
   readonly #peaks = new Map<string, ReadonlyMap<string, number>>();
   #order: { readonly entries: readonly ClusterEntry[]; readonly ordered: readonly ClusterEntry[] } | null =
     null;
-  /** When alarms of a cluster were first seen by us, for those of which nobody reports since when. */
+  /** When each alarm was first seen, by cluster id and alarm id. Used if Proxmox reports no start time. */
   readonly #seen = new Map<string, ReadonlyMap<string, number | null>>();
-  /** What was failing in each cluster when it could be seen last. */
+  /** The alarms that each cluster had when it was last reachable. */
   readonly #lastSeen = new Map<string, readonly Alarm[]>();
 
   constructor(source: AlarmSource, clock: Clock) {
@@ -39,7 +40,7 @@ export class AlarmRegistry {
     });
   }
 
-  /** Alarms of a cluster, loudest first. */
+  /** Returns the alarms of a cluster, most severe first. */
   of(clusterId: string): readonly Alarm[] {
     const known = this.#known.get(clusterId);
     if (known !== undefined) return known;
@@ -57,7 +58,7 @@ export class AlarmRegistry {
     return alarms;
   }
 
-  /** Clusters as every screen lists them: real ones first, then by their loudest alarm, then as they were. */
+  /** Sorts clusters for display: real ones before simulated ones, then by their most severe alarm. The sort is stable. */
   inOrder(entries: readonly ClusterEntry[]): readonly ClusterEntry[] {
     if (this.#order?.entries === entries) return this.#order.ordered;
     const ranks = new Map(
@@ -73,7 +74,7 @@ export class AlarmRegistry {
     return ordered;
   }
 
-  /** Alarms of the whole fleet, loudest first; simulated clusters stand behind every real one. */
+  /** Returns the alarms of the whole fleet, most severe first. Those of simulated clusters come last. */
   all(): readonly Alarm[] {
     const nowMs = this.#clock.now();
     const silent = this.#source.connections
@@ -86,7 +87,7 @@ export class AlarmRegistry {
     );
   }
 
-  /** The same without simulated clusters, unless there are no others: what may lead the status bar and the badge. */
+  /** Returns the alarms for the status bar and the badge. Simulated clusters are excluded unless there are no others. */
   leading(): readonly Alarm[] {
     const alarms = this.all();
     return this.#source.connections.every(({ kind }) => kind === 'demo')
@@ -94,7 +95,7 @@ export class AlarmRegistry {
       : alarms.filter(({ connectionId }) => this.#source.connection(connectionId)?.kind !== 'demo');
   }
 
-  /** Takes notice of what changed, before anybody else is told. */
+  /** Invalidates the cached alarms that a change affects. Must run before other listeners are notified. */
   renew({ changed, removed, contexts, connections, ticked }: ModelChange): void {
     this.#order = null;
     if (ticked || connections.size > 0) this.#known.clear();
@@ -107,7 +108,7 @@ export class AlarmRegistry {
     }
   }
 
-  /** Without load that may be over in a moment; load that lasts counts from when it began. */
+  /** Drops load alarms that have not lasted long enough, and sets the start time of the others. */
   #lasting(clusterId: string, found: readonly Alarm[]): Alarm[] {
     const before = this.#peaks.get(clusterId);
     const nowMs = this.#clock.now();
@@ -124,7 +125,10 @@ export class AlarmRegistry {
     });
   }
 
-  /** Losing sight of a cluster heals nothing, so that alarm says what was failing there. */
+  /**
+   * While a cluster is unreachable, adds its previous alarms to the explanation, because they are probably still
+   * active.
+   */
   #withLastSeen(clusterId: string, found: readonly Alarm[]): readonly Alarm[] {
     const blind = found.find(({ kind }) => kind === 'unreachable' || kind === 'connection');
     if (blind === undefined) {
@@ -138,11 +142,14 @@ export class AlarmRegistry {
       .filter((before) => !found.some(({ id }) => id === before.id))
       .map(steadyNews);
     if (news.length === 0) return found;
-    const meaning = `${blind.meaning} Failing then: ${firstNames(news, 2)}.`;
+    const meaning = `${blind.meaning} ${alarmMessages.previousAlarms({ alarms: firstNames(news, 2) })}`;
     return found.map((alarm) => (alarm === blind ? { ...alarm, meaning } : alarm));
   }
 
-  /** What was lost and is back is news when it is lost again. Risks are worked out anew now and then, and stay quiet. */
+  /**
+   * Removes the acknowledgements of alarms that have ended. Risks keep theirs, because they disappear briefly while
+   * they are recalculated.
+   */
   #endGone(clusterId: string, alarms: readonly Alarm[]): void {
     const present = new Set(alarms.map(({ id }) => id));
     const gone = [...(this.#seen.get(clusterId)?.keys() ?? [])].filter(
@@ -159,7 +166,10 @@ export class AlarmRegistry {
     );
   }
 
-  /** What is found at the first look may be old, so nobody says since when. */
+  /**
+   * Sets the start time to when the alarm was first seen. An alarm found in the first evaluation may be old, so it
+   * gets none.
+   */
   #withTime(clusterId: string, alarm: Alarm): Alarm {
     const before = this.#seen.get(clusterId);
     if (alarm.sinceMs !== null || alarmKind(alarm.kind).isTimedLocally !== true || before === undefined)
@@ -167,12 +177,12 @@ export class AlarmRegistry {
     const seenMs = before.get(alarm.id);
     if (seenMs === null) return alarm;
     const nowMs = this.#clock.now();
-    // The machine's time may have been set back since.
+    // The system clock may have been set back.
     return { ...alarm, sinceMs: Math.min(seenMs ?? nowMs, nowMs) };
   }
 }
 
-/** What was acknowledged stands behind everything that was not. */
+/** Sorts alarms for display. Acknowledged alarms come after all others. */
 function inOrder(alarms: readonly Alarm[], isSimulated: (alarm: Alarm) => boolean = () => false): Alarm[] {
   const rank = ({ kind }: Alarm): number => alarmKinds.indexOf(kind);
   const quiet = ({ acknowledged }: Alarm): number => (acknowledged === null ? 0 : 1);

@@ -5,7 +5,7 @@ import type { Judgement } from '../model/judgement.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
 import type { Survival } from '../states/survival.ts';
 
-/** As much of the fleet model as alarms are made from. */
+/** The part of the fleet model that the alarm rules read. */
 export interface AlarmSource extends JoinedRecords {
   clusterIdOf(id: string): string | undefined;
   context(clusterId: string, nowMs?: number): ClusterContext | undefined;
@@ -14,6 +14,6 @@ export interface AlarmSource extends JoinedRecords {
   survival(clusterId: string): Survival | undefined;
   judgement(id: string): Judgement | undefined;
   lossOf(nodeId: string): NodeLoss | undefined;
-  /** Names of the nodes that are lost. */
+  /** Returns the names of the offline nodes. */
   lostNodes(clusterId: string): string[];
 }

@@ -1,35 +1,44 @@
-import { firstNames, formatDuration, plural, roughDuration } from '../../base/format.ts';
-import type { Alarm } from './alarm.ts';
+import { firstNames, formatDuration, roughDuration } from '../../base/format.ts';
+import { formatTimedText } from '../../contract/timedText.ts';
+import { type Alarm, alarmTextFields } from './alarm.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
+const minuteMs = 60_000;
 const hourMs = 3_600_000;
-/** Nodes named before the rest is only counted. */
+/** The number of nodes that a headline names. The rest are counted. */
 const namedAtMost = 3;
 
-/** "px-04 lost 28 s · 11 guests down": what a headline and the status bar begin with. */
+/** Formats the headline of an alarm with its elapsed time: "px-04 offline for 28s, 11 guests down". */
 export function newsText(alarm: Alarm, nowMs: number): string {
   if (alarm.sinceMs === null) return steadyNews(alarm);
-  return join(alarm, `${beforeAge(alarm)} ${formatDuration(nowMs - alarm.sinceMs)}`);
+  return newsWithAge(alarm, formatDuration(nowMs - alarm.sinceMs));
 }
 
-/** "px-04 lost 3 min · 11 guests down": the same for a row, which must not change every second. */
+/** Formats the headline for a row, which must not change every second: "px-04 offline for 3m, 11 guests down". */
 export function rowNews(alarm: Alarm, nowMs: number): string {
   if (alarm.sinceMs === null) return steadyNews(alarm);
-  // "At least less than a minute" says nothing.
-  const what = `${beforeAge(alarm)} ${roughDuration(nowMs - alarm.sinceMs)}`.replace(/ at least <1 min$/, '');
-  return join(alarm, what);
+  const ageMs = nowMs - alarm.sinceMs;
+  // "For at least <1m" would be meaningless.
+  if (alarm.mayBeOlder === true && ageMs < minuteMs) return steadyNews(alarm);
+  return newsWithAge(alarm, roughDuration(ageMs));
 }
 
-/** The same for a page, which puts the stopwatch behind the first fact itself. */
-export function pageNews(alarm: Alarm): string {
-  return join(alarm, alarm.sinceMs === null ? alarm.what : beforeAge(alarm));
+/** Formats the headline with an elapsed time that is already formatted. */
+export function newsWithAge(alarm: Alarm, age: string): string {
+  const { what, timedWhat } = alarm;
+  return join(
+    alarm,
+    timedWhat === undefined
+      ? alarmMessages.withAge({ condition: what, age })
+      : formatTimedText(timedWhat, age),
+  );
 }
 
-/** "2/5 3 s" would read as one figure. */
-function beforeAge({ what }: Alarm): string {
-  return /\d$/.test(what) ? `${what} for` : what;
-}
-
-/** The first of these alarms and those that belong to it: nodes that are lost at once are one outage. */
+/**
+ * Returns the first alarm and those that belong to it. Nodes of one cluster that are offline together count as one
+ * outage.
+ */
 export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
   const [first] = alarms;
   if (first?.kind !== 'nodeLost') return alarms.slice(0, 1);
@@ -41,7 +50,7 @@ export function leadingAlarms(alarms: readonly Alarm[]): readonly Alarm[] {
   );
 }
 
-/** News of the leading alarms as one, because all of them have to be named where there is little room. */
+/** Merges the leading alarms into one whose headline names all of their nodes, and returns how many were merged. */
 export function joinedNews(
   alarms: readonly Alarm[],
 ): { readonly alarm: Alarm; readonly count: number } | null {
@@ -52,29 +61,32 @@ export function joinedNews(
   const names = same.flatMap(({ subject }) => subject ?? []);
   const since = same.flatMap(({ sinceMs }) => sinceMs ?? []);
   const guests = same.flatMap((alarm) => alarm.guests);
+  const impact =
+    guests.length === 0 ? first.costMessage : alarmMessages.guestsDown.message({ count: guests.length });
+  const { timedWhat: _timedWhat, mayBeOlder: _mayBeOlder, ...common } = first;
   return {
     alarm: {
-      ...first,
+      ...common,
+      ...alarmTextFields(nodeAlarmMessages.offline, impact),
       subject: firstNames(names, namedAtMost),
-      what: 'lost',
       sinceMs: since.length === 0 ? null : Math.min(...since),
-      cost: guests.length === 0 ? first.cost : `${plural(guests.length, 'guest')} down`,
       guests,
     },
     count: same.length,
   };
 }
 
-/** The same without its stopwatch, for those who listen and for texts that stay. */
+/** Formats the headline without an elapsed time, for screen readers and for texts that are not updated. */
 export function steadyNews(alarm: Alarm): string {
   return join(alarm, alarm.what);
 }
 
-function join({ subject, cost }: Alarm, what: string): string {
-  return [subject === null ? what : `${subject} ${what}`, cost].filter((part) => part !== null).join(' · ');
+function join({ subject, cost }: Alarm, condition: string): string {
+  const headline = subject === null ? condition : alarmMessages.withSubject({ subject, condition });
+  return cost === null ? headline : alarmMessages.withImpact({ headline, impact: cost });
 }
 
-/** How soon the words of an alarm are due again, milliseconds; `null` when they do not tick. */
+/** Returns the milliseconds until the headline must be updated; `null` if it has no elapsed time. */
 export function tickOf({ sinceMs }: Alarm, nowMs: number): number | null {
   if (sinceMs === null) return null;
   return nowMs - sinceMs < hourMs ? 1_000 : 60_000;

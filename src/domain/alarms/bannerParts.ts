@@ -3,14 +3,16 @@ import type { ActionButton, Banner } from '../../contract/panels.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, ModelConnection } from '../model/connectedRecords.ts';
 import { explainFleetError } from '../text/errorText.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { connectivityAlarmMessages } from './connectivityAlarmMessages.ts';
 
-/** Route that a server must offer to be read at all. */
+/** The route that a server must provide for its clusters to be loaded. */
 export const haSummaryRoute = 'GET /proxmox/cluster/ha/summary';
 
-/** Reads everything now. */
-export const refreshButton: ActionButton = { label: 'Refresh', action: { kind: 'refresh' } };
+/** The button that reloads all data. */
+export const refreshButton: ActionButton = { label: alarmMessages.refresh(), action: { kind: 'refresh' } };
 
-/** What the words of an error depend on. */
+/** The context for describing an error. */
 export interface ErrorBannerFacts {
   readonly connection: ModelConnection;
   readonly clusterName: string | undefined;
@@ -19,7 +21,7 @@ export interface ErrorBannerFacts {
   readonly dataFromMs: number | null;
 }
 
-/** An error in the console's template, as a banner. */
+/** Creates the banner for an error. */
 export function errorBanner(
   id: string,
   error: FleetError,
@@ -42,7 +44,7 @@ export function errorBanner(
     id,
     tone,
     icon,
-    what: `${text.who}: ${text.what}`,
+    what: connectivityAlarmMessages.errorHeading({ source: text.who, error: text.what }),
     why: text.why,
     next: text.next,
     buttons: text.buttons,
@@ -50,7 +52,7 @@ export function errorBanner(
   };
 }
 
-/** A banner of a cluster, under an id of its own there. */
+/** Creates a banner for a cluster. `id` must be unique within that cluster. */
 export function banner(
   entry: ClusterEntry,
   id: string,
@@ -62,11 +64,12 @@ export function banner(
   return { id: `${entry.id}/${id}`, tone, icon, what, sinceMs: null, ...rest };
 }
 
+/** Creates a button that acts on a connection. */
 export function connectionButton(
   label: string,
   connection: ModelConnection,
   verb: 'test' | 'edit' | 'reviewCertificate' | 'enableHttps',
-  /** `host:port`, where it is about one address. */
+  /** The `host:port`, if the action applies to one address. */
   endpoint?: string,
 ): ActionButton {
   return {

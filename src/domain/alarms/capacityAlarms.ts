@@ -1,17 +1,20 @@
-import { plural } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { isRunningFull, nodesAtRisk } from '../../contract/model/storageRisk.ts';
+import type { StateView } from '../../contract/stateView.ts';
 import { standstillOf } from '../states/guestStates.ts';
 import { exhaustedRatio, isNodeLost } from '../states/nodeStates.ts';
+import type { StateLabel } from '../states/states.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { drainButton, verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
 import { diskStorages } from './guestStorages.ts';
 
-/** Storages that run full or cannot be reached: guests stop when they write there. */
+/** Returns alarms for storages that are almost full or unreachable. Guests stop when they cannot write. */
 export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
   const { problems } = source.index(entry.id);
   const ids = [...problems].filter((id) => id.startsWith('storage:')).sort(compareNatural);
@@ -26,44 +29,61 @@ export function storageAlarms({ source, entry }: ClusterScene): Alarm[] {
         kind: isFull ? 'storageFull' : 'storageAway',
         ...saidBy(state),
         about: id,
-        subject: `storage ${storageLabel(storage)}`,
-        what: state.label,
+        subject: messages.storage({ storage: storageLabel(storage) }),
+        what: storageCondition(state),
         cost: storageCost(storage, state.tone === 'fail', guests.length, unread),
-        meaning: [state.explanation, usersText(guests.length, unread)].join(' ').trim(),
+        meaning: [state.explanation, ...usersText(guests.length, unread)].join(' '),
         guests,
         actions: [
           ...(isFull && guests.length > 0
-            ? [{ ...verbButton('move_disk', idsOf(guests)), label: 'Move a Disk…' }]
+            ? [{ ...verbButton('move_disk', idsOf(guests)), label: alarmMessages.moveDisk() }]
             : []),
-          { label: 'Open Storage', action: { kind: 'open', id } },
+          { label: alarmMessages.openStorage(), action: { kind: 'open', id } },
         ],
       }),
     ];
   });
 }
 
-/** Enough to choose one from. */
+/** Returns the first 100 ids, which is enough for a picker. */
 function idsOf(guests: readonly AlarmGuest[]): string[] {
   return guests.slice(0, 100).map(({ id }) => id);
 }
 
-/** @param unread running guests of which it is not known yet where their disks lie */
-function storageCost(storage: ClusterStorage, isImminent: boolean, count: number, unread: number): string {
-  if (count + unread === 0) return storage.content.includes('backup') ? 'backups at risk' : 'writes at risk';
-  const fate = !isRunningFull(storage) ? 'may freeze' : isImminent ? 'about to stop' : 'at risk';
-  return `${unread === 0 ? '' : 'up to '}${plural(count + unread, 'guest')} ${fate}`;
+function storageCondition({ params: { percent, nodes } }: StateView): StateLabel {
+  if (percent !== undefined) return messages.storageFull.message({ percent });
+  return nodes === undefined ? messages.storageUnavailable : messages.storageUnavailableOn.message({ nodes });
 }
 
-function usersText(count: number, unread: number): string {
+/** @param unread the number of running guests whose disk locations are not known yet. */
+function storageCost(
+  storage: ClusterStorage,
+  isImminent: boolean,
+  known: number,
+  unread: number,
+): StateLabel {
+  const count = known + unread;
+  if (count === 0) return storage.content.includes('backup') ? messages.backupsAtRisk : messages.writesAtRisk;
+  const isExact = unread === 0;
+  if (!isRunningFull(storage))
+    return (isExact ? messages.guestsMayFreeze : messages.maxGuestsMayFreeze).message({ count });
+  if (isImminent)
+    return (isExact ? messages.guestsAboutToStop : messages.maxGuestsAboutToStop).message({ count });
+  return (isExact ? alarmMessages.guestsAtRisk : messages.maxGuestsAtRisk).message({ count });
+}
+
+function usersText(count: number, unread: number): string[] {
+  const possible = count === 0 ? messages.possibleGuests : messages.morePossibleGuests;
   return [
-    ...(count === 0 ? [] : [`${plural(count, 'running guest has', 'running guests have')} disks on it.`]),
-    ...(unread === 0
-      ? []
-      : [`${plural(unread, count === 0 ? 'guest' : 'more guest')} may use it; that is not known yet.`]),
-  ].join(' ');
+    ...(count === 0 ? [] : [messages.guestsWithDisks({ count })]),
+    ...(unread === 0 ? [] : [possible({ count: unread })]),
+  ];
 }
 
-/** Running guests with disks on a storage where it is in trouble, and how many more may have some. */
+/**
+ * Returns the running guests with disks on a storage on its affected nodes, and the number of guests whose disks are
+ * not known yet.
+ */
 function guestsOn(
   { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
   storage: ClusterStorage,
@@ -75,12 +95,12 @@ function guestsOn(
       const guest = source.guest(id);
       if (guest === undefined || guest.template || standstillOf(guest) !== null) continue;
       if (guest.ties === null) unread += 1;
-      else if (diskStorages(guest).includes(storage.name)) guests.push({ id, label: namesOf(guest).label });
+      else if (diskStorages(guest).includes(storage.name)) guests.push({ id, ...namesOf(guest) });
     }
   return { guests: guests.sort(byNumber), unread };
 }
 
-/** Nodes without memory or processor time to spare. */
+/** Returns alarms for nodes that are out of memory or CPU. */
 export function loadAlarms({ source, entry }: ClusterScene): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].sort(compareNatural).flatMap((id) => {
@@ -93,7 +113,7 @@ export function loadAlarms({ source, entry }: ClusterScene): Alarm[] {
     const guests = [...index.guestsOn(node.name)].flatMap((guestId) => {
       const guest = source.guest(guestId);
       if (guest === undefined || guest.template || guest.status === 'stopped') return [];
-      return { id: guestId, label: namesOf(guest).label };
+      return { id: guestId, ...namesOf(guest) };
     });
     return [
       clusterAlarm(entry, {
@@ -102,16 +122,14 @@ export function loadAlarms({ source, entry }: ClusterScene): Alarm[] {
         icon: 'dashboard',
         about: id,
         subject: nameText(node.name),
-        // Without its figure, which would be news with every reading.
-        what: isMemory ? 'out of memory' : 'out of CPU',
-        cost: `${plural(guests.length, 'guest')} on it`,
+        // The usage is omitted, because it would change the headline with every update.
+        what: isMemory ? messages.outOfMemory : messages.cpuOverloaded,
+        cost: alarmMessages.guestsAffected.message({ count: guests.length }),
         guests: guests.sort(byNumber),
-        meaning: isMemory
-          ? 'The kernel ends guests when no memory is left.'
-          : 'Guests there are slow, and HA may take the node for dead when its daemons get no time.',
-        nextStep: 'Move guests to other nodes.',
-        // The list that follows has the guests of this node.
-        actions: [{ ...verbButton('migrate', [id]), label: 'Migrate a Guest…' }, drainButton(id)],
+        meaning: isMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
+        nextStep: messages.migrateGuests(),
+        // Given a node, the command opens a picker with that node's guests.
+        actions: [{ ...verbButton('migrate', [id]), label: alarmMessages.migrateGuest() }, drainButton(id)],
       }),
     ];
   });

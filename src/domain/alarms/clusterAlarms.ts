@@ -11,7 +11,7 @@ import { riskAlarms } from './riskAlarms.ts';
 import { memberAlarms, stackAlarms } from './stackAlarms.ts';
 import { backupAlarms, certificateAlarms, replicationAlarms } from './upkeepAlarms.ts';
 
-/** What can only be said of a cluster whose rows are current. */
+/** The rules that apply only while the cluster's data is current. */
 const judgedFamilies = [
   nodeAlarms,
   plannedOutageAlarms,
@@ -28,7 +28,7 @@ const judgedFamilies = [
   riskAlarms,
 ] as const satisfies ((scene: ClusterScene) => Alarm[])[];
 
-/** Everything of a cluster that an operator must act on as of `nowMs`, in no order. */
+/** Evaluates all alarm rules for a cluster as of `nowMs`. The result is unsorted. */
 export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: number): Alarm[] {
   const entry = source.clusterEntry(clusterId);
   const context = source.context(clusterId, nowMs);

@@ -2,12 +2,12 @@ import type { ClusterContext } from '../model/clusterContext.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { AlarmSource } from './alarmSource.ts';
 
-/** A cluster at one moment, as its alarms are made from it. */
+/** The input of an alarm rule: one cluster at one point in time. */
 export interface ClusterScene {
   readonly source: AlarmSource;
   readonly entry: ClusterEntry;
   readonly context: ClusterContext;
-  /** Nodes are lost or were sent away, so that missing votes and an absent manager have their explanation. */
+  /** Whether any node is offline, which would explain missing votes and an unresponsive HA master. */
   readonly hasLostNodes: boolean;
   readonly nowMs: number;
 }

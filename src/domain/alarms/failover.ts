@@ -4,23 +4,24 @@ import type { ClusterEntry } from '../model/connectedRecords.ts';
 import { restartsElsewhere } from '../states/haResourceStates.ts';
 import { isDeclared, isLossMomentKnown, isNodeLost } from '../states/nodeStates.ts';
 import type { AlarmSource } from './alarmSource.ts';
+import { recoveryMessages } from './recoveryMessages.ts';
 
-/** What HA does, and when, about a node that is out of sight. */
+/** The expected timing of HA's response to an offline node. */
 export interface Failover {
   readonly nodeId: string;
   readonly node: string;
-  /** When it was first seen lost, on the console's clock. */
+  /** When the node was first seen offline, on the local clock. */
   readonly sinceMs: number;
-  /** Whether it was seen online before, so that the loss is known to have begun then. */
+  /** Whether the node was seen online before, so that `sinceMs` is the actual start of the outage. */
   readonly isMomentKnown: boolean;
-  /** HA resources that wait on it to be started elsewhere. */
+  /** The number of HA resources on the node that are waiting to be recovered. */
   readonly resources: number;
-  /** `null` once the manager fences it, and after a clean shutdown. */
+  /** `null` once the HA manager is fencing the node, and after a clean shutdown. */
   readonly fence: CountdownMark | null;
   readonly recovery: CountdownMark;
 }
 
-/** A recovery that is overdue for this long is no countdown any more: its resources tell what keeps them. */
+/** The countdown ends when recovery is this long overdue. The states of the resources then show what is blocking it. */
 const overMs = 60_000;
 
 /**
@@ -30,8 +31,9 @@ const overMs = 60_000;
 const recoveryAfterShutdownS = fenceS + 10;
 
 /**
- * The failover of a lost node; `null` when none is under way: it is no loss, HA is disarmed, nothing waits on it, or its
- * cluster cannot be judged. A node that was the master takes its manager's lock with it, so everything is later.
+ * Returns the failover of an offline node, or `null` if none is in progress: the outage is expected, HA is disarmed,
+ * no resource is waiting, or the cluster's data is stale. If the node was the master, its manager lock must expire
+ * first, which delays everything.
  */
 export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: string): Failover | null {
   const node = model.node(nodeId);
@@ -42,7 +44,7 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
   const fates = model.lossFates(entry.id)?.fates;
   const resources = [...model.index(entry.id).resourcesOn(node.name)].filter((id) => {
     const resource = model.resource(id);
-    // Nothing is counted down for a guest that no other node may take.
+    // There is no countdown for a guest that no other node can take.
     const fate = fates?.get(resource?.sid ?? '')?.fate;
     return resource !== undefined && restartsElsewhere(resource) && fate !== 'stuck' && fate !== 'fails';
   }).length;
@@ -58,7 +60,7 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
     return {
       ...common,
       fence: null,
-      recovery: { what: 'HA restart', atMs, certainty, due: 'HA restart is due' },
+      recovery: { what: recoveryMessages.haRestart(), atMs, certainty, due: recoveryMessages.haRestartDue() },
     };
   }
   const fenceAtMs = sinceMs + (seen.wasMaster ? recoveryAfterTakeoverS : fenceS) * 1000;
@@ -69,26 +71,31 @@ export function failoverOf(model: AlarmSource, entry: ClusterEntry, nodeId: stri
       node.haState === 'fence'
         ? null
         : {
-            what: 'fence',
+            what: recoveryMessages.fencing(),
             atMs: fenceAtMs,
             certainty: isMomentKnown && !seen.wasMaster ? 'exact' : certainty,
-            due: 'fencing is due',
+            due: recoveryMessages.fencingDue(),
           },
-    recovery: { what: 'earliest recovery', atMs: recoveryAtMs, certainty, due: 'recovery is due' },
+    recovery: {
+      what: recoveryMessages.earliestRecovery(),
+      atMs: recoveryAtMs,
+      certainty,
+      due: recoveryMessages.recoveryDue(),
+    },
   };
 }
 
-/** Both marks, earliest first. */
+/** Returns the countdown marks of a failover, earliest first. */
 export function failoverMarks({ fence, recovery }: Failover): CountdownMark[] {
   return fence === null ? [recovery] : [fence, recovery];
 }
 
-/** Whether there is still something to count. */
+/** Whether the countdown is still shown. */
 export function isCounting({ recovery }: Failover, nowMs: number): boolean {
   return nowMs < recovery.atMs + overMs;
 }
 
-/** "fence in 32 s", or that it is due and how long it is to the recovery. */
+/** Formats the countdown: the time until fencing, or once that is due, also the time until recovery. */
 export function failoverFacts(failover: Failover, nowMs: number): string[] {
   const { fence } = failover;
   const marks = fence !== null && fence.atMs > nowMs ? [fence] : failoverMarks(failover);

@@ -1,60 +1,102 @@
-import { firstNames, plural } from '../../base/format.ts';
+import { firstNames } from '../../base/format.ts';
+import type { MessageFormat } from '../../base/messageCatalog.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { offStates, whyItShouldRun } from '../states/guestStates.ts';
+import { timedText } from '../../contract/timedText.ts';
+import { whyItShouldRun } from '../states/guestStates.ts';
 import { isMeantToRun } from '../states/haResourceStates.ts';
-import { nameText, resourceLabel } from '../text/labels.ts';
 import { recoverButton, verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from './alarm.ts';
 import type { AlarmKind } from './alarmKinds.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
-import { byNumber, namesOf } from './guestNames.ts';
+import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
+import { byNumber, namesOf, resourceNames } from './guestNames.ts';
 import { storagesText } from './guestStorages.ts';
 
-/** How guests that share one kind of trouble are worded. */
+/** A problem that guests can have. All guests with the same problem share one alarm. */
 interface GuestTrouble {
   readonly kind: AlarmKind;
+  /** The last part of the alarm's id. Acknowledgements store it, so it must not change. */
+  readonly key: string;
   readonly tone: 'fail' | 'warn';
-  readonly what: string;
-  /** What many of them cost; `null` where they may still run. */
-  readonly cost: string | null;
+  readonly what: MessageFormat;
+  /** The condition with its elapsed time, if the default form does not fit. */
+  readonly withAge?: MessageFormat<'age'>;
+  /** The impact. `down` counts the guests as down; `null` shows none. */
+  readonly cost: MessageFormat | 'down' | null;
 }
 
-const inError = { kind: 'resourceError', tone: 'fail', what: 'in error', cost: 'HA gave up' } as const;
-const stuck = { kind: 'resourceStuck', tone: 'fail', what: 'without a node', cost: 'down' } as const;
-const off = {
+const inError: GuestTrouble = {
+  kind: 'resourceError',
+  key: 'in error',
+  tone: 'fail',
+  what: messages.inError,
+  cost: messages.inErrorImpact,
+};
+const stuck: GuestTrouble = {
+  kind: 'resourceStuck',
+  key: 'without a node',
+  tone: 'fail',
+  what: messages.noEligibleNode,
+  cost: 'down',
+};
+const off: GuestTrouble = {
   kind: 'guestOff',
+  key: 'not running',
   tone: 'fail',
-  what: 'not running',
-  cost: 'HA reports it as started',
-} as const;
-const wentOff = { kind: 'guestOff', tone: 'fail', what: offStates.wentOff.label, cost: 'down' } as const;
-const notStarted = {
+  what: messages.notRunning,
+  cost: messages.notRunningImpact,
+};
+const wentOff: GuestTrouble = {
   kind: 'guestOff',
+  key: 'stopped by itself',
   tone: 'fail',
-  what: offStates.notStarted.label,
+  what: messages.stoppedUnexpectedly,
+  withAge: messages.stoppedUnexpectedlyWithAge,
   cost: 'down',
-} as const;
-const storageError = {
+};
+const notStarted: GuestTrouble = {
+  kind: 'guestOff',
+  key: 'did not start with its node',
+  tone: 'fail',
+  what: messages.notStartedAtBoot,
+  withAge: messages.notStartedAtBootWithAge,
+  cost: 'down',
+};
+const storageError: GuestTrouble = {
   kind: 'guestHalted',
+  key: 'paused by a storage error',
   tone: 'fail',
-  what: 'paused by a storage error',
+  what: messages.ioError,
   cost: 'down',
-} as const;
-const tripped = {
+};
+const tripped: GuestTrouble = {
   kind: 'guestHalted',
+  key: 'paused by an internal error',
   tone: 'fail',
-  what: 'paused by an internal error',
+  what: messages.internalError,
   cost: 'down',
-} as const;
-const paused = { kind: 'guestPaused', tone: 'warn', what: 'paused', cost: null } as const;
+};
+const paused: GuestTrouble = {
+  kind: 'guestPaused',
+  key: 'paused',
+  tone: 'warn',
+  what: messages.paused,
+  cost: null,
+};
+
+/** The number of guests that a headline names. The rest are counted. */
+const maxNames = 2;
 
 interface Affected extends AlarmGuest {
-  readonly name: string;
   readonly state: StateView;
 }
 
-/** Guests that should run and do not: one alarm for all that share a trouble, because a full storage stops hundreds. */
+/**
+ * Returns alarms for guests that should be running but are not. Guests with the same problem share an alarm, because
+ * a full storage can stop hundreds.
+ */
 export function guestAlarms(scene: ClusterScene): Alarm[] {
   const { source, entry } = scene;
   const groups = new Map<GuestTrouble, Affected[]>();
@@ -70,7 +112,10 @@ export function guestAlarms(scene: ClusterScene): Alarm[] {
   return [...groups].map(([trouble, affected]) => groupAlarm(scene, trouble, affected.sort(byNumber)));
 }
 
-/** `null` for what other alarms tell: guests on a node that is lost or shutting down are down with it. */
+/**
+ * Returns the problem of a guest or HA resource. Guests on a node that is offline or shutting down are covered by
+ * that node's alarm.
+ */
 function troubleOf({ source, entry }: ClusterScene, id: string): GuestTrouble | null {
   const resource = source.resource(id);
   if (resource !== undefined) {
@@ -100,8 +145,7 @@ function affectedBy({ source, entry }: ClusterScene, id: string, state: StateVie
   if (resource !== undefined)
     return {
       id: resource.vmid === null ? id : source.guestId(entry.id, resource.vmid),
-      label: resourceLabel(resource),
-      name: nameText(resource.name ?? resource.sid),
+      ...resourceNames(resource),
       state,
     };
   const guest = source.guest(id);
@@ -112,22 +156,19 @@ function affectedBy({ source, entry }: ClusterScene, id: string, state: StateVie
     : { id, ...namesOf(guest), state: sinceMs === null ? state : { ...state, sinceMs } };
 }
 
-/** What starts them again; those that HA gave up on need more than that. */
-function remedy(
-  scene: ClusterScene,
-  { kind, what }: GuestTrouble,
-  affected: readonly Affected[],
-): ActionButton[] {
+/** Returns the buttons that get the guests running again. */
+function remedy(scene: ClusterScene, trouble: GuestTrouble, affected: readonly Affected[]): ActionButton[] {
   const ids = affected.map(({ id }) => id);
+  const { kind } = trouble;
   if (kind === 'resourceStuck') return loosening(scene, ids);
   if (kind === 'resourceError') return [recoverButton(ids)];
-  if (kind === 'guestOff' && what !== off.what) return [verbButton('start', ids)];
-  // A reset leaves such a machine paused.
-  if (what === tripped.what) return [verbButton('stop', ids)];
+  if (kind === 'guestOff' && trouble !== off) return [verbButton('start', ids)];
+  // A reset would leave the VM paused.
+  if (trouble === tripped) return [verbButton('stop', ids)];
   return kind === 'guestHalted' || kind === 'guestPaused' ? [verbButton('resume', ids)] : [];
 }
 
-/** Changes what leaves no node for a guest: a rule that names it, or its group. */
+/** Returns a button to edit the rule or group assignment that leaves the guests without an eligible node. */
 function loosening({ source, entry }: ClusterScene, guestIds: readonly string[]): ActionButton[] {
   const resources = guestIds.flatMap((id) => source.resource(source.resourceIdOf(id) ?? '') ?? []);
   const [rule] = resources.flatMap(({ sid }) => [...source.index(entry.id).rulesNaming(sid)]);
@@ -140,9 +181,12 @@ function storageErrorText(scene: ClusterScene, affected: readonly Affected[]): s
     scene,
     affected.map(({ id }) => id),
   );
-  const [they, their] = affected.length === 1 ? ['It stays', 'Its'] : ['They stay', 'Their'];
-  const place = storages === null ? '' : ` ${their} disks are on ${storages}.`;
-  return `A disk gave an I/O error.${place} ${they} paused until resumed; HA does not step in.`;
+  const count = affected.length;
+  return [
+    messages.ioErrorCause(),
+    ...(storages === null ? [] : [messages.ioErrorStorages({ count, storages })]),
+    messages.ioErrorOutlook({ count }),
+  ].join(' ');
 }
 
 function groupAlarm(scene: ClusterScene, trouble: GuestTrouble, affected: readonly Affected[]): Alarm {
@@ -150,25 +194,30 @@ function groupAlarm(scene: ClusterScene, trouble: GuestTrouble, affected: readon
   const [first] = affected;
   const since = affected.flatMap(({ state }) => state.sinceMs ?? []);
   const isOne = affected.length === 1;
+  const { withAge } = trouble;
   return clusterAlarm(entry, {
     kind: trouble.kind,
     tone: trouble.tone,
     icon: first?.state.icon ?? 'error',
-    id: `${trouble.kind} ${entry.id} ${trouble.what}`,
+    id: `${trouble.kind} ${entry.id} ${trouble.key}`,
     about: isOne ? (first?.id ?? entry.id) : entry.id,
     subject: firstNames(
       affected.map(({ name }) => name),
-      2,
+      maxNames,
     ),
     what: trouble.what,
+    ...(withAge === undefined ? {} : { timedWhat: timedText((age) => withAge({ age })) }),
     sinceMs: since.length === 0 ? null : Math.min(...since),
-    cost: trouble.cost === 'down' ? `${plural(affected.length, 'guest')} down` : trouble.cost,
+    cost:
+      trouble.cost === 'down' ? alarmMessages.guestsDown.message({ count: affected.length }) : trouble.cost,
     meaning: trouble === storageError ? storageErrorText(scene, affected) : (first?.state.explanation ?? ''),
     nextStep: first?.state.nextStep ?? '',
-    guests: affected.map(({ id, label }) => ({ id, label })),
+    guests: affected.map(({ id, label, name }) => ({ id, label, name })),
+    namesGuestInHeadline: true,
+    namesAllGuests: affected.length <= maxNames,
     actions: [
       ...(isOne && first !== undefined
-        ? [{ label: 'Open Guest', action: { kind: 'open', id: first.id } } as const]
+        ? [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } } as const]
         : []),
       ...remedy(scene, trouble, affected),
     ],

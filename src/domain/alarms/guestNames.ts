@@ -1,17 +1,21 @@
 import type { Guest } from '../../contract/model/guest.ts';
-import { guestLabel, nameText } from '../text/labels.ts';
+import type { HaResource } from '../../contract/model/placement.ts';
+import { guestLabel, nameText, resourceLabel } from '../text/labels.ts';
 
-/** How a guest is called in an alarm. */
+/** The names by which an alarm refers to a guest. */
 export interface GuestNames {
-  /** "105 db-01". */
+  /** The id and name: "105 db-01". */
   readonly label: string;
-  /** "db-01". */
+  /** The name, or the id if the guest has no name: "db-01". */
   readonly name: string;
 }
 
 const known = new WeakMap<Guest, GuestNames>();
 
-/** Worked out once for as long as the record stays the same: a lost node or a full storage concerns thousands. */
+/**
+ * Returns the names of a guest. They are cached per record, because an offline node or a full storage can affect
+ * thousands.
+ */
 export function namesOf(guest: Guest): GuestNames {
   const names = known.get(guest) ?? {
     label: guestLabel(guest),
@@ -21,12 +25,12 @@ export function namesOf(guest: Guest): GuestNames {
   return names;
 }
 
-/** The name in a label such as "105 db-01"; a guest without one is called by its number. */
-export function nameIn(label: string): string {
-  return label.slice(label.indexOf(' ') + 1);
+/** Returns the names of an HA resource. */
+export function resourceNames(resource: HaResource): GuestNames {
+  return { label: resourceLabel(resource), name: nameText(resource.name ?? resource.sid) };
 }
 
-/** Orders console ids of guests and HA resources by their number, which is much faster than by their text. */
+/** Compares guests or HA resources by the VMID in their id, which is much faster than a natural sort. */
 export function byNumber(a: { readonly id: string }, b: { readonly id: string }): number {
   return numberIn(a.id) - numberIn(b.id);
 }

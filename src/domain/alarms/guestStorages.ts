@@ -4,16 +4,16 @@ import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { storageLabel } from '../text/labels.ts';
 import type { ClusterScene } from './clusterScene.ts';
 
-/** Names of the storages that hold the disks of a guest; none while its configuration was not read. */
+/** Returns the storages that hold a guest's disks. The list is empty until its configuration has been loaded. */
 export function diskStorages({ ties }: Guest): string[] {
   return (ties?.storages ?? []).filter(({ use }) => use === 'disk').map(({ name }) => name);
 }
 
 /**
- * "ceph-vm (100 % full), nas (41 % used)": where the disks of these guests lie, the worst storage first. Proxmox does not report
- * which disk failed. `null` when none is known.
+ * Lists the storages that hold the disks of these guests with their states, most severe first: "ceph-vm (100% full), nas
+ * (41% used)". Proxmox does not report which disk failed. Returns `null` if no storage is known.
  *
- * @param tone only storages in such a state, which their own alarms say: these are only named
+ * @param tone limits the list to storages with this tone, and omits their states because they have their own alarms.
  */
 export function storagesText(
   { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,

@@ -1,104 +1,96 @@
 import { clockText } from '../../base/clockText.ts';
-import { firstNames, plural } from '../../base/format.ts';
+import { firstNames } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FatedResource } from '../../contract/model/whatIf.ts';
+import { recoveryMessages as messages } from './recoveryMessages.ts';
 
-/** What is known of the HA resources and guests on a node that is lost. */
+/** The status of the guests and HA resources on an offline node. */
 export interface LossFacts {
-  /** HA resources on it that are to run, as What If foresees them; `null` before that was worked out. */
+  /** The predicted outcomes of its HA resources; `null` until the prediction is available. */
   readonly fates: readonly FatedResource[] | null;
-  /** The HA resources on it that ran or are to run, by their id; `hold` is what keeps HA from starting one. */
-  readonly managed: ReadonlyMap<string, { readonly name: string; readonly hold: string | null }>;
-  /** Storages in trouble that hold disks of them; `null` without any. */
+  /** Its HA resources that were or should be running, by sid. `detailedName` includes the state that keeps HA from starting one. */
+  readonly managed: ReadonlyMap<string, { readonly name: string; readonly detailedName: string }>;
+  /** The failing storages that hold their disks; `null` if there are none. */
   readonly failingStorages: string | null;
-  /** Names of guests without HA that ran on it. */
+  /** The names of the non-HA guests that were running on it. */
   readonly unmanaged: readonly string[];
-  /** How many guests that ran on it were taken to other nodes, and how many of them run there or are about to. */
+  /** How many of its running guests were moved to other nodes, and how many of those are running or starting. */
   readonly moved: { readonly all: number; readonly running: number; readonly starting: number };
-  /** Guests of which nobody can say whether they ran. */
+  /** The number of guests for which it is unknown whether they were running. */
   readonly unsure: number;
-  /** When HA starts its resources elsewhere, epoch milliseconds; `null` when it has nothing to start. */
+  /** When HA will recover its resources, in epoch milliseconds; `null` if there is nothing to recover. */
   readonly recoveryAtMs: number | null;
 }
 
 const namedAtMost = 3;
 
-/** "2 guests restart from about 21:55 (web-1, web-2); cad-licence cannot: group dongle allows only pve3; …" */
+/** Describes what has happened and what will happen to the guests of an offline node. */
 export function lossSentence(facts: LossFacts, nowMs: number): string {
-  const parts = [...movedParts(facts), ...haParts(facts, nowMs), ...restParts(facts)];
-  return parts.length === 0 ? 'No guest ran on it.' : `${parts.join('; ')}.`;
+  const sentences = [
+    ...describeMovedGuests(facts),
+    ...describeHaGuests(facts, nowMs),
+    ...describeOtherGuests(facts),
+  ];
+  return sentences.length === 0 ? messages.noGuests() : sentences.join(' ');
 }
 
-function movedParts({ moved: { all, running, starting } }: LossFacts): string[] {
-  const settled = all - starting;
+function describeMovedGuests({ moved: { all, running, starting } }: LossFacts): string[] {
+  const count = all - starting;
+  const recovered =
+    running === count ? messages.recovered({ count }) : messages.partlyRecovered({ running, count });
   return [
-    ...(settled === 0
-      ? []
-      : [
-          `${running === settled ? '' : `${running} of `}${plural(settled, 'guest')} ${running === 1 ? 'runs' : 'run'} elsewhere again`,
-        ]),
-    ...(starting === 0
-      ? []
-      : [`${plural(starting, 'guest')} ${starting === 1 ? 'is' : 'are'} starting elsewhere`]),
+    ...(count === 0 ? [] : [recovered]),
+    ...(starting === 0 ? [] : [messages.starting({ count: starting })]),
   ];
 }
 
-function haParts({ fates, managed, recoveryAtMs, failingStorages }: LossFacts, nowMs: number): string[] {
+function describeHaGuests(facts: LossFacts, nowMs: number): string[] {
+  const { fates, managed } = facts;
   if (managed.size === 0) return [];
-  if (fates === null)
-    return [`what HA does about ${plural(managed.size, 'guest')} is being calculated`].map(capital);
+  if (fates === null) return [messages.calculating({ count: managed.size })];
   const recovering = fates.filter(({ fate }) => fate === 'recovers');
-  const others = fates.filter(({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver');
-  const tried = new Set([...recovering, ...others].map(({ sid }) => sid));
-  const untried = [...managed].flatMap(([sid, { name, hold }]) =>
-    tried.has(sid) ? [] : [hold === null ? name : `${name} (${hold})`],
+  const blocked = fates.filter(({ fate }) => fate !== 'recovers' && fate !== 'stays' && fate !== 'takenOver');
+  const predicted = new Set([...recovering, ...blocked].map(({ sid }) => sid));
+  const skipped = [...managed].flatMap(([sid, { detailedName }]) =>
+    predicted.has(sid) ? [] : [detailedName],
   );
-  const names = firstNames(
-    recovering.map(({ sid }) => managed.get(sid)?.name ?? sid),
-    namedAtMost,
-  );
-  const doubt = failingStorages === null ? '' : `, unless storage ${failingStorages} prevents it`;
   return [
-    ...(recovering.length === 0
-      ? []
-      : [`${restartWords(recovering.length, recoveryAtMs, nowMs)} (${names})${doubt}`]),
-    ...others.slice(0, namedAtMost).map(strandedWords),
-    ...(others.length > namedAtMost ? [`${others.length - namedAtMost} more cannot`] : []),
-    ...(untried.length === 0 ? [] : [`HA does not start ${firstNames(untried, namedAtMost)}`]),
+    ...describeRestarts(
+      recovering.map(({ sid }) => managed.get(sid)?.name ?? sid),
+      facts,
+      nowMs,
+    ),
+    ...blocked.slice(0, namedAtMost).map(describeBlockedGuest),
+    ...(blocked.length > namedAtMost
+      ? [messages.moreNotRecoverable({ count: blocked.length - namedAtMost })]
+      : []),
+    ...(skipped.length === 0 ? [] : [messages.notStartedByHa({ names: firstNames(skipped, namedAtMost) })]),
   ];
 }
 
-function restartWords(count: number, atMs: number | null, nowMs: number): string {
-  const guests = plural(count, 'guest');
-  if (atMs === null) return `${guests} ${count === 1 ? 'restarts' : 'restart'} elsewhere`;
-  return atMs > nowMs
-    ? `${guests} ${count === 1 ? 'restarts' : 'restart'} from about ${clockText(atMs)}`
-    : `${guests} ${count === 1 ? 'was' : 'were'} due to restart at ${clockText(atMs)}`;
+function describeRestarts(
+  names: readonly string[],
+  { recoveryAtMs, failingStorages }: LossFacts,
+  nowMs: number,
+): string[] {
+  if (names.length === 0) return [];
+  const guests = { count: names.length, names: firstNames(names, namedAtMost) };
+  const caveat = failingStorages === null ? [] : [messages.storageMayPrevent({ storages: failingStorages })];
+  if (recoveryAtMs === null) return [messages.willRestart(guests), ...caveat];
+  const format = recoveryAtMs > nowMs ? messages.willRestartAt : messages.restartOverdue;
+  return [format({ ...guests, time: clockText(recoveryAtMs) }), ...caveat];
 }
 
-/** "cad-licence cannot: group dongle allows only pve3". */
-function strandedWords({ name, sid, fate, why }: FatedResource): string {
-  const reason = (why ?? '').replace(/\.$/, '');
-  const word = fate === 'unknown' ? 'may not restart' : fate === 'waits' ? 'waits' : 'cannot';
-  return plainText(`${name ?? sid} ${word}${reason === '' ? '' : `: ${uncapital(reason)}`}`, 200);
+function describeBlockedGuest({ name, sid, fate, why }: FatedResource): string {
+  const format =
+    fate === 'unknown' ? messages.uncertain : fate === 'waits' ? messages.waiting : messages.notRecoverable;
+  return plainText(format({ name: name ?? sid, reason: why ?? '' }).trimEnd(), 220);
 }
 
-function restParts({ unmanaged, unsure }: LossFacts): string[] {
+function describeOtherGuests({ unmanaged, unsure }: LossFacts): string[] {
   const count = unmanaged.length;
-  const names = ` (${firstNames(unmanaged, namedAtMost)})`;
   return [
-    ...(count === 0
-      ? []
-      : [`${plural(count, 'guest')} without HA ${count === 1 ? 'stays' : 'stay'} down${names}`]),
-    ...(unsure === 0 ? [] : [`whether ${plural(unsure, 'guest')} ran there is not known`]),
+    ...(count === 0 ? [] : [messages.unmanaged({ count, names: firstNames(unmanaged, namedAtMost) })]),
+    ...(unsure === 0 ? [] : [messages.unknownGuests({ count: unsure })]),
   ];
-}
-
-function capital(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
-/** Reasons begin like sentences; names in them keep their letters. */
-function uncapital(text: string): string {
-  return /^(?:Rule|Group|The|No|Its) /.test(text) ? text.charAt(0).toLowerCase() + text.slice(1) : text;
 }

@@ -3,23 +3,25 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
 import { restartsElsewhere, wantedWord } from '../states/haResourceStates.ts';
-import { nameText, resourceLabel } from '../text/labels.ts';
+import { nameText } from '../text/labels.ts';
+import type { AlarmGuest } from './alarm.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { failoverOf } from './failover.ts';
-import { byNumber, namesOf } from './guestNames.ts';
+import { byNumber, namesOf, resourceNames } from './guestNames.ts';
 import { storagesText } from './guestStorages.ts';
 import type { LossFacts } from './lossWords.ts';
+import { recoveryMessages } from './recoveryMessages.ts';
 
-/** What went with nodes that are lost. */
+/** The guests affected by offline nodes. */
 export interface LostGuests extends LossFacts {
-  /** By number. */
+  /** The guests that are down, sorted by VMID. */
   readonly down: readonly DownGuest[];
-  /** HA has yet to take a resource from them. */
+  /** Whether HA still has to recover a resource from these nodes. */
   readonly isWaiting: boolean;
 }
 
-/** What lay on these nodes, by their names, and what becomes of it. Nodes that are not lost add nothing. */
+/** Collects the guests of the named nodes and their predicted outcomes. Nodes that are online are skipped. */
 export function lostGuests({ source, entry }: ClusterScene, names: readonly string[]): LostGuests {
   const nodes = names.flatMap((name) => {
     const id = source.nodeId(entry.id, name);
@@ -39,7 +41,10 @@ export function lostGuests({ source, entry }: ClusterScene, names: readonly stri
   const left = nodes.flatMap((node) => node.down).sort(byNumber);
   const starting = nodes.flatMap((node) => node.starting);
   const managed = new Map(
-    resources.map((one) => [one.sid, { name: nameText(one.name ?? one.sid), hold: holdOf(one) }]),
+    resources.map((one) => [
+      one.sid,
+      { name: nameText(one.name ?? one.sid), detailedName: nameWithBlockingState(one) },
+    ]),
   );
   const fates = source.lossFates(entry.id)?.fates;
   const recoveries = nodes.flatMap(({ id }) => failoverOf(source, entry, id)?.recovery.atMs ?? []);
@@ -56,19 +61,22 @@ export function lostGuests({ source, entry }: ClusterScene, names: readonly stri
     unmanaged: left.filter(({ isManaged }) => !isManaged).map(({ name }) => name),
     unsure: sum('unsure'),
     moved: { all: sum('all'), running: sum('running'), starting: starting.length },
-    // The latest is the one that holds for all.
+    // Only the latest time holds for all nodes.
     recoveryAtMs: recoveries.length === 0 ? null : Math.max(...recoveries),
   };
 }
 
-/** What is asked of a resource, or its state, where that keeps HA from starting it. */
-function holdOf(resource: HaResource): string | null {
-  const wanted = wantedWord(resource);
-  if (restartsElsewhere(resource) || wanted === null) return null;
-  return nameText(wanted === 'started' ? `state: ${resource.state}` : `requested: ${wanted}`);
+/** Returns the name of a resource, with its actual or requested state if that keeps HA from starting it. */
+function nameWithBlockingState(resource: HaResource): string {
+  const name = nameText(resource.name ?? resource.sid);
+  const requested = wantedWord(resource);
+  if (restartsElsewhere(resource) || requested === null) return name;
+  return requested === 'started'
+    ? recoveryMessages.withState({ name, state: nameText(resource.state ?? '') })
+    : recoveryMessages.withRequestedState({ name, state: nameText(requested) });
 }
 
-/** HA resources on a lost node that ran or are to run. */
+/** Returns the HA resources on an offline node that were or should be running. */
 function resourcesOn(
   source: AlarmSource,
   entry: ClusterEntry,
@@ -82,7 +90,10 @@ function resourcesOn(
   });
 }
 
-/** Guests that ran on a lost node and lie on another one now; those that HA has yet to start there are down all the same. */
+/**
+ * Counts the guests that were running on an offline node and have been moved. Those that HA has not started yet are
+ * still down.
+ */
 function movedFrom(
   source: AlarmSource,
   node: ClusterNode,
@@ -101,19 +112,19 @@ function movedFrom(
   return { all: moved.length, running, starting };
 }
 
-/** Node of a guest. HA reports where it puts one before the list of guests does. */
+/** Returns the node of a guest. The HA status reflects a move earlier than the guest list does. */
 function placeOf(source: AlarmSource, id: string): string | null {
   return source.resource(source.resourceIdOf(id) ?? '')?.node ?? source.guest(id)?.node ?? null;
 }
 
-interface DownGuest {
-  readonly id: string;
-  readonly label: string;
-  readonly name: string;
+interface DownGuest extends AlarmGuest {
   readonly isManaged: boolean;
 }
 
-/** Guests that are down with their node, by number, and how many may be. An HA resource counts where no list has its guest. */
+/**
+ * Returns the guests that are down with their node, and the number that may be. HA resources whose guest is not
+ * listed count too.
+ */
 function guestsOn(
   source: AlarmSource,
   { id: clusterId }: ClusterEntry,
@@ -134,8 +145,7 @@ function guestsOn(
   for (const resource of resources) {
     const id = resource.vmid === null ? resource.id : source.guestId(clusterId, resource.vmid);
     if (source.guest(id) !== undefined) continue;
-    const label = resourceLabel(resource);
-    down.push({ id, label, name: nameText(resource.name ?? resource.sid), isManaged: true });
+    down.push({ id, ...resourceNames(resource), isManaged: true });
   }
   return { down: down.sort(byNumber), unsure };
 }

@@ -1,17 +1,24 @@
-import { plural } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { timedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
 import type { NodeLoss } from '../model/nodeLosses.ts';
 import { isDeclared, isLossMomentKnown, isNodeLost } from '../states/nodeStates.ts';
+import { stateMessages } from '../states/stateMessages.ts';
+import type { StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { lossSentence } from './lossWords.ts';
 import { lostGuests } from './lostGuests.ts';
+import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 
-/** Nodes that are lost, until they are back: what HA restarts elsewhere heals guests, not the node. */
+/**
+ * Returns an alarm for each node that is unexpectedly offline. It lasts until the node is back, even after HA has
+ * recovered its guests.
+ */
 export function nodeAlarms(scene: ClusterScene): Alarm[] {
   const { source, entry, context } = scene;
   const alarms = [...source.index(entry.id).ids.node].flatMap((id) => {
@@ -24,7 +31,7 @@ export function nodeAlarms(scene: ClusterScene): Alarm[] {
   });
   const [first, ...others] = alarms;
   if (first === undefined || context.quorum.tone !== 'warn') return alarms;
-  return [{ ...first, meaning: `${first.meaning} The cluster can lose no more votes.` }, ...others];
+  return [{ ...first, meaning: `${first.meaning} ${messages.noMarginLeft()}` }, ...others];
 }
 
 /** Whether the node was removed from the cluster or drained for maintenance. */
@@ -38,34 +45,44 @@ function lostNode(scene: ClusterScene, id: string, node: ClusterNode, loss: Node
   const { source, entry, nowMs } = scene;
   const lost = lostGuests(scene, [node.name]);
   const { down, unsure, moved } = lost;
+  const mayBeOlder = node.lostSinceMs !== null && !isLossMomentKnown(node);
   return clusterAlarm(entry, {
     kind: 'nodeLost',
     tone: 'fail',
     icon: 'debug-disconnect',
     about: id,
     subject: nameText(node.name),
-    what: isLossMomentKnown(node) || node.lostSinceMs === null ? 'lost' : 'lost at least',
+    what: messages.offline,
+    ...(mayBeOlder
+      ? { mayBeOlder, timedWhat: timedText((age) => messages.offlineWithMinimumAge({ age })) }
+      : {}),
     sinceMs:
       node.lostSinceMs === null ? loss.seenMs : source.toConsoleTime(entry.connection.id, node.lostSinceMs),
-    cost: costText(down.length, unsure, isListKnown(source, entry)),
+    cost: describeImpact(down.length, unsure, isListKnown(source, entry)),
     meaning: lossSentence(lost, nowMs),
-    nextStep: 'Check power and network.',
-    guests: down.map(({ id: guestId, label }) => ({ id: guestId, label })),
+    nextStep: stateMessages.checkPowerAndNetwork(),
+    guests: down.map(({ id: guestId, label, name }) => ({ id: guestId, label, name })),
     haIsDone: node.haState !== 'fence' && !lost.isWaiting && moved.all > 0 && moved.running === moved.all,
-    actions: [{ label: 'What If…', action: { kind: 'whatIf', id } }, verbButton('wake_node', [id])],
+    actions: [
+      { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
+      verbButton('wake_node', [id]),
+    ],
   });
 }
 
-/** Whether the guests of a cluster were read at least once. */
+/** Whether the guest list of a cluster has been loaded at least once. */
 function isListKnown(source: AlarmSource, { id, record }: ClusterEntry): boolean {
   return record.sections.resources.state === 'read' || source.index(id).ids.guest.size > 0;
 }
 
-function costText(down: number, unsure: number, isWhole: boolean): string {
-  if (down === 0 && unsure === 0) return isWhole ? 'no guest down' : 'guests unknown';
-  const known = down === 0 ? [] : [`${isWhole ? '' : 'at least '}${plural(down, 'guest')} down`];
-  return [
-    ...known,
-    ...(unsure === 0 ? [] : [`${down === 0 ? plural(unsure, 'guest') : unsure} unknown`]),
-  ].join(', ');
+function describeImpact(count: number, unknown: number, isListComplete: boolean): StateLabel {
+  if (count === 0 && unknown === 0)
+    return isListComplete ? messages.noGuestsDown : messages.guestStatusUnknown;
+  if (count === 0) return messages.guestsUnknown.message({ count: unknown });
+  if (unknown === 0)
+    return (isListComplete ? alarmMessages.guestsDown : messages.minimumGuestsDown).message({ count });
+  return (isListComplete ? messages.guestsDownAndUnknown : messages.minimumGuestsDownAndUnknown).message({
+    count,
+    unknown,
+  });
 }

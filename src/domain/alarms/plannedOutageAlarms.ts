@@ -1,14 +1,17 @@
-import { firstNames, plural } from '../../base/format.ts';
+import { firstNames } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { timedText } from '../../contract/timedText.ts';
 import { isMeantToRun } from '../states/haResourceStates.ts';
 import { plannedOffline, type ShutdownMode } from '../states/nodeStates.ts';
 import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
-import { type Alarm, clusterAlarm } from './alarm.ts';
+import { type Alarm, type AlarmDetails, clusterAlarm } from './alarm.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
 import { byNumber, namesOf } from './guestNames.ts';
 import { lossSentence } from './lossWords.ts';
 import { lostGuests } from './lostGuests.ts';
+import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 
 const maxNames = 3;
 
@@ -27,16 +30,14 @@ export function plannedOutageAlarms(scene: ClusterScene): Alarm[] {
       kind: 'plannedOutage',
       about: id,
       subject: nameText(node.name),
-      cost: `${plural(guests.length, 'guest')} down`,
-      guests: guests.map((guest) => ({ id: guest.id, label: guest.label })),
+      cost: alarmMessages.guestsDown.message({ count: guests.length }),
+      guests: guests.map((guest) => ({ id: guest.id, label: guest.label, name: guest.name })),
     });
   });
 }
 
-type Phase = Pick<
-  Alarm,
-  'tone' | 'icon' | 'what' | 'sinceMs' | 'meaning' | 'nextStep' | 'guests' | 'actions'
->;
+/** The fields of the alarm that depend on whether the node is still shutting down or already offline. */
+type Phase = Omit<AlarmDetails, 'kind'> & Pick<Alarm, 'guests'>;
 
 function whileShuttingDown(
   { source, entry }: ClusterScene,
@@ -55,17 +56,17 @@ function whileShuttingDown(
     guests.map(({ name }) => name),
     maxNames,
   );
-  const outlook =
-    mode === 'freeze'
-      ? 'They will stay down until the node is back.'
-      : 'HA will look for other nodes about a minute after the node goes offline.';
   return {
     tone: 'warn',
     icon: 'debug-stop',
-    what: 'shutting down',
+    what: messages.shuttingDown,
     sinceMs: null,
-    meaning: `The node stopped its HA guests (${names}). ${outlook}`,
-    nextStep: mode === 'freeze' ? 'Wait for the node to return.' : 'Wait for HA.',
+    meaning:
+      mode === 'freeze'
+        ? messages.shuttingDownFreezeExplanation({ names })
+        : messages.shuttingDownFailoverExplanation({ names }),
+    nextStep: mode === 'freeze' ? messages.waitForNode() : messages.waitForHa(),
+    namesAllGuests: guests.length <= maxNames,
     guests,
     actions: [],
   };
@@ -73,7 +74,7 @@ function whileShuttingDown(
 
 function whileOffline(scene: ClusterScene, id: string, node: ClusterNode, mode: ShutdownMode): Phase {
   const lost = lostGuests(scene, [node.name]);
-  const { icon, label, nextStep } = plannedOffline(mode, null);
+  const { icon, nextStep } = plannedOffline(mode, null);
   const isStranded = lost.fates?.some(({ fate }) => fate === 'stuck' || fate === 'fails') === true;
   const names = firstNames(
     lost.down.map(({ name }) => name),
@@ -82,14 +83,16 @@ function whileOffline(scene: ClusterScene, id: string, node: ClusterNode, mode: 
   return {
     tone: isStranded ? 'fail' : 'warn',
     icon,
-    what: label,
+    what: messages.plannedOffline,
+    timedWhat: timedText((age) => messages.plannedOfflineWithAge({ age })),
     sinceMs: scene.source.judgement(id)?.state.sinceMs ?? null,
     meaning:
       mode === 'freeze' && !lost.isWaiting && lost.moved.all === 0
-        ? `${plural(lost.down.length, 'guest')} (${names}) will stay down until the node is back.`
+        ? messages.frozenGuests({ count: lost.down.length, names })
         : lossSentence(lost, scene.nowMs),
     nextStep: nextStep ?? '',
     guests: lost.down,
+    namesAllGuests: lost.down.length <= maxNames && lost.moved.starting === 0 && lost.fates !== null,
     actions: [verbButton('wake_node', [id])],
   };
 }

@@ -1,19 +1,22 @@
-import { firstNames, plural } from '../../base/format.ts';
+import { firstNames } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { ActionButton } from '../../contract/panels.ts';
+import { timedText } from '../../contract/timedText.ts';
 import { restartsElsewhere } from '../states/haResourceStates.ts';
-import { marginText } from '../states/quorumStates.ts';
+import { marginMessage, votesText } from '../states/quorumStates.ts';
 import { isProblemTone } from '../states/states.ts';
-import { nameText, resourceLabel } from '../text/labels.ts';
+import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
-import { type Alarm, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
+import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
-import { byNumber, namesOf } from './guestNames.ts';
+import { byNumber, namesOf, resourceNames } from './guestNames.ts';
 import { lossSentence } from './lossWords.ts';
 import { lostGuests } from './lostGuests.ts';
+import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
 
-/** Quorum that is lost, or seen differently from different nodes. It is reported however old the rest of the picture is. */
+/** Returns the alarm for a loss of quorum or a network partition. It is raised even if the rest of the data is stale. */
 export function quorumAlarms(scene: ClusterScene): Alarm[] {
   if (!scene.context.badQuorumIsCurrent) return [];
   return [scene.entry.record.quorum.state === 'split' ? splitAlarm(scene) : lossAlarm(scene)];
@@ -29,26 +32,39 @@ function splitAlarm(scene: ClusterScene): Alarm {
     ),
   ];
   const [minority, majority] = [side(false), side(true)];
-  // Only nodes with an address have a view. The quorate side knows who else is missing.
+  // Only nodes with a configured address are queried. The quorate partition reports which other nodes are missing.
   const missing =
     context.lastKnown === null ? source.lostNodes(entry.id).filter((node) => !minority.includes(node)) : [];
-  const unseen = missing.length === 0 ? '' : ` Out of sight too: ${nodesText(missing)}.`;
   const guests = guestsOn(scene, [...minority, ...missing]);
-  const common = { ...saidBy(context.quorum), kind: 'splitView', what: 'network split' } as const;
+  const common = { ...saidBy(context.quorum), kind: 'splitView', what: messages.partitioned } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
     ...common,
-    cost: `${guests.length === 0 ? nodesText(minority) : plural(guests.length, 'guest')} cut off`,
-    meaning: `${nodesText(minority)} ${minority.length === 1 ? 'is' : 'are'} up without quorum; the side of ${nodesText(majority)} has it.${unseen}${resetText(scene, minority)}${recoveryText(scene, [...guardedNodes(scene, minority), ...missing])}`,
+    cost:
+      guests.length === 0
+        ? messages.nodesIsolated.message({ nodes: nodesText(minority) })
+        : messages.guestsIsolated.message({ count: guests.length }),
+    meaning: [
+      messages.partitionExplanation({
+        minority: nodesText(minority),
+        count: minority.length,
+        majority: nodesText(majority),
+      }),
+      ...(missing.length === 0
+        ? []
+        : [messages.alsoUnreachable({ nodes: nodesText(missing), count: missing.length })]),
+      ...resetText(scene, minority),
+      ...recoveryText(scene, [...guardedNodes(scene, minority), ...missing]),
+    ].join(' '),
     guests,
   });
 }
 
-/** What the quorate side does about the guests of these nodes; empty until it counts them as lost. */
-function recoveryText(scene: ClusterScene, nodes: readonly string[]): string {
-  if (scene.context.lastKnown !== null) return '';
+/** Describes how the quorate partition recovers the guests of these nodes, once it considers them offline. */
+function recoveryText(scene: ClusterScene, nodes: readonly string[]): string[] {
+  if (scene.context.lastKnown !== null) return [];
   const lost = lostGuests(scene, nodes);
-  return lost.down.length + lost.moved.all === 0 ? '' : ` ${lossSentence(lost, scene.nowMs)}`;
+  return lost.down.length + lost.moved.all === 0 ? [] : [lossSentence(lost, scene.nowMs)];
 }
 
 function lossAlarm(scene: ClusterScene): Alarm {
@@ -64,21 +80,38 @@ function lossAlarm(scene: ClusterScene): Alarm {
   ];
   const guests = [...new Map(atRisk.map((guest) => [guest.id, guest])).values()].sort(byNumber);
   const unseenGuests = guestsOn(scene, lost).length;
-  const unseen =
-    lost.length === 0
-      ? ''
-      : ` Out of sight: ${nodesText(lost)}${unseenGuests === 0 ? '' : `, with ${plural(unseenGuests, 'guest')} that may be down already`}.`;
+  const node = quorum.answeringNode;
   const refused = refusedSides(quorum);
   return clusterAlarm(entry, {
     ...saidBy(context.quorum),
     ...(refused === null ? {} : { nextStep: refused.nextStep }),
     kind: 'quorumLost',
-    what: context.quorum.label,
-    cost: guests.length === 0 ? 'no changes possible' : `${plural(guests.length, 'guest')} at risk`,
-    meaning: `${nameText(quorum.answeringNode ?? 'The answering node')} sees no majority: nothing can be changed or started.${unseen}${resetText(scene, present)}${refused?.doubt ?? ''}`,
+    ...noQuorumCondition(quorum),
+    cost:
+      guests.length === 0 ? messages.readOnly : alarmMessages.guestsAtRisk.message({ count: guests.length }),
+    meaning: [
+      node === null
+        ? messages.noQuorumUnnamedExplanation()
+        : messages.noQuorumExplanation({ node: nameText(node) }),
+      ...(lost.length === 0
+        ? []
+        : [messages.unreachableNodes({ nodes: nodesText(lost), count: lost.length })]),
+      ...(unseenGuests === 0 ? [] : [messages.unreachableGuests({ count: unseenGuests })]),
+      ...resetText(scene, present),
+      ...(refused === null ? [] : [refused.doubt]),
+    ].join(' '),
     guests,
     actions: lost.length === 0 ? [] : [wakeButton(lost.map((name) => source.nodeId(entry.id, name)))],
   });
+}
+
+function noQuorumCondition(quorum: Quorum): Pick<AlarmDetails, 'what' | 'timedWhat'> {
+  if (quorum.votes === null) return { what: messages.noQuorum };
+  const votes = votesText(quorum);
+  return {
+    what: messages.noQuorumWithVotes.message({ votes }),
+    timedWhat: timedText((age) => messages.noQuorumWithVotesAndAge({ age, votes })),
+  };
 }
 
 function nodesText(names: readonly string[]): string {
@@ -88,7 +121,7 @@ function nodesText(names: readonly string[]): string {
   );
 }
 
-/** Guests on these nodes, unless they are known to be off. */
+/** Returns the guests on these nodes, except for templates and stopped guests. */
 function guestsOn({ source, entry }: ClusterScene, nodes: readonly string[]): AlarmGuest[] {
   const ids = nodes.flatMap((node) => [...source.index(entry.id).guestsOn(node)]);
   return ids
@@ -96,12 +129,12 @@ function guestsOn({ source, entry }: ClusterScene, nodes: readonly string[]): Al
       const guest = source.guest(id);
       return guest === undefined || guest.template || guest.status === 'stopped'
         ? []
-        : [{ id, label: namesOf(guest).label }];
+        : [{ id, ...namesOf(guest) }];
     })
     .sort(byNumber);
 }
 
-/** Those of the nodes that a watchdog resets without quorum: where the manager or an LRM is at work. */
+/** Returns the nodes that will self-fence without quorum: those with an active HA manager or LRM. */
 function guardedNodes({ source, entry }: ClusterScene, nodes: readonly string[]): string[] {
   if (entry.record.fencing.state === 'disarmed') return [];
   const { master } = entry.record;
@@ -112,21 +145,22 @@ function guardedNodes({ source, entry }: ClusterScene, nodes: readonly string[])
   });
 }
 
-/** What becomes of these nodes without quorum. A reset stops the guests without HA too. */
-function resetText(scene: ClusterScene, nodes: readonly string[]): string {
-  if (scene.entry.record.fencing.state === 'disarmed') return '';
+/** Describes the self-fencing of these nodes, which also stops their non-HA guests. */
+function resetText(scene: ClusterScene, nodes: readonly string[]): string[] {
+  if (scene.entry.record.fencing.state === 'disarmed') return [];
   const guarded = guardedNodes(scene, nodes);
   const count = guestsOn(scene, guarded).length;
-  return count === 0
-    ? ' Nodes with HA guests reset themselves after about 60 s without quorum.'
-    : ` After about 60 s the watchdog resets ${nodesText(guarded)}, which stops ${plural(count, 'guest')}.`;
+  return [
+    count === 0 ? messages.selfFencing() : messages.watchdogReset({ nodes: nodesText(guarded), count }),
+  ];
 }
 
 const refusedCertificate: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFingerprintMismatch']);
 
 /**
- * Nodes that answer and are not believed, or do not believe us: theirs may be the majority, and then the cluster runs on without
- * the node that was asked. `null` when there are none.
+ * Describes the nodes that are reachable but could not be queried because of their certificate or the token; `null`
+ * if there are none. They may hold the majority, in which case the cluster is still running without the connected
+ * node.
  */
 function refusedSides({ views }: Quorum): { readonly doubt: string; readonly nextStep: string } | null {
   const nodesWhere = (isSo: (code: string) => boolean): string[] =>
@@ -136,31 +170,33 @@ function refusedSides({ views }: Quorum): { readonly doubt: string; readonly nex
   const byUs = nodesWhere((code) => refusedCertificate.has(code));
   const byThem = nodesWhere((code) => code === 'unauthorized');
   if (byUs.length + byThem.length === 0) return null;
-  const names = [...byUs, ...byThem].join(', ');
-  return {
-    doubt: ` Not asked: ${names}, where ${byUs.length > 0 ? 'the certificate' : 'the token'} is refused; the majority may be there.`,
-    nextStep: `${byUs.length > 0 ? 'Review the certificate' : 'Enter a valid token'} for ${names} first: the cluster may run on there.`,
-  };
+  const nodes = [...byUs, ...byThem].join(', ');
+  return byUs.length > 0
+    ? {
+        doubt: messages.certificateRejected({ nodes }),
+        nextStep: messages.certificateRejectedNextStep({ nodes }),
+      }
+    : { doubt: messages.tokenRejected({ nodes }), nextStep: messages.tokenRejectedNextStep({ nodes }) };
 }
 
-/** Nodes that are off bring their votes back; one that runs takes no notice. */
+/** Waking nodes that are powered off restores their votes. It has no effect on a node that is running. */
 function wakeButton(ids: readonly string[]): ActionButton {
   return {
     ...verbButton('wake_node', ids),
-    label: ids.length === 1 ? 'Wake Node' : `Wake ${ids.length} Nodes`,
+    label: ids.length === 1 ? alarmMessages.wakeNode() : alarmMessages.wakeNodes({ count: ids.length }),
   };
 }
 
-/** HA resources that are to run: their nodes reset themselves without quorum, and nobody starts them elsewhere. */
+/** Returns the HA resources that should be running. Without quorum, their nodes self-fence and HA cannot recover them. */
 function haGuests(source: ClusterScene['source'], clusterId: string): AlarmGuest[] {
   return [...source.index(clusterId).ids.ha].flatMap((id) => {
     const resource = source.resource(id);
     if (resource === undefined || resource.vmid === null || !restartsElsewhere(resource)) return [];
-    return [{ id: source.guestId(clusterId, resource.vmid), label: resourceLabel(resource) }];
+    return [{ id: source.guestId(clusterId, resource.vmid), ...resourceNames(resource) }];
   });
 }
 
-/** Votes that are missing while quorum holds. */
+/** Returns alarms for votes that are missing while the cluster still has quorum. */
 export function voteAlarms({ entry, context, hasLostNodes }: ClusterScene): Alarm[] {
   const { quorum, device } = context;
   const { margin, state, votes, expectedVotes } = entry.record.quorum;
@@ -170,18 +206,21 @@ export function voteAlarms({ entry, context, hasLostNodes }: ClusterScene): Alar
       clusterAlarm(entry, {
         ...saidBy(device),
         kind: 'deviceLost',
-        what: 'quorum device lost',
-        cost: marginText(margin),
+        what: messages.deviceDisconnected,
+        cost: marginMessage(margin),
       }),
     );
-  // What took the votes says so itself.
+  // An offline node or a disconnected device already has its own alarm.
   if (state === 'quorate' && quorum.tone === 'warn' && alarms.length === 0 && !hasLostNodes)
     alarms.push(
       clusterAlarm(entry, {
         ...saidBy(quorum),
         kind: 'marginGone',
-        what: 'can lose no more votes',
-        cost: votes === null || expectedVotes === null ? null : `${votes} of ${expectedVotes} present`,
+        what: messages.noMargin,
+        cost:
+          votes === null || expectedVotes === null
+            ? null
+            : messages.votesPresent.message({ votes, expected: expectedVotes }),
       }),
     );
   return alarms;

@@ -1,35 +1,39 @@
 import { clockText } from '../../base/clockText.ts';
-import { plural } from '../../base/format.ts';
-import { capitalized } from '../../base/text.ts';
+import type { Message } from '../../base/messageCatalog.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../contract/panels.ts';
+import { defaultTimedText } from '../../contract/timedText.ts';
 import type { ModelConnection } from '../model/connectedRecords.ts';
 import { unreadParts } from '../model/unreadParts.ts';
-import { connectionStateView, failureState, isRefusal } from '../states/freshnessStates.ts';
+import { failureState } from '../states/failureStates.ts';
+import { connectionStateView, isRefusal } from '../states/freshnessStates.ts';
+import { stateMessages } from '../states/stateMessages.ts';
 import { explainFleetError } from '../text/errorText.ts';
-import { type Alarm, clusterAlarm } from './alarm.ts';
-import { haSummaryRoute } from './bannerParts.ts';
+import { type Alarm, alarmTextFields, clusterAlarm, labelMessage } from './alarm.ts';
+import { alarmMessages } from './alarmMessages.ts';
+import { haSummaryRoute, refreshButton } from './bannerParts.ts';
 import type { ClusterScene } from './clusterScene.ts';
+import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
 
-/** How long a first read may take before it counts as no answer, milliseconds. */
+/** How long the first request may take before the server counts as unresponsive. */
 const firstReadMs = 10_000;
-/** How long a list may fail before what it reported counts as unknown: two reads at the usual interval, milliseconds. */
+/** How long a list may fail before its data counts as unknown: two polls at the default interval. */
 const briefFailureMs = 10_000;
 
-/** What quorum was when it was reported last. */
+/** The impact text for each last known quorum state. */
 const wasWords = {
-  quorate: 'was quorate',
-  notQuorate: 'was without quorum',
-  split: 'was split',
+  quorate: messages.lastSeenQuorate,
+  notQuorate: messages.lastSeenWithoutQuorum,
+  split: messages.lastSeenPartitioned,
   standalone: null,
   unknown: null,
 } as const;
 
-/** A cluster that nobody can see: its picture is old, was never read, or lacks quorum's word. */
+/** Returns the alarm for a cluster whose data is stale, was never loaded, or lacks the quorum status. */
 export function sightAlarms(scene: ClusterScene): Alarm[] {
   const { lastKnown, badQuorumIsCurrent } = scene.context;
   const { record, connection } = scene.entry;
-  // What nobody needs read is not missing.
+  // Polling is paused on purpose, so the data is not missing.
   if (connection.connection.state.kind === 'idle') return [];
   const broken = brokenBy(connection, scene.nowMs);
   if (broken !== null) return [outOfSight(scene, broken, true)];
@@ -40,12 +44,12 @@ export function sightAlarms(scene: ClusterScene): Alarm[] {
   return isFirstRead ? [] : [outOfSight(scene, error, false)];
 }
 
-/** @param isServers the failure is that of the server behind which the cluster lies. */
+/** @param isServers whether the connection to the server failed, rather than the server's connection to the cluster. */
 function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: boolean): Alarm {
   const { entry, context, nowMs } = scene;
   const { readAtMs, freshness } = context;
   const { record, connection } = entry;
-  const shown = readAtMs === null ? '' : `The data shown is from ${clockText(readAtMs)}.`;
+  const shown = readAtMs === null ? '' : messages.dataFrom({ time: clockText(readAtMs) });
   const common = { cost: unseenGuests(scene) ?? wasWords[record.quorum.state] };
   if (error === null)
     return clusterAlarm(entry, {
@@ -53,23 +57,24 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
       kind: 'unreachable',
       tone: 'fail',
       icon: freshness.icon,
-      what: 'no data',
+      what: messages.noData,
       sinceMs: readAtMs ?? failedSinceMs(scene),
-      meaning: `No new data arrives. ${shown}`.trimEnd(),
+      meaning: `${messages.noDataExplanation()} ${shown}`.trimEnd(),
       nextStep: freshness.nextStep ?? '',
       actions: [testButton(connection)],
     });
   const { what, why, next, buttons } = explain(error, connection, nowMs, isServers ? undefined : record.name);
   const isRefused = isRefusal(error.code);
-  const { label, icon } = failureState(error, null, nowMs);
+  const state = failureState(error, null, nowMs);
   return clusterAlarm(entry, {
     ...common,
     kind: isRefused ? 'connection' : 'unreachable',
     tone: isRefused ? toneOf(error) : 'fail',
-    icon,
-    what: isRefused ? label : 'no answer',
+    icon: state.icon,
+    what: isRefused ? labelMessage(state) : messages.unreachable,
+    ...(isRefused ? { timedWhat: defaultTimedText(state.label) } : {}),
     sinceMs: isRefused ? null : (readAtMs ?? failedSinceMs(scene)),
-    meaning: [isServers || isRefused ? '' : silenceText(record), capitalized(what), why ?? '', shown]
+    meaning: [isServers || isRefused ? '' : silenceText(record), what, why ?? '', shown]
       .filter((part) => part !== '')
       .join(' '),
     nextStep: next,
@@ -77,10 +82,10 @@ function outOfSight(scene: ClusterScene, error: FleetError | null, isServers: bo
   });
 }
 
-/** One error names one address, which alone would read like the loss of one node. */
+/** States that all addresses have failed. The error names only one, which would suggest the failure of a single node. */
 function silenceText({ endpoints }: ClusterScene['entry']['record']): string {
   const isAll = endpoints.length > 1 && endpoints.every(({ state }) => state === 'failing');
-  return isAll ? `All ${endpoints.length} addresses fail; whether guests run is not known.` : '';
+  return isAll ? messages.allAddressesFail({ count: endpoints.length }) : '';
 }
 
 function quorumUnknown(scene: ClusterScene): Alarm {
@@ -89,7 +94,7 @@ function quorumUnknown(scene: ClusterScene): Alarm {
     kind: 'unreachable',
     tone: 'fail',
     icon: 'question',
-    what: 'quorum unknown',
+    what: messages.quorumUnknown,
     sinceMs: failedSinceMs(scene),
     cost: unseenGuests(scene),
     meaning: quorum.explanation,
@@ -98,12 +103,12 @@ function quorumUnknown(scene: ClusterScene): Alarm {
   });
 }
 
-function unseenGuests({ source, entry }: ClusterScene): string | null {
+function unseenGuests({ source, entry }: ClusterScene): Message | null {
   const guests = source.index(entry.id).tallies.guest.total;
-  return guests === 0 ? null : `state of ${plural(guests, 'guest')} unknown`;
+  return guests === 0 ? null : messages.guestsUnknown.message({ count: guests });
 }
 
-/** When the oldest failure of the lists that tell quorum began, console clock. */
+/** Returns when the lists that report quorum started to fail, on the local clock. */
 function failedSinceMs({ source, entry }: ClusterScene): number | null {
   const { freshness, sections } = entry.record;
   const errors = [freshness.error, sections.status.error, sections.haStatus.error];
@@ -112,10 +117,13 @@ function failedSinceMs({ source, entry }: ClusterScene): number | null {
 }
 
 function testButton({ id }: ModelConnection): ActionButton {
-  return { label: 'Test Connection', action: { kind: 'connection', connectionId: id, verb: 'test' } };
+  return {
+    label: alarmMessages.testConnection(),
+    action: { kind: 'connection', connectionId: id, verb: 'test' },
+  };
 }
 
-/** Why the server is not read any more; `null` while it is, or for a break that may be over in a moment. */
+/** Returns the error that broke the connection to the server; `null` if it works or has failed only briefly. */
 function brokenBy({ connection: { state } }: ModelConnection, nowMs: number): FleetError | null {
   if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
   const { error } = state;
@@ -123,10 +131,10 @@ function brokenBy({ connection: { state } }: ModelConnection, nowMs: number): Fl
   return isBrief && !isRefusal(error.code) ? null : error;
 }
 
-/** Lists that tell of nodes and HA resources. */
+/** The lists that report nodes and HA resources. */
 const haLists = ['status', 'haStatus', 'haResources'] as const;
 
-/** Parts without which nobody can say that nodes and HA resources are well. A read that fails once is made up for by the next. */
+/** Returns the alarm for missing data about nodes and HA resources. A single failed poll is ignored. */
 export function partAlarms({ source, entry, hasLostNodes, nowMs }: ClusterScene): Alarm[] {
   const { record, connection } = entry;
   const serverMs = nowMs - source.clockOffsetMs(connection.id);
@@ -134,7 +142,7 @@ export function partAlarms({ source, entry, hasLostNodes, nowMs }: ClusterScene)
     const sinceMs = record.sections[name].error?.sinceMs ?? null;
     return sinceMs !== null && serverMs - sinceMs < briefFailureMs ? [] : unreadParts(record, [name]);
   });
-  // Those on a lost node are not known with it.
+  // Resources on an offline node are unknown for that reason, and the node has its own alarm.
   const unknown = hasLostNodes ? 0 : source.index(entry.id).tallies.ha.count('unknown');
   if (unread.length === 0 && unknown === 0) return [];
   return [
@@ -142,16 +150,16 @@ export function partAlarms({ source, entry, hasLostNodes, nowMs }: ClusterScene)
       kind: 'partUnread',
       tone: 'unknown',
       icon: 'question',
-      what: 'HA partly unknown',
-      cost: unknown === 0 ? null : plural(unknown, 'HA resource'),
-      meaning: unread.length === 0 ? 'Their state is not reported.' : unread.join(' '),
-      nextStep: 'Refresh. If this stays, look at the log.',
-      actions: [{ label: 'Refresh', action: { kind: 'refresh' } }],
+      what: messages.haIncomplete,
+      cost: unknown === 0 ? null : messages.haResourcesUnknown.message({ count: unknown }),
+      meaning: unread.length === 0 ? messages.haResourcesUnknownExplanation() : unread.join(' '),
+      nextStep: messages.haIncompleteNextStep(),
+      actions: [refreshButton],
     }),
   ];
 }
 
-/** Trouble with a connection that has reported no cluster; `null` while there is none. */
+/** Returns the alarm for a connection that has not reported any cluster; `null` if it has no problem. */
 export function connectionAlarm(connection: ModelConnection, nowMs: number): Alarm | null {
   const { state } = connection.connection;
   const id = `connection:${connection.id}`;
@@ -171,32 +179,31 @@ export function connectionAlarm(connection: ModelConnection, nowMs: number): Ala
       tone: 'warn',
       icon: 'debug-disconnect',
       subject: null,
-      what: 'no answer',
+      ...alarmTextFields(messages.noResponse, null),
       sinceMs: state.sinceMs,
-      cost: null,
-      meaning: 'The server has not answered yet, so nothing is known behind it.',
-      nextStep: 'Test the connection.',
+      meaning: messages.noResponseExplanation(),
+      nextStep: stateMessages.testConnection(),
       actions: [testButton(connection)],
     };
   if (state.kind !== 'waiting' && state.kind !== 'halted') return null;
   const text = explain(state.error, connection, nowMs);
-  const { label, icon } = connectionStateView(state, nowMs);
+  const view = connectionStateView(state, nowMs);
   return {
     ...common,
     kind: 'connection',
     tone: toneOf(state.error),
-    icon,
+    icon: view.icon,
     subject: null,
-    what: label,
+    ...alarmTextFields(labelMessage(view), messages.clustersNotMonitored),
+    timedWhat: defaultTimedText(view.label),
     sinceMs: isRefusal(state.error.code) ? null : state.error.sinceMs,
-    cost: 'its clusters are not watched',
-    meaning: [capitalized(text.what), text.why ?? ''].filter((part) => part !== '').join(' '),
+    meaning: [text.what, text.why ?? ''].filter((part) => part !== '').join(' '),
     nextStep: text.next,
     actions: text.buttons,
   };
 }
 
-/** Red where nothing goes on before somebody acts. */
+/** An error is critical if it persists until the user fixes it. */
 function toneOf(error: FleetError): 'fail' | 'warn' {
   return failureState(error, null, 0).tone === 'fail' ? 'fail' : 'warn';
 }

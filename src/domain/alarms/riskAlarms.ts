@@ -1,16 +1,20 @@
-import { plural } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { Finding, FindingCode } from '../../ha/checks/finding.ts';
 import { isRefused } from '../../ha/prediction/clusterPicture.ts';
-import { isProblemTone } from '../states/states.ts';
-import { nameText, resourceLabel } from '../text/labels.ts';
+import { isProblemTone, type StateLabel } from '../states/states.ts';
+import { nameText } from '../text/labels.ts';
 import { verbButton } from '../text/verbButton.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm, saidBy } from './alarm.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
-import { nameIn } from './guestNames.ts';
+import { resourceNames } from './guestNames.ts';
+import { haAlarmMessages } from './haAlarmMessages.ts';
 
-/** What hurts only once something else fails: rules that do not hold, faults in the configuration, no room for one node less. */
+/**
+ * Returns alarms for risks: violated or ignored rules, configuration findings, and an inability to tolerate a node
+ * failure.
+ */
 export function riskAlarms(scene: ClusterScene): Alarm[] {
   return [...ruleAlarms(scene), ...findingAlarms(scene), ...spareAlarms(scene)];
 }
@@ -22,22 +26,19 @@ function ruleAlarms({ source, entry }: ClusterScene): Alarm[] {
     const state = source.judgement(id)?.state;
     if (rule === undefined || state === undefined || !isProblemTone(state.tone)) return [];
     const guests = rule.resources.map((sid) => guestOf({ source, entry }, sid));
-    const [first] = guests;
-    const who =
-      guests.length === 1 && first !== undefined ? nameIn(first.label) : plural(guests.length, 'guest');
-    const isLeftOut = isRefused(rule);
     return [
       clusterAlarm(entry, {
         ...saidBy(state),
         kind: 'ruleBroken',
         tone: 'warn',
         about: id,
-        subject: `rule "${nameText(rule.name)}"`,
-        what: isLeftOut ? 'infeasible' : state.label,
-        cost: first === undefined ? null : isLeftOut ? `HA places ${who} without it` : `concerns ${who}`,
+        subject: haAlarmMessages.rule({ name: nameText(rule.name) }),
+        what: isRefused(rule) ? haAlarmMessages.ruleIgnored : haAlarmMessages.ruleViolated,
+        cost: ruleImpact(guests),
+        namesGuestInHeadline: guests.length === 1,
         guests,
         actions: [
-          { label: 'Reveal Rule', action: { kind: 'reveal', id } },
+          { label: alarmMessages.revealRule(), action: { kind: 'reveal', id } },
           verbButton('change_ha_rule', [id]),
         ],
       }),
@@ -45,16 +46,23 @@ function ruleAlarms({ source, entry }: ClusterScene): Alarm[] {
   });
 }
 
+function ruleImpact([first, ...others]: readonly AlarmGuest[]): StateLabel | null {
+  if (first === undefined) return null;
+  return others.length === 0
+    ? haAlarmMessages.ruleAffectsGuest.message({ name: first.name })
+    : haAlarmMessages.ruleAffectsGuests.message({ count: others.length + 1 });
+}
+
 function guestOf({ source, entry }: Pick<ClusterScene, 'source' | 'entry'>, sid: string): AlarmGuest {
   const resource = source.resource(source.resourceId(entry.id, sid));
   const vmid = Number(sid.slice(sid.indexOf(':') + 1));
   return {
     id: source.guestId(entry.id, vmid),
-    label: resource === undefined ? nameText(sid) : resourceLabel(resource),
+    ...(resource === undefined ? { label: nameText(sid), name: nameText(sid) } : resourceNames(resource)),
   };
 }
 
-/** Findings that other alarms tell as they happen. */
+/** Findings that other alarms already cover. */
 const alarmedElsewhere: ReadonlySet<FindingCode> = new Set(['disarmed-long', 'unknown-guest', 'not-checked']);
 
 function findingAlarms({ source, entry }: ClusterScene): Alarm[] {
@@ -73,7 +81,7 @@ function findingAlarms({ source, entry }: ClusterScene): Alarm[] {
         id: `finding ${entry.id} ${finding.id}`,
         tone: finding.severity === 'error' ? 'fail' : 'warn',
         icon: 'warning',
-        what: finding.title,
+        what: { code: finding.code, params: finding.params, text: finding.title },
         meaning: finding.explanation,
         nextStep: finding.nextStep,
         guests: finding.subjects.sids.map((sid) => guestOf({ source, entry }, sid)),
@@ -82,7 +90,7 @@ function findingAlarms({ source, entry }: ClusterScene): Alarm[] {
     );
 }
 
-/** What mends a finding, where one order can. */
+/** Returns the button that fixes a finding, if a single operation can. */
 function mending(
   { source, entry }: Pick<ClusterScene, 'source' | 'entry'>,
   { code, subjects: { sids, rules, groups } }: Finding,
@@ -95,16 +103,21 @@ function mending(
   };
   const [rule, group] = [section('rule', rules), section('group', groups)];
   if (misplaced.has(code) && guest !== undefined)
-    return [{ ...verbButton('migrate_with_ha', [guest.id]), label: `Migrate ${guest.label}…` }];
+    return [
+      {
+        ...verbButton('migrate_with_ha', [guest.id]),
+        label: alarmMessages.migrateNamedGuest({ guest: guest.label }),
+      },
+    ];
   if (code === 'unknown-group' && guest !== undefined) return [verbButton('change_ha_resource', [guest.id])];
   if (rule !== null) return [verbButton('change_ha_rule', [rule])];
   return group === null ? [] : [verbButton('change_ha_group', [group])];
 }
 
-/** Findings that end when one of their guests goes to another node. */
+/** Findings that can be fixed by migrating one of their guests. */
 const misplaced: ReadonlySet<FindingCode> = new Set(['apart-together', 'together-split', 'not-on-best-node']);
 
-/** Whether any one node may fail. While one is lost that is no longer a matter of rest. */
+/** Returns the alarm for a cluster that cannot tolerate a node failure. It is suppressed while a node is offline. */
 function spareAlarms({ source, entry, hasLostNodes }: ClusterScene): Alarm[] {
   const survival = source.survival(entry.id);
   if (survival === undefined || !isProblemTone(survival.tone) || hasLostNodes) return [];
@@ -114,10 +127,10 @@ function spareAlarms({ source, entry, hasLostNodes }: ClusterScene): Alarm[] {
       kind: 'noSpare',
       tone: 'warn',
       icon: survival.icon,
-      what: survival.badge,
+      what: { code: survival.code, params: survival.params, text: survival.badge },
       meaning: [survival.explanation, ...survival.stranded].map((text) => plainText(text, 300)).join(' '),
       nextStep: survival.nextStep ?? '',
-      actions: [{ label: 'What If…', action: { kind: 'whatIf', id: entry.id } }],
+      actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
     }),
   ];
 }

@@ -5,7 +5,7 @@ import { nameOf } from '../text/actorName.ts';
 import type { KeptAcknowledgement } from './acknowledgements.ts';
 import type { Alarm } from './alarm.ts';
 
-/** What the server of a cluster reports of who has acknowledged its alarms, in the ids and on the clock of this console. */
+/** Returns the acknowledgements stored on a cluster's server, converted to local ids and the local clock. */
 export function sharedAcknowledgements(
   source: ConnectedRecords,
   { id, record, connection }: ClusterEntry,
@@ -18,7 +18,7 @@ export function sharedAcknowledgements(
   }));
 }
 
-/** An alarm as its server is to know it: another console calls the connection otherwise. */
+/** Converts an alarm for storage on its server. The connection id is removed, because it differs between clients. */
 export function toSharedAlarm({
   id,
   connectionId,

@@ -1,14 +1,22 @@
-import { plural } from '../../base/format.ts';
+import type { HaFencing } from '../../contract/model/cluster.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { timedText } from '../../contract/timedText.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ClusterEntry } from '../model/connectedRecords.ts';
+import { haStackStateMessages } from '../states/haStackStateMessages.ts';
+import { nodeStateMessages } from '../states/nodeStateMessages.ts';
 import { isNodeLost } from '../states/nodeStates.ts';
-import { isProblemTone } from '../states/states.ts';
+import { stateMessages } from '../states/stateMessages.ts';
+import { isProblemTone, type StateLabel } from '../states/states.ts';
 import { nameText } from '../text/labels.ts';
 import { drainButton, verbButton } from '../text/verbButton.ts';
-import { type Alarm, clusterAlarm, saidBy } from './alarm.ts';
+import { type Alarm, type AlarmDetails, clusterAlarm, saidBy } from './alarm.ts';
+import { alarmMessages } from './alarmMessages.ts';
 import type { ClusterScene } from './clusterScene.ts';
+import { haAlarmMessages } from './haAlarmMessages.ts';
+import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
 
-/** An HA stack that guards nothing, and a manager that does not act. */
+/** Returns alarms for an HA stack that is not protecting its resources, and for an unhealthy HA master. */
 export function stackAlarms({ source, entry, context }: ClusterScene): Alarm[] {
   const { fencing, master } = context;
   const alarms: Alarm[] = [];
@@ -18,12 +26,10 @@ export function stackAlarms({ source, entry, context }: ClusterScene): Alarm[] {
       clusterAlarm(entry, {
         ...saidBy(fencing),
         kind: 'haOff',
-        ...(isDisarmed(entry)
-          ? { meaning: 'Guests keep running. If one crashes or its node fails, HA does not restart it.' }
-          : {}),
-        what: `HA ${fencing.label.split(' · ')[0] ?? ''}`,
+        ...(isDisarmed(entry) ? { meaning: haAlarmMessages.disarmedExplanation() } : {}),
+        ...stackCondition(entry.record.fencing),
         sinceMs: fencing.sinceMs,
-        cost: resources === 0 ? null : `no failover for ${plural(resources, 'guest')}`,
+        cost: resources === 0 ? null : haAlarmMessages.noFailover.message({ count: resources }),
         actions: isDisarmed(entry) ? [verbButton('arm_ha', [entry.id])] : [],
       }),
     );
@@ -34,19 +40,32 @@ export function stackAlarms({ source, entry, context }: ClusterScene): Alarm[] {
       clusterAlarm(entry, {
         ...saidBy(master),
         kind: master.tone === 'fail' ? 'managerSilent' : 'nodeTrouble',
-        what: `HA ${master.label}`,
+        what: master.tone === 'fail' ? haAlarmMessages.masterUnresponsive : haAlarmMessages.masterClockDrift,
         sinceMs: master.sinceMs,
-        cost: master.tone === 'fail' ? 'HA does not act' : null,
+        cost: master.tone === 'fail' ? haAlarmMessages.masterUnresponsiveImpact : null,
       }),
     );
   return alarms;
+}
+
+function stackCondition({ state, resourceMode: mode }: HaFencing): Pick<AlarmDetails, 'what' | 'timedWhat'> {
+  if (state === 'disarmed') return { what: haAlarmMessages.disarmed };
+  if (state !== 'disarming') return { what: haAlarmMessages.standby };
+  if (mode === null) return { what: haAlarmMessages.disarming };
+  return {
+    what: haAlarmMessages.disarmingInMode.message({ mode }),
+    timedWhat: timedText((age) => haAlarmMessages.disarmingInModeWithAge({ age, mode })),
+  };
 }
 
 function isDisarmed({ record: { fencing } }: ClusterEntry): boolean {
   return fencing.state === 'disarmed' || fencing.state === 'disarming';
 }
 
-/** Members that are there and not well: about to reset, not seen by HA, in a drain that is stuck, without figures. */
+/**
+ * Returns alarms for nodes that are online but unhealthy, such as one that is about to self-fence or whose drain is
+ * blocked.
+ */
 export function memberAlarms({ source, entry }: ClusterScene): Alarm[] {
   const index = source.index(entry.id);
   return [...index.ids.node].flatMap((id) => {
@@ -63,15 +82,36 @@ export function memberAlarms({ source, entry }: ClusterScene): Alarm[] {
         kind,
         about: id,
         subject: nameText(node.name),
-        what: state.label.split(' · ').join(', '),
+        what: memberCondition(state),
         sinceMs: state.sinceMs,
-        cost: kind === 'nodeTrouble' || guests === 0 ? null : `${plural(guests, 'guest')} on it`,
+        cost:
+          kind === 'nodeTrouble' || guests === 0
+            ? null
+            : alarmMessages.guestsAffected.message({ count: guests }),
         actions: [
-          { label: 'Reveal Node', action: { kind: 'reveal', id } },
-          // What HA cannot move is moved by a drain, or shut down.
+          { label: alarmMessages.revealNode(), action: { kind: 'reveal', id } },
+          // A drain migrates or shuts down the guests that HA cannot move.
           ...(isInMaintenance(node) === true ? [drainButton(id)] : []),
         ],
       }),
     ];
   });
+}
+
+/** The conditions of unhealthy nodes, by the code of their state. */
+const memberConditions: ReadonlyMap<string, StateLabel> = new Map([
+  [nodeStateMessages.rejoining.code, nodeAlarmMessages.rejoining],
+  [nodeStateMessages.noStatistics.code, nodeAlarmMessages.noStatistics],
+  [nodeStateMessages.noLrmStatus.code, nodeAlarmMessages.noLrmStatus],
+  [haStackStateMessages.lrmNoStatus.code, nodeAlarmMessages.noLrmStatus],
+  [haStackStateMessages.lrmLostLock.code, nodeAlarmMessages.lostLock],
+  [haStackStateMessages.lrmUnresponsive.code, nodeAlarmMessages.lrmUnresponsive],
+  [haStackStateMessages.clockDrift.code, nodeAlarmMessages.clockDrift],
+  [stateMessages.notReported.code, nodeAlarmMessages.statusUnknown],
+]);
+
+function memberCondition({ code, params: { count = 0, blocked = 0 }, label }: StateView): StateLabel {
+  if (code === nodeStateMessages.drainBlocked.code)
+    return nodeAlarmMessages.drainBlocked.message({ count, blocked });
+  return memberConditions.get(code) ?? nodeAlarmMessages.otherState.message({ state: label });
 }

@@ -2,25 +2,30 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import { isNodeLost } from '../states/nodeStates.ts';
+import { storageStateMessages } from '../states/storageStateMessages.ts';
+import { labelMessages } from '../text/labelMessages.ts';
 import type { FleetModel } from './fleetModel.ts';
 
-/** Something that a cluster has so much of. */
+/** The used and total amount of a resource. */
 export interface Share {
   readonly used: number;
   readonly max: number;
 }
 
-/** What a cluster has and uses; a part that was not reported whole is `null`, because a sum without it would read as all. */
+/**
+ * The capacity and usage of a cluster. A resource with incomplete data is `null`, because a partial sum would be
+ * misleading.
+ */
 export interface ClusterCapacity {
-  /** Cores. */
+  /** In cores. */
   readonly cpu: Share | null;
-  /** Bytes. */
+  /** In bytes. */
   readonly memory: Share | null;
-  /** Bytes of storages for disks of guests, a shared one counted once. */
+  /** In bytes, for storages that hold guest disks. Shared storages are counted once. */
   readonly storage: Share | null;
 }
 
-/** Sums over nodes that are not lost: what a lost one has is of no use to anybody. */
+/** Sums the capacity and usage of a cluster, excluding offline nodes. */
 export function clusterCapacity(model: FleetModel, clusterId: string): ClusterCapacity {
   const { ids } = model.index(clusterId);
   const nodes = [...ids.node]
@@ -52,17 +57,25 @@ function sum(shares: readonly (Share | null)[]): Share | null {
   return reported.reduce((total, { used, max }) => ({ used: total.used + used, max: total.max + max }));
 }
 
+/** Returns the used fraction, or `null` if the total is zero. */
 export function ratioOf({ used, max }: Share): number | null {
   return max <= 0 ? null : used / max;
 }
 
-/** "34 % of 96 cores". */
+/** Formats CPU usage: "34% of 96 cores". */
 export function cpuText(share: Share | null): string | null {
   const ratio = share === null ? null : ratioOf(share);
-  return share === null || ratio === null ? null : `${formatPercent(ratio)} of ${share.max} cores`;
+  return share === null || ratio === null
+    ? null
+    : labelMessages.cpuUsage({ percent: formatPercent(ratio), cores: share.max });
 }
 
-/** "212 GiB free of 768 GiB". */
+/** Formats free space: "212 GiB free of 768 GiB". */
 export function roomText(share: Share | null): string | null {
-  return share === null ? null : `${formatBytes(share.max - share.used)} free of ${formatBytes(share.max)}`;
+  return share === null
+    ? null
+    : storageStateMessages.freeSpace({
+        free: formatBytes(share.max - share.used),
+        total: formatBytes(share.max),
+      });
 }

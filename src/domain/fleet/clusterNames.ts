@@ -1,24 +1,28 @@
 import { toConsoleId } from '../model/fleetIds.ts';
+import { labelMessages } from '../text/labelMessages.ts';
 import { nameText } from '../text/labels.ts';
 import type { ClusterEntry, FleetModel } from './fleetModel.ts';
 
 /**
- * Name of a cluster; namesakes are told apart by their connection, and within one by their key. A simulated cluster among real
- * ones says what it is.
+ * Returns the display name of a cluster. Clusters with the same name are qualified by their connection, and within
+ * one connection by their key. A simulated cluster is marked as such if there are real ones too.
  */
 export function clusterDisplayName(model: FleetModel, entry: ClusterEntry): string {
   const name = nameText(entry.record.name);
-  const marks = [...placeOf(model, entry), ...(isDemoAmongReal(model, entry) ? ['demo'] : [])];
+  const marks = [
+    ...placeOf(model, entry),
+    ...(isDemoAmongReal(model, entry) ? [labelMessages.demoCluster()] : []),
+  ];
   return marks.length === 0 ? name : `${name} (${marks.join(', ')})`;
 }
 
-/** The same for a cluster that a server names by its key; the key itself while that cluster is not known. */
+/** Returns the display name for a server's cluster key, or the key itself if the cluster is unknown. */
 export function clusterNameByKey(model: FleetModel, connectionId: string, key: string): string {
   const entry = model.clusterEntry(toConsoleId(connectionId, `cluster:${key}`));
   return entry === undefined ? key : clusterDisplayName(model, entry);
 }
 
-/** The clusters that a choice stands for: the one with this console id, or all for {@link everyCluster}. */
+/** Returns the clusters that a selection covers: the one with this fleet id, or all of them for {@link everyCluster}. */
 export function shownClusters(model: FleetModel, selected: string): readonly ClusterEntry[] {
   const clusters = model.clusters();
   return selected === everyCluster ? clusters : clusters.filter(({ id }) => id === selected);
@@ -39,5 +43,5 @@ function isDemoAmongReal(model: FleetModel, { connection }: ClusterEntry): boole
   return connection.kind === 'demo' && model.connections.some(({ kind }) => kind !== 'demo');
 }
 
-/** Stands for all clusters where one can be chosen. */
+/** The value of a cluster selector that means all clusters. */
 export const everyCluster = 'all';

@@ -3,17 +3,17 @@ import type { FleetRecord } from '../../contract/model/fleet.ts';
 import { memberKinds } from '../model/judgement.ts';
 import type { FleetModel, ModelChange } from './fleetModel.ts';
 
-/** What of a record matters to somebody, as plain data. */
+/** Extracts the relevant fields of a record as plain data. */
 export type FieldsOf = (record: FleetRecord) => unknown;
 
 /**
- * Tells changes that matter from those that every reading brings: load, times, texts of rows. It holds the records themselves, which
- * never change, so that taking note of a large fleet copies nothing.
+ * Detects changes to the relevant fields of records, ignoring those that change with every poll, such as load and
+ * timestamps. It keeps references to the immutable records, so tracking a large fleet copies nothing.
  */
 export class SeenRecords {
   readonly #model: FleetModel;
   readonly #fieldsOf: FieldsOf;
-  /** By cluster, then by console id. */
+  /** By cluster id and fleet id. */
   readonly #seen = new Map<string, Map<string, FleetRecord>>();
 
   constructor(model: FleetModel, fieldsOf: FieldsOf) {
@@ -21,7 +21,7 @@ export class SeenRecords {
     this.#fieldsOf = fieldsOf;
   }
 
-  /** Takes note of the records of a cluster, unless that was done before; {@link touched} keeps them up from then on. */
+  /** Starts tracking the records of a cluster, unless it is already tracked. {@link touched} keeps them up to date. */
   note(clusterId: string): void {
     if (this.#seen.has(clusterId)) return;
     const seen = new Map<string, FleetRecord>();
@@ -30,7 +30,7 @@ export class SeenRecords {
     for (const id of [clusterId, ...memberKinds.flatMap((kind) => [...ids[kind]])]) this.#take(id, seen);
   }
 
-  /** Clusters of which something changed that matters. One that was never taken note of is new as a whole. */
+  /** Returns the clusters with a relevant change. For a cluster that is not tracked yet, every change is relevant. */
   touched({ changed, removed }: ModelChange): Set<string> {
     const clusters = new Set<string>();
     for (const id of removed) {
@@ -56,7 +56,7 @@ export class SeenRecords {
   }
 }
 
-/** Of a record that the model has no more. */
+/** Derives the cluster id from the id of a record that is no longer in the model. */
 function clusterIdIn(id: string): string {
   return id.startsWith('cluster:') ? id : `cluster:${id.slice(id.indexOf(':') + 1, id.lastIndexOf('/'))}`;
 }

@@ -2,15 +2,15 @@ import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
 import { lastKnownState } from '../states/states.ts';
-import { type Survival, unknownSurvivalBadge } from '../states/survival.ts';
+import { type Survival, withUnknownBadge } from '../states/survival.ts';
 import type { LastKnownReason } from './clusterContext.ts';
 import type { LossFates } from './lossFates.ts';
 import type { NetBoxNote } from './netboxNote.ts';
 import type { Rights } from './rights.ts';
 
 /**
- * What was worked out beside everything else, by id of the cluster or node it is about. It goes with its subject, so that
- * one that returns is not judged by what it was before.
+ * Stores results that are computed or loaded in the background, by the id of their connection, cluster, node or
+ * guest. They are deleted with their record, so a record that reappears starts without stale results.
  */
 export class BackgroundNotes {
   readonly #survival = new Map<string, Survival>();
@@ -23,14 +23,14 @@ export class BackgroundNotes {
   readonly #netbox = new Map<string, NetBoxNote>();
   readonly #rights = new Map<string, Rights>();
 
-  /** Whether the cluster goes on when any one node fails; a memory once its rows are one. */
+  /** Returns the failure tolerance of a cluster. It is marked as last known while the cluster's data is stale. */
   survival(clusterId: string, asOf: LastKnownReason): Survival | undefined {
     const state = this.#survival.get(clusterId);
     if (state === undefined || asOf === null) return state;
-    return { ...lastKnownState(state), badge: unknownSurvivalBadge, stranded: [] };
+    return withUnknownBadge(lastKnownState(state));
   }
 
-  /** Returns whether this says something else than before; `null` when there is nothing to foresee. */
+  /** Stores the failure tolerance (`null` if it does not apply), and returns whether it changed. */
   noteSurvival(clusterId: string, state: Survival | null): boolean {
     const before = this.#survival.get(clusterId) ?? null;
     if (JSON.stringify(before) === JSON.stringify(state)) return false;
@@ -39,19 +39,22 @@ export class BackgroundNotes {
     return true;
   }
 
-  /** Takes back that a cluster survives the loss of a node, because it has just lost one. Bad news stays until it is renewed. */
+  /**
+   * Discards a positive failure tolerance because a node has just gone offline. A negative one is kept until it is
+   * recomputed.
+   */
   withdrawPromise(clusterId: string): void {
     const state = this.#survival.get(clusterId);
     if (state !== undefined && toneRank[state.tone] < toneRank.warn) this.#survival.delete(clusterId);
   }
 
-  /** What was found while the cluster's rows were worth what they are now; `undefined` before that. */
+  /** Returns the findings of a cluster, unless its data has become stale or current since they were computed. */
   findings(clusterId: string, asOf: LastKnownReason): readonly Finding[] | undefined {
     const found = this.#findings.get(clusterId);
     return found?.asOf === asOf ? found.reported : undefined;
   }
 
-  /** Returns whether this says something else than before. */
+  /** Stores the findings of a cluster, and returns whether they changed. */
   noteFindings(clusterId: string, reported: readonly Finding[], asOf: LastKnownReason): boolean {
     const before = this.findings(clusterId, asOf);
     if (before !== undefined && JSON.stringify(before) === JSON.stringify(reported)) return false;
@@ -63,7 +66,7 @@ export class BackgroundNotes {
     return this.#lossFates.get(clusterId);
   }
 
-  /** Returns whether this says something else than before. */
+  /** Stores the predicted outcomes for a cluster's offline nodes, and returns whether they changed. */
   noteLossFates(clusterId: string, reported: LossFates | null): boolean {
     const text = (fates: LossFates | null | undefined): string =>
       fates == null ? '' : JSON.stringify([fates.lost, ...fates.fates.values()]);
@@ -73,12 +76,12 @@ export class BackgroundNotes {
     return true;
   }
 
-  /** How far the drain of a node in maintenance has got. */
+  /** Returns the drain progress of a node in maintenance mode. */
   drain(nodeId: string): DrainProgress | undefined {
     return this.#drains.get(nodeId);
   }
 
-  /** Returns whether this says something else than before. */
+  /** Stores the drain progress of a node, and returns whether it changed. */
   noteDrain(nodeId: string, progress: DrainProgress | undefined): boolean {
     if (JSON.stringify(this.#drains.get(nodeId)) === JSON.stringify(progress)) return false;
     if (progress === undefined) this.#drains.delete(nodeId);
@@ -86,12 +89,12 @@ export class BackgroundNotes {
     return true;
   }
 
-  /** What NetBox has of a cluster, node or guest. */
+  /** Returns the NetBox data of a cluster, node or guest. */
   netbox(id: string): NetBoxNote | undefined {
     return this.#netbox.get(id);
   }
 
-  /** Returns the ids of which this says something else than before. */
+  /** Replaces the NetBox data of a connection, and returns the ids whose data changed. */
   noteNetBox(connectionId: string, notes: ReadonlyMap<string, NetBoxNote>): string[] {
     const ofConnection = (id: string): boolean =>
       id.slice(id.indexOf(':') + 1).startsWith(`${connectionId}.`);
@@ -104,12 +107,12 @@ export class BackgroundNotes {
     return [...dropped, ...changed.map(([id]) => id)];
   }
 
-  /** What a server lets the person of a connection change. */
+  /** Returns the user's permissions on a connection's server. */
   rights(connectionId: string): Rights | undefined {
     return this.#rights.get(connectionId);
   }
 
-  /** Returns whether this says something else than before. */
+  /** Stores the user's permissions, and returns whether they changed. */
   noteRights(connectionId: string, { connectionName, nameCluster, isOffered, me }: Rights): boolean {
     const rights = {
       connectionName,
@@ -129,7 +132,7 @@ export class BackgroundNotes {
     return true;
   }
 
-  /** Drops what was noted about a connection, cluster or node that is gone. */
+  /** Deletes everything stored for a connection, cluster or node that was removed. */
   forget(id: string): void {
     this.#survival.delete(id);
     this.#findings.delete(id);

@@ -4,12 +4,12 @@ import type { Disposable } from '../../base/lifecycle.ts';
 type Piece = () => void;
 
 /**
- * Work that nobody waits for, one piece in a turn. Timers that are due together run in one go, and the editor would stand still
- * until a hundred clusters were looked at.
+ * Runs background tasks, one per turn of the event loop. Timers that are due together would otherwise run back to
+ * back and block the editor while a hundred clusters are evaluated.
  */
 export class BackgroundWork implements Disposable {
   readonly #clock: Clock;
-  /** Pieces whose time has come, in the order in which they are done. */
+  /** Tasks that are due, in execution order. */
   #due: Piece[] = [];
   #pause: Disposable | null = null;
 
@@ -18,9 +18,9 @@ export class BackgroundWork implements Disposable {
   }
 
   /**
-   * Does a piece of work after the delay, milliseconds, as soon as it has its turn. Disposing the handle cancels it.
+   * Queues a task after a delay. Disposing the result cancels it.
    *
-   * @param isUrgent it goes before what waits already.
+   * @param isUrgent whether it runs before the tasks that are already queued.
    */
   after(delayMs: number, work: Piece, isUrgent = false): Disposable {
     const piece: Piece = () => work();
@@ -49,7 +49,7 @@ export class BackgroundWork implements Disposable {
     try {
       piece();
     } finally {
-      // Timers that are set for at once run before it, and so does whatever came from outside.
+      // Yield, so that other immediate timers and pending I/O run before the next task.
       this.#pause = this.#clock.setTimeout(() => {
         this.#pause = null;
         this.#next();

@@ -5,12 +5,12 @@ import { type ModelChange, type MutableChange, merge, newChange } from './modelC
 
 const batchMs = 250;
 
-/** With that many records the batch is reported at once, so that those who draw never have much to do in one go. */
+/** A batch with this many records is emitted early, to limit the work that views must do at once. */
 const manyRecords = 1_000;
-/** But not without a break: a timer that is due already runs in the same go as what has set it. */
+/** The delay of such a batch. A timer that is already due would run in the same turn as the code that set it. */
 const breakMs = 3;
 
-/** Tells changes twice: as they happen, and gathered for everything that draws. */
+/** Emits model changes both immediately and in batches. */
 export class ChangeEvents implements Disposable {
   readonly #clock: Clock;
   readonly #now = new Emitter<ModelChange>();
@@ -18,16 +18,16 @@ export class ChangeEvents implements Disposable {
   #pending: MutableChange | null = null;
   #batchTimer: Disposable | null = null;
 
-  /** As it happens, for those who must not miss an edge. */
+  /** Fires synchronously, for listeners that must not miss a transition. */
   readonly now: Event<ModelChange> = this.#now.event;
-  /** At most one event per 250 ms, but for thousands of records that change together. */
+  /** Fires at most once per 250 ms, unless thousands of records change together. */
   readonly batched: Event<ModelChange> = this.#batched.event;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Tells a change unless it holds nothing. */
+  /** Emits a change, unless it is empty. */
   publish(change: MutableChange): void {
     if (
       !change.ticked &&

@@ -7,36 +7,36 @@ import { isBadNewsCurrent, quorumAge } from '../states/quorumAge.ts';
 import { lastQuorumState, quorumDeviceState, quorumState } from '../states/quorumStates.ts';
 import { lastKnownState } from '../states/states.ts';
 
-/** Why the rows of a cluster are memories; `null` while they can be judged. */
+/** Why a cluster's data is only its last known state; `null` while the data is current. */
 export type LastKnownReason = 'noQuorum' | 'quorumUnknown' | 'stale' | 'neverRead' | null;
 
-/** A cluster's own states at one moment, and whether its rows can be judged. */
+/** The cluster-level states at one point in time, and whether the cluster's data is current. */
 export interface ClusterContext {
   readonly cluster: Cluster;
   readonly lastKnown: LastKnownReason;
   readonly freshness: StateView;
-  /** Loss of quorum or a split view was reported recently, however old the rest is. */
+  /** Whether a loss of quorum or a partition was reported recently, even if the rest of the data is stale. */
   readonly badQuorumIsCurrent: boolean;
-  /** As reported now, or "was quorate 3/3" when the data is too old to judge. */
+  /** The current quorum state, or the last known one if the data is stale. */
   readonly quorum: StateView;
   readonly master: StateView;
   readonly fencing: StateView;
   readonly device: StateView;
-  /** When the data was read, on the console's clock. */
+  /** When the data was loaded, on the local clock. */
   readonly readAtMs: number | null;
-  /** False while no HA manager was ever active. */
+  /** False if the HA manager has never been active. */
   readonly haUsed: boolean;
 }
 
 export interface ContextInputs {
   readonly connection: ConnectionView;
   readonly resources: number;
-  /** The server reported something newer of the cluster that could not be read. */
+  /** Whether the server sent a newer version of the cluster that could not be parsed. */
   readonly isOutdated?: boolean;
   readonly nowMs: number;
 }
 
-/** Judges a cluster as of `nowMs`. */
+/** Evaluates the cluster-level states as of `nowMs`. */
 export function clusterContext(cluster: Cluster, inputs: ContextInputs): ClusterContext {
   const { connection, nowMs } = inputs;
   const badQuorumIsCurrent = isBadNewsCurrent(cluster, connection, nowMs);
@@ -59,7 +59,7 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
   };
 }
 
-/** HA rows prove something only when they are fresh and the answering node is in the quorate part. */
+/** The HA status is reliable only if it is fresh and the connected node has quorum. */
 function lastKnownReason(cluster: Cluster, connection: ConnectionView, nowMs: number): LastKnownReason {
   if (cluster.quorum.state === 'notQuorate' && isBadNewsCurrent(cluster, connection, nowMs))
     return 'noQuorum';
@@ -84,7 +84,7 @@ function answeringSideIsQuorate(cluster: Cluster): boolean {
   return views.some((view) => view.quorate === true && view.node === answeringNode);
 }
 
-/** Equal as long as every row of the cluster keeps its words; the rows' own records aside. */
+/** Returns a string that changes whenever the context changes the text of the cluster's rows. */
 export function contextSignature(context: ClusterContext): string {
   return [
     context.lastKnown,

@@ -4,27 +4,27 @@ import { isProblemTone } from '../states/states.ts';
 import { type GuestGroupKind, guestGroupKinds } from './guestGroupKinds.ts';
 import { type Judgement, type MemberKind, Tally } from './judgement.ts';
 
-/** What one record is joined by. */
+/** The indexed fields of one record. */
 export interface IndexLink {
   readonly kind: MemberKind;
-  /** Node it is on, for resources and guests. */
+  /** The node of a resource, guest or local storage. */
   readonly node: string | null;
-  /** Resource ids a rule names. */
+  /** The resource ids that a rule refers to. */
   readonly sids: readonly string[];
-  /** Pool of a guest. */
+  /** The pool of a guest. */
   readonly pool: string | null;
-  /** HA resources only: whether it needs its node, so that a drain waits for it; `null` when not reported. */
+  /** HA resources only: whether a drain of its node must wait for it; `null` if not reported. */
   readonly isBusy: boolean | null;
-  /** Counted guests only: whether HA manages it. */
+  /** Guests only: whether HA manages it. */
   readonly haManaged: 'managed' | 'notManaged' | 'unknown' | null;
   readonly template: boolean;
-  /** Guests only: that it does no work, which its HA resource may contradict. */
+  /** Guests only: its status if it is not executing, which may contradict its HA resource. */
   readonly standstill: Standstill | null;
 }
 
 const noIds: ReadonlySet<string> = new Set();
 
-/** Joins and counts over the records of one cluster, kept up record by record. Ids are console ids. */
+/** Incrementally maintained indexes and counts for the records of one cluster, keyed by fleet id. */
 export class ClusterIndex {
   readonly ids: Readonly<Record<MemberKind, Set<string>>> = {
     node: new Set(),
@@ -42,9 +42,9 @@ export class ClusterIndex {
     storage: new Tally(),
     guest: new Tally(),
   };
-  /** Records whose own tone is fail or warn. */
+  /** Records whose own tone is `fail` or `warn`. */
   readonly problems = new Set<string>();
-  /** Records whose verdict can change with time alone. */
+  /** Records whose health can change with time alone. */
   readonly timed = new Set<string>();
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
   readonly #links = new Map<string, IndexLink>();
@@ -69,7 +69,7 @@ export class ClusterIndex {
     return this.#resourcesByNode.get(node) ?? noIds;
   }
 
-  /** HA resources on a node that keep it from being drained; `null` when the state of one was not reported. */
+  /** Counts the HA resources that a drain of the node must wait for; `null` if the state of any was not reported. */
   busyOn(node: string): number | null {
     const links = [...this.resourcesOn(node)].map((id) => this.#links.get(id));
     if (links.some((link) => link?.isBusy === null)) return null;
@@ -80,7 +80,7 @@ export class ClusterIndex {
     return this.guestsIn('node', node);
   }
 
-  /** Guests on a node that nobody starts elsewhere when it fails, because HA does not manage them. */
+  /** Returns the guests on a node that HA does not manage. */
   unmanagedOn(node: string): string[] {
     return [...this.guestsOn(node)].filter((id) => {
       const link = this.#links.get(id);
@@ -88,7 +88,7 @@ export class ClusterIndex {
     });
   }
 
-  /** Names of the nodes, states or pools that guests have; the empty one stands for "none" or "not reported". */
+  /** Returns the distinct nodes, states or pools of the guests. An empty string means none or not reported. */
   guestGroups(kind: GuestGroupKind): IterableIterator<string> {
     return this.#guestGroups[kind].keys();
   }
@@ -97,7 +97,7 @@ export class ClusterIndex {
     return this.#guestGroups[kind].get(key) ?? noIds;
   }
 
-  /** Name of the group that a guest stands in; `null` for what is no guest here. */
+  /** Returns the key of the group that a guest belongs to; `null` if the id is not a guest of this cluster. */
   guestGroupKey(kind: GuestGroupKind, id: string): string | null {
     const link = this.#links.get(id);
     if (link?.kind !== 'guest') return null;
@@ -113,7 +113,7 @@ export class ClusterIndex {
   }
 
   put(id: string, link: IndexLink): void {
-    // Mostly nothing but its load has changed.
+    // In most updates, only the load has changed.
     if (deepEqual(this.#links.get(id), link)) return;
     this.#unlink(id);
     this.#links.set(id, link);
@@ -126,7 +126,7 @@ export class ClusterIndex {
     for (const sid of link.sids) addTo(this.#rulesBySid, sid, id);
   }
 
-  /** @returns whether the verdict differs from the one before. */
+  /** Stores the health of a record, and returns whether it changed. */
   judge(id: string, judgement: Judgement): boolean {
     const link = this.#links.get(id);
     if (link === undefined) return false;

@@ -11,38 +11,41 @@ import type { FleetSource } from '../store/fleetSource.ts';
 import { parseConsoleId, type RecordKind, toConsoleId } from './fleetIds.ts';
 import { listOfKind } from './recordLinks.ts';
 
-/** How a connection came about; the demo is marked on every screen. */
+/** The type of a connection. Every view marks the demo as such. */
 export type ConnectionKind = 'demo' | 'proxmox' | 'aggregator';
 
-/** One server of the connection list, as the console sees it. */
+/** One configured connection and its data source. */
 export interface ModelConnection {
   /** Matches `/^[a-z0-9-]+$/`. */
   readonly id: string;
   readonly name: string;
   readonly kind: ConnectionKind;
   readonly connection: FleetSource;
-  /** How the way to the server is secured; `null` where there is none to secure (built-in aggregator, demo). */
+  /** The TLS status of the connection; `null` for the built-in aggregator and the demo, which need none. */
   readonly tls: ClusterEndpoint['tls'] | null;
 }
 
-/** A cluster with the connection it came over. */
+/** A cluster and the connection that reports it. */
 export interface ClusterEntry {
   readonly id: string;
   readonly record: Cluster;
   readonly connection: ModelConnection;
 }
 
-/** A connection with what is kept of it. */
+/** A connection with its subscriptions and its clock offset. */
 export interface OpenedConnection {
   entry: ModelConnection;
   readonly subscriptions: DisposableStore;
   clockOffsetMs: number;
 }
 
-/** The records of all connections under ids that carry the connection. They stay in their stores; nothing is copied. */
+/**
+ * Provides the records of all connections by fleet id, which includes the connection. The records stay in their
+ * stores and are not copied.
+ */
 export class ConnectedRecords {
   protected readonly opened = new Map<string, OpenedConnection>();
-  /** By console id: taking an id apart costs several times what finding it here does. */
+  /** A cache by fleet id, because parsing an id is several times slower than this lookup. */
   protected readonly byId = new Map<string, FleetRecord>();
   #order: readonly ClusterEntry[] | null = null;
 
@@ -54,7 +57,7 @@ export class ConnectedRecords {
     return this.opened.get(connectionId)?.entry;
   }
 
-  /** All clusters by name, then id. */
+  /** Returns all clusters, sorted by name and then by id. */
   clusters(): readonly ClusterEntry[] {
     this.#order ??= this.#listClusters();
     return this.#order;
@@ -101,7 +104,7 @@ export class ConnectedRecords {
     return this.#record(id, 'storage', 'storages');
   }
 
-  /** Any record by console id. */
+  /** Returns a record of any kind by its fleet id. */
   record(id: string): FleetRecord | undefined {
     const known = this.byId.get(id);
     if (known !== undefined) return known;
@@ -111,7 +114,7 @@ export class ConnectedRecords {
     return this.opened.get(parsed.connectionId)?.entry.connection.store.list(list).get(parsed.recordId);
   }
 
-  /** Id of a node by its name; the node need not exist. */
+  /** Returns the fleet id for a node name. The node does not have to exist. */
   nodeId(clusterId: string, name: string): string {
     return `node:${clusterId.slice('cluster:'.length)}/${name}`;
   }
@@ -128,7 +131,7 @@ export class ConnectedRecords {
     return this.opened.get(connectionId)?.clockOffsetMs ?? 0;
   }
 
-  /** A server's time on the console's clock. */
+  /** Converts a server time to the local clock. */
   toConsoleTime(connectionId: string, serverMs: number): number {
     return serverMs + this.clockOffsetMs(connectionId);
   }
@@ -162,7 +165,7 @@ export class ConnectedRecords {
     return [...(clusters?.keys() ?? [])].map((id) => toConsoleId(connectionId, id));
   }
 
-  /** To be called when clusters may have come, gone or been renamed. */
+  /** Invalidates the sorted cluster list. Call it when clusters may have been added, removed or renamed. */
   protected forgetOrder(): void {
     this.#order = null;
   }

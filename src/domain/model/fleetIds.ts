@@ -1,16 +1,19 @@
-/** Kinds of fleet records as they stand in ids. */
+/** The kinds of fleet records, as they appear in ids. */
 export type RecordKind = 'cluster' | 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';
 
-/** A console id taken apart. */
+/** The parts of a fleet id, which identifies a record across all connections. */
 export interface ParsedConsoleId {
   readonly connectionId: string;
-  /** First word of the id; `row` and `cat` rows belong to no single record. */
+  /** The prefix of the id. Tree rows with the prefix `row` or `cat` do not belong to a single record. */
   readonly kind: string;
-  /** Id of the record in its server's store; for attention rows that of the record they link to. */
+  /** The id of the record in its server's store. For an attention row, this is the record that it links to. */
   readonly recordId: string;
 }
 
-/** Puts the connection in front of the cluster key: `node:prod/pve1` of `demo` is `node:demo.prod/pve1`. */
+/**
+ * Builds a fleet id by inserting the connection id: `node:prod/pve1` on connection `demo` becomes
+ * `node:demo.prod/pve1`.
+ */
 export function toConsoleId(connectionId: string, recordId: string): string {
   const colon = recordId.indexOf(':');
   return `${recordId.slice(0, colon + 1)}${connectionId}.${recordId.slice(colon + 1)}`;
@@ -20,8 +23,8 @@ const consoleId = /^([a-z]+):([a-z0-9-]+)\.(.*)$/su;
 const attentionRest = /^(.*?)\/(cluster|node|group|rule|ha|storage|guest)\/(.*)$/su;
 
 /**
- * Takes a console id or the id of a tree row apart; `null` for ids of connections and anything else. Connection ids have
- * no dot, so the first one ends them whatever the cluster's key is.
+ * Parses a fleet id or the id of a tree row. Returns `null` for connection ids and anything else. Connection ids
+ * contain no dot, so the first dot ends them regardless of the cluster key.
  */
 export function parseConsoleId(id: string): ParsedConsoleId | null {
   const match = consoleId.exec(id);
@@ -33,7 +36,7 @@ export function parseConsoleId(id: string): ParsedConsoleId | null {
   return { connectionId, kind: recordKind, recordId: `${recordKind}:${key}/${local}` };
 }
 
-/** Console id of the record that a tree row shows: itself, or what an attention row links to. */
+/** Returns the fleet id of the record that a tree row shows, or that an attention row links to. */
 export function recordIdOfRow(rowId: string): string | null {
   const parsed = parseConsoleId(rowId);
   return parsed === null ? null : toConsoleId(parsed.connectionId, parsed.recordId);

@@ -1,3 +1,3 @@
-/** What guests can be grouped by. */
+/** The properties by which guests can be grouped. */
 export const guestGroupKinds = ['node', 'state', 'pool'] as const;
 export type GuestGroupKind = (typeof guestGroupKinds)[number];

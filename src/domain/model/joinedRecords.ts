@@ -5,7 +5,7 @@ import type { ClusterIndex } from './clusterIndex.ts';
 import type { ConnectedRecords } from './connectedRecords.ts';
 import type { LossFates } from './lossFates.ts';
 
-/** The records with what joins them: as much of the fleet model as its verdicts are made from. */
+/** The part of the fleet model that health evaluation reads: the records and their relationships. */
 export interface JoinedRecords extends ConnectedRecords {
   index(clusterId: string): ClusterIndex;
   drain(nodeId: string): DrainProgress | undefined;

@@ -13,7 +13,9 @@ import {
   type ResourceFacts,
   resourceBucket,
 } from '../states/haResourceStates.ts';
+import { haStackStateMessages } from '../states/haStackStateMessages.ts';
 import { type LrmFacts, lrmState } from '../states/haStackStates.ts';
+import { nodeStateMessages } from '../states/nodeStateMessages.ts';
 import {
   isNodeLost,
   isUnseenByHa,
@@ -22,10 +24,12 @@ import {
   withoutFigures,
 } from '../states/nodeStates.ts';
 import { groupState, type PlacedMember, ruleState, ruleViolations } from '../states/placementStates.ts';
+import { rollUpCategory } from '../states/rollUpCategory.ts';
+import { rollUpMessages } from '../states/rollUpMessages.ts';
 import { isProblemTone, stateView, worstState } from '../states/states.ts';
 import { type StorageFacts, storageState } from '../states/storageStates.ts';
 
-/** Kinds of records that belong to a cluster. */
+/** The kinds of records that belong to a cluster. */
 export type MemberKind = 'node' | 'group' | 'rule' | 'ha' | 'storage' | 'guest';
 export const memberKinds = [
   'node',
@@ -37,32 +41,34 @@ export const memberKinds = [
 ] as const satisfies MemberKind[];
 
 /**
- * What a record says by itself, as if its cluster were quorate and fresh. Whether it may be shown like that is the
- * cluster context's business.
+ * The health of a record, assuming that its cluster is quorate and the data is fresh. The cluster context decides
+ * whether it is displayed as current or as last known.
  */
 export interface Judgement {
   readonly state: StateView;
-  /** Word under which roll-ups count it; `null` when it needs no mention. */
+  /** The category under which summaries count the record; `null` if they do not mention it. */
   readonly bucket: string | null;
-  /** The verdict can change with time alone. */
+  /** Whether the health can change with time alone. */
   readonly timed: boolean;
-  /** A guest's run state in words, without what else its verdict holds, such as a lock; guests only. */
+  /** Guests only: the label of the run state, even if `state` shows something else, such as a lock. */
   readonly runState?: string;
 }
 
+/** The inputs for a node's health that its own record does not contain. */
 export interface NodeJudgementFacts extends LrmFacts {
   readonly resources: number;
   readonly busy: number | null;
-  /** False where the server reports of no LRM at all; elsewhere a missing one is a gap. */
+  /** False if the server reports no LRM status at all. Otherwise, a missing LRM status is a problem. */
   readonly lrmIsReported: boolean;
   readonly drain: DrainProgress | null;
   readonly unmanaged: number;
   readonly shutdown?: ShutdownMode | null;
 }
 
+/** Evaluates the health of a node, including its LRM. */
 export function judgeNode(node: ClusterNode, facts: NodeJudgementFacts): Judgement {
   const own = nodeState(node, facts);
-  // A lost or leaving node's LRM is silent for the same reason; only on a member does it tell something of its own.
+  // The LRM adds information only on a healthy member. On an offline node, it is unresponsive for the same reason.
   const state =
     isNodeLost(node) === false && own.tone === 'calm'
       ? worstState(withoutFigures(node) ?? own, worstWithLrm(node, own, facts))
@@ -76,29 +82,32 @@ function worstWithLrm(node: ClusterNode, own: StateView, facts: NodeJudgementFac
 }
 
 const withoutLrmReport = stateView(
-  'online, no LRM report',
+  nodeStateMessages.noLrmStatus,
   'unknown',
   'question',
-  'Member of the quorate part, but whether it runs and guards HA guests is not reported.',
-  'Check pve-ha-lrm on this node.',
+  nodeStateMessages.noLrmStatusExplanation(),
+  haStackStateMessages.checkLrmService(),
 );
 
 function nodeBucket(node: ClusterNode, state: StateView): string | null {
-  if (node.haState === 'fence') return 'being fenced';
-  if (isUnseenByHa(node)) return 'not seen by HA yet';
+  if (node.haState === 'fence') return rollUpMessages.beingFenced();
+  if (isUnseenByHa(node)) return rollUpMessages.rejoining();
   if (isInMaintenance(node) === true) {
-    if (state.tone === 'held') return 'in maintenance';
-    if (node.online === true) return 'drain stuck';
+    if (state.tone === 'held') return rollUpMessages.inMaintenance();
+    if (node.online === true) return rollUpMessages.drainBlocked();
   }
-  if (isNodeLost(node) === true && state.tone !== 'warn') return node.haState === 'gone' ? 'removed' : 'lost';
-  return state.tone === 'calm' || state.tone === 'off' ? null : (state.label.split(' · ')[0] ?? null);
+  if (isNodeLost(node) === true && state.tone !== 'warn')
+    return node.haState === 'gone' ? rollUpMessages.removed() : rollUpMessages.offline();
+  return state.tone === 'calm' || state.tone === 'off' ? null : rollUpCategory(state);
 }
 
+/** Evaluates the health of an HA resource. */
 export function judgeResource(resource: HaResource, facts: ResourceFacts): Judgement {
   const state = haResourceState(resource, facts);
   return { state, bucket: resourceBucket(resource, state), timed: isResourceTimed(resource, facts) };
 }
 
+/** Evaluates the health of a guest from its run state and its lock. */
 export function judgeGuest(guest: Guest, facts: GuestFacts): Judgement {
   const run = guestState(guest, facts);
   const lock = lockState(guest.lock);
@@ -106,26 +115,32 @@ export function judgeGuest(guest: Guest, facts: GuestFacts): Judgement {
   return { state, bucket: guestBucket(run), timed: false, runState: run.label };
 }
 
+/** Evaluates the health of an HA rule from the placement of its resources. */
 export function judgeRule(rule: HaRule, members: readonly PlacedMember[]): Judgement {
   const state = ruleState(rule, ruleViolations(rule, members));
-  const bucket = isProblemTone(state.tone) ? (state.label.split(',')[0] ?? null) : null;
-  return { state, bucket: state.tone === 'unknown' ? 'unknown' : bucket, timed: false };
+  const bucket = isProblemTone(state.tone) ? rollUpCategory(state) : null;
+  return { state, bucket: state.tone === 'unknown' ? rollUpMessages.unknown() : bucket, timed: false };
 }
 
+/** Evaluates the health of an HA group. */
 export function judgeGroup(group: HaGroup, movedToRule: boolean): Judgement {
   return { state: groupState(group, movedToRule), bucket: null, timed: false };
 }
 
+/** Evaluates the health of a storage. */
 export function judgeStorage(storage: ClusterStorage, facts: StorageFacts): Judgement {
   const state = storageState(storage, facts);
-  const isFull = isRunningFull(storage);
-  const words = { fail: 'full', warn: isFull ? 'full' : 'not available', unknown: 'not reported' };
-  const bucket = Object.entries(words).find(([tone]) => tone === state.tone)?.[1] ?? null;
-  // A node that has just started is waited for.
-  return { state, bucket, timed: storage.silentNodes.length > 0 };
+  // Time-dependent, because a node that has just started gets a grace period to report the storage.
+  return { state, bucket: storageBucket(storage, state), timed: storage.silentNodes.length > 0 };
 }
 
-/** Counts over the records of one kind in one cluster, kept up record by record. */
+function storageBucket(storage: ClusterStorage, { tone }: StateView): string | null {
+  if (tone === 'unknown') return rollUpMessages.notReported();
+  if (!isProblemTone(tone)) return null;
+  return tone === 'fail' || isRunningFull(storage) ? rollUpMessages.full() : rollUpMessages.unavailable();
+}
+
+/** Incrementally maintained counts of the records of one kind in one cluster, by tone and by category. */
 export class Tally {
   #total = 0;
   readonly #tones: Record<Tone, number> = {
@@ -148,14 +163,14 @@ export class Tally {
     return this.#tones[tone];
   }
 
-  /** The tone with the highest rank among the records; calm when there are none. */
+  /** The most severe tone among the records; `calm` if there are no records. */
   get worst(): Tone {
     let worst: Tone = 'calm';
     for (const tone of tones) if (this.#tones[tone] > 0 && toneRank[tone] > toneRank[worst]) worst = tone;
     return worst;
   }
 
-  /** Words with their counts, worst first. */
+  /** The categories with their counts, most severe first. */
   get buckets(): readonly { readonly word: string; readonly tone: Tone; readonly count: number }[] {
     return [...this.#buckets]
       .map(([word, { tone, count }]) => ({ word, tone, count }))

@@ -1,9 +1,9 @@
 import type { FatedResource } from '../../contract/model/whatIf.ts';
 
-/** What becomes of the HA resources on nodes that are lost now, as What If foresees it. */
+/** The predicted outcomes of the HA resources on a cluster's offline nodes. */
 export interface LossFates {
-  /** Names of the nodes that are lost, in order. */
+  /** The names of the offline nodes, sorted. */
   readonly lost: readonly string[];
-  /** Those that were on one of them, by id (`vm:101`). */
+  /** The resources that were on those nodes, by sid (`vm:101`). */
   readonly fates: ReadonlyMap<string, FatedResource>;
 }

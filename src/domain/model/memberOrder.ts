@@ -1,7 +1,7 @@
 import { compareNatural } from '../../base/text.ts';
 import type { MemberKind } from './judgement.ts';
 
-/** Ids of one kind in the order every screen shows: nodes, groups and rules by name, resources and guests by number. */
+/** Sorts ids of one kind for display: HA resources and guests by VMID, and all others by name. */
 export function inOrder(ids: Iterable<string>, kind: MemberKind): string[] {
   const list = [...ids];
   if (kind !== 'ha' && kind !== 'guest') return list.sort(compareNatural);

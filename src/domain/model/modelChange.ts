@@ -1,17 +1,17 @@
-/** What changed, by console id. Ids may be of records that are gone or new; look them up before use. */
+/** A change of the fleet model, by fleet id. An id may refer to a new or a removed record, so look it up before use. */
 export interface ModelChange {
-  /** Records that are new, changed, or whose joins or verdict changed. */
+  /** Records that are new or changed, or whose relationships or health changed. */
   readonly changed: ReadonlySet<string>;
   readonly removed: ReadonlySet<string>;
   /** Connections that were added, removed, or whose state changed. */
   readonly connections: ReadonlySet<string>;
-  /** Clusters whose rows all read differently now: lost or regained quorum, became stale, were renamed. */
+  /** Clusters whose rows all need to be redrawn, for example because they lost quorum, became stale or were renamed. */
   readonly contexts: ReadonlySet<string>;
-  /** Time passed: ages and countdowns are due. */
+  /** Whether time has passed, so that elapsed times and countdowns need an update. */
   readonly ticked: boolean;
 }
 
-/** A change while it is gathered. */
+/** A change that is still being collected. */
 export interface MutableChange extends ModelChange {
   readonly changed: Set<string>;
   readonly removed: Set<string>;
@@ -20,6 +20,7 @@ export interface MutableChange extends ModelChange {
   ticked: boolean;
 }
 
+/** Creates an empty change. */
 export function newChange(): MutableChange {
   return {
     changed: new Set(),
@@ -30,7 +31,7 @@ export function newChange(): MutableChange {
   };
 }
 
-/** Adds what came later to what nobody was told yet. */
+/** Merges a later change into one that has not been emitted yet. */
 export function merge(into: MutableChange, next: ModelChange): MutableChange {
   for (const id of next.removed) {
     into.changed.delete(id);

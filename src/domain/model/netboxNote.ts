@@ -1,9 +1,9 @@
 import type { NetBoxObject } from '../../contract/netboxObjects.ts';
 
-/** What is known of a cluster, node or guest in NetBox. */
+/** The NetBox data of a cluster, node or guest. */
 export interface NetBoxNote {
-  /** `null`: NetBox has none, or a change that an update would make is all that is known. */
+  /** `null` if NetBox has no matching object, or if only the pending changes are known. */
   readonly object: NetBoxObject | null;
-  /** What an update would write, a few words for each, as of the last comparison. */
+  /** A short description of each change that a sync would write, as of the last comparison. */
   readonly drift: readonly string[];
 }

@@ -3,17 +3,17 @@ import { isMeantToRun, restartsElsewhere } from '../states/haResourceStates.ts';
 import { isNodeLost, type ShutdownMode } from '../states/nodeStates.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 
-/** What is remembered of a node's loss, because the cluster's rows forget it. */
+/** The state of a node at the time it went offline. Proxmox stops reporting this later. */
 export interface NodeLoss {
-  /** When the console first saw it lost. */
+  /** When the node was first seen offline. */
   readonly seenMs: number;
-  /** It was the manager's node then. */
+  /** Whether it was the HA master. */
   readonly wasMaster: boolean;
-  /** No HA resource that is to run was left on it. */
+  /** Whether no HA resource that should be running was left on it. */
   readonly wasDrained: boolean;
-  /** Console ids of the guests that ran on it. Proxmox calls them unknown after some minutes. */
+  /** The fleet ids of the guests that were running on it. Proxmox reports them as unknown after a few minutes. */
   readonly ran: ReadonlySet<string>;
-  /** The same of those that were stopped, and so lost nothing. */
+  /** The fleet ids of the guests that were stopped, and are therefore unaffected. */
   readonly stopped: ReadonlySet<string>;
 }
 
@@ -21,10 +21,10 @@ interface Remembered extends NodeLoss {
   readonly ran: Set<string>;
 }
 
-/** A node that stays offline for longer after a clean shutdown counts as lost, milliseconds. */
+/** A node that stays offline for longer than this after a clean shutdown counts as failed. */
 const plannedOutageMs = 5 * 60_000;
 
-/** The nodes that are lost now, with what was true when that was first seen. */
+/** Tracks the offline nodes, and the state of each at the time it was first seen offline. */
 export class NodeLosses {
   readonly #losses = new Map<string, Remembered>();
   readonly #shutdowns = new Map<string, ShutdownMode>();
@@ -42,7 +42,7 @@ export class NodeLosses {
     return this.#shutdowns.get(id) ?? null;
   }
 
-  /** Takes notice of a node as it is now; @returns whether it was lost or came back with this. */
+  /** Records the current state of a node, and returns whether it has just gone offline or come back. */
   look(id: string, node: ClusterNode, nowMs: number, remember: () => Omit<Remembered, 'seenMs'>): boolean {
     const isLost = isNodeLost(node) === true;
     const isChanged = isLost !== this.#losses.has(id);
@@ -54,7 +54,10 @@ export class NodeLosses {
     return isChanged;
   }
 
-  /** A guest that is reported to run on a node that is lost: it ran there when that happened. */
+  /**
+   * Records a guest that is reported as running on an offline node, which means that it was running when the node
+   * failed.
+   */
   noteRunning(nodeId: string, guestId: string): void {
     this.#losses.get(nodeId)?.ran.add(guestId);
   }
@@ -77,7 +80,7 @@ export class NodeLosses {
   }
 }
 
-/** What was on a node when it was lost, and whether it was the manager's. */
+/** Captures the guests and HA resources of a node that has just gone offline, and whether it was the master. */
 export function leftOn(
   model: JoinedRecords,
   clusterId: string,
@@ -87,7 +90,7 @@ export function leftOn(
   const guestsThatAre = (status: string): Set<string> =>
     new Set([...index.guestsOn(node)].filter((id) => model.guest(id)?.status === status));
   const resources = [...index.resourcesOn(node)].flatMap((id) => model.resource(id) ?? []);
-  // A clean shutdown stops HA guests before the node goes offline, and they are down because of it all the same.
+  // A clean shutdown stops HA guests before the node goes offline, but they are still down because of it.
   const meantToRun = resources
     .filter(isMeantToRun)
     .flatMap(({ vmid }) => (vmid === null ? [] : model.guestId(clusterId, vmid)));

@@ -9,7 +9,7 @@ import type { IndexLink } from './clusterIndex.ts';
 import type { RecordKind } from './fleetIds.ts';
 import type { MemberKind } from './judgement.ts';
 
-/** The list of a store that holds records of a kind; none for other words. */
+/** Maps each kind of record to the store list that holds it. */
 export const listOfKind: Readonly<Record<string, FleetListName | undefined>> = {
   cluster: 'clusters',
   node: 'nodes',
@@ -20,7 +20,7 @@ export const listOfKind: Readonly<Record<string, FleetListName | undefined>> = {
   guest: 'guests',
 } satisfies Record<RecordKind, FleetListName>;
 
-/** What a record is joined by. */
+/** Extracts the indexed fields of a record. */
 export function linkOf(kind: MemberKind, record: FleetRecord): IndexLink {
   const guest = kind === 'guest' ? (record as Guest) : null;
   return {

@@ -1,11 +1,11 @@
 import type { Me } from '../../contract/intent/identity.ts';
 
-/** What a server lets the person of a connection change, as it said last. */
+/** The user's write permissions on a connection's server, as last reported. */
 export interface Rights {
   readonly connectionName: string;
-  /** What a cluster of this server is called on screen, by its key. */
+  /** Returns the display name for one of the server's cluster keys. */
   readonly nameCluster: (key: string) => string;
-  /** `false`: the server only reads; `null`: not known yet. */
+  /** Whether the server supports changes at all; `null` if not known yet. */
   readonly isOffered: boolean | null;
   readonly me: Pick<Me, 'permissions' | 'writes_enabled' | 'writable_clusters'> | null;
 }

@@ -1,14 +1,14 @@
 import { parseConsoleId } from './fleetIds.ts';
 
-/** A task of Proxmox, and the connection through which it is read. */
+/** Identifies a Proxmox task and the connection through which it is read. */
 export interface TaskAddress {
   readonly connectionId: string;
-  /** Key of its cluster. */
+  /** The key of its cluster. */
   readonly cluster: string;
   readonly upid: string;
 }
 
-/** A task of a cluster, by the console id of that cluster; `null` when the id is none. */
+/** Returns the address of a task in a cluster; `null` if `clusterId` is not the fleet id of a cluster. */
 export function taskAt(clusterId: string, upid: string): TaskAddress | null {
   const { connectionId, kind, recordId } = parseConsoleId(clusterId) ?? {};
   return connectionId === undefined || kind !== 'cluster' || recordId === undefined

@@ -2,13 +2,13 @@ import type { IndexLink } from './clusterIndex.ts';
 import type { JoinedRecords } from './joinedRecords.ts';
 import type { MemberKind } from './judgement.ts';
 
-/** Ids whose verdict or words depend on what changed. */
+/** Collects the records whose health or text depends on a change. */
 export class Touched {
   readonly clusters = new Set<string>();
   readonly nodes = new Set<string>();
-  /** Resources, guests, rules and groups to judge again. */
+  /** Resources, guests, storages, rules and groups to reevaluate. */
   readonly others = new Set<string>();
-  /** Records whose words mention the changed one. */
+  /** Records whose text mentions a changed record. */
   readonly joined = new Set<string>();
 
   of(id: string, kind: MemberKind | undefined): void {
@@ -22,7 +22,7 @@ export class Touched {
     this.joined.delete(id);
   }
 
-  /** A record that came, changed or went, with what it is or was joined to. */
+  /** Adds a record that was added, changed or removed, together with its current and previous related records. */
   neighbours(
     model: JoinedRecords,
     id: string,
@@ -57,7 +57,10 @@ export class Touched {
     }
   }
 
-  /** Guests and HA resources of a node, and storages, whose states are worth less once it is lost. */
+  /**
+   * Adds the guests and HA resources of a node and all storages, because their states depend on whether the node is
+   * online.
+   */
   membersOn(model: JoinedRecords, nodeId: string, clusterId: string): void {
     const name = nodeId.slice(nodeId.lastIndexOf('/') + 1);
     const index = model.index(clusterId);

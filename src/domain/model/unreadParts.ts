@@ -3,7 +3,7 @@ import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { whyNotRead } from '../../ha/checks/notChecked.ts';
 import type { MemberKind } from './judgement.ts';
 
-/** Parts without which nobody can say that nothing in a cluster needs attention. */
+/** The sections that must all be loaded before a cluster can be reported as healthy. */
 export const judgedParts = [
   'status',
   'haStatus',
@@ -13,7 +13,7 @@ export const judgedParts = [
   'resources',
 ] as const satisfies SectionName[];
 
-/** Why parts of a cluster's picture are missing or incomplete, a sentence each; empty when all were read whole. */
+/** Returns one sentence for each section of a cluster that is missing or incomplete. */
 export function unreadParts(cluster: Cluster, parts: readonly SectionName[] = judgedParts): string[] {
   return parts.flatMap((name) => [
     ...wordsOf(whyNotRead(name, cluster.sections[name])),
@@ -25,7 +25,7 @@ function wordsOf(reason: string | null): string[] {
   return reason === null ? [] : [reason];
 }
 
-/** The part that brings the rows of a kind, and what else their verdict rests on. */
+/** For each kind of record, the section that provides it and the other section that its health depends on. */
 const partsOf: Readonly<Record<MemberKind, { readonly own: SectionName; readonly beside?: SectionName }>> = {
   node: { own: 'status', beside: 'haStatus' },
   group: { own: 'haGroups' },
@@ -36,8 +36,8 @@ const partsOf: Readonly<Record<MemberKind, { readonly own: SectionName; readonly
 };
 
 /**
- * What a failing part makes of the rows of a kind: `all` of them are memories, or `good` ones only, because bad news that
- * the other part still brings stays current.
+ * Returns which records of a kind are stale because a section failed to load. `good` means only the healthy ones,
+ * because a problem that the other section still reports is current.
  */
 export function memoriesOf(kind: MemberKind, { sections }: Cluster): 'all' | 'good' | 'none' {
   const { own, beside } = partsOf[kind];

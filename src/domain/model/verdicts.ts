@@ -17,7 +17,7 @@ import {
 } from './judgement.ts';
 import type { NodeLoss } from './nodeLosses.ts';
 
-/** Judges a node by itself and by what its cluster places on it. */
+/** Gathers the related records of a node from the model and evaluates its health. */
 export function verdictOnNode(
   model: JoinedRecords,
   id: string,
@@ -30,7 +30,7 @@ export function verdictOnNode(
   const cluster = model.cluster(clusterId);
   return judgeNode(node, {
     resources: model.index(clusterId).resourcesOn(node.name).size,
-    // Counted only where it is asked for: a node in use has many.
+    // Counted only in maintenance mode, because an active node has many resources.
     busy: isInMaintenance(node) === true ? model.index(clusterId).busyOn(node.name) : null,
     drain: model.drain(id) ?? null,
     shutdown: model.shutdownOf(clusterId, node.name),
@@ -44,8 +44,9 @@ export function verdictOnNode(
 }
 
 /**
- * The newest report of any LRM or of the master of a node's cluster, epoch seconds; one whose clock runs ahead is left out.
- * Worked out only for a node in maintenance: the others' silence is reported by Proxmox itself.
+ * Returns the newest report of any LRM or the master in a node's cluster, in epoch seconds, ignoring those with clock
+ * drift. It is computed only for a node in maintenance mode, because Proxmox itself flags outdated reports of other
+ * nodes.
  */
 export function newestReportS(model: JoinedRecords, clusterId: string, { lrm }: ClusterNode): number | null {
   if (lrm?.state !== 'maintenance') return null;
@@ -56,10 +57,10 @@ export function newestReportS(model: JoinedRecords, clusterId: string, { lrm }: 
   return times.length === 0 ? null : times.reduce((newest, time) => Math.max(newest, time));
 }
 
-/** By then a node that has started has reported its storages, or cannot reach them; seconds. */
+/** The uptime after which a node that has not reported a storage is considered unable to reach it. */
 const lookedAroundS = 10 * 60;
 
-/** Judges any other record, with what it is joined to; `undefined` when it is gone. */
+/** Gathers the related records of any other record and evaluates its health. Returns `undefined` if it was removed. */
 export function verdictOn(
   model: JoinedRecords,
   id: string,

@@ -3,25 +3,27 @@ import { DebouncedState } from './debouncedState.ts';
 import { type EdgeName, edgeRule, quietMs } from './noticeKinds.ts';
 import type { Sign } from './noticeSigns.ts';
 
-/** An edge of one thing that is ready to be reported. */
+/** A transition that is ready to be reported. */
 export interface DueEdge {
   readonly edge: EdgeName;
-  /** What it is about, see {@link Sign}. */
+  /** The id of the alarm, or of one of its guests. */
   readonly subject: string;
-  /** The alarm as it is, or as it was before it ended. */
+  /** The current alarm, or its last version if it has ended. */
   readonly alarm: Alarm;
   readonly cell: DebouncedState;
 }
 
-/** What is reported of the alarms of one cluster, with what was reported before. */
+/** Tracks the debounced alarm transitions of one cluster, and when each kind was last reported. */
 export class ClusterEdges {
   readonly #known = new Map<string, DueEdge>();
   readonly #reportedMs = new Map<EdgeName, number>();
   #wasJudged = false;
 
   /**
-   * @param isJudged whether alarms that are absent are over. What is bad on the first picture that can be judged was so before
-   * anybody looked.
+   * Records the conditions that are active now.
+   *
+   * @param isJudged whether the data is complete, so that a missing alarm has ended. Alarms in the first complete snapshot
+   * existed before and cause no transition.
    */
   observe(signs: readonly Sign[], isJudged: boolean, nowMs: number): void {
     const present = new Set<string>();
@@ -37,7 +39,7 @@ export class ClusterEdges {
     this.#wasJudged ||= isJudged;
   }
 
-  /** Edges that have stood long enough, and when to look again for the others; `null` when nothing is pending. */
+  /** Returns the transitions that have lasted long enough, and when the next one is due (`null` if none is pending). */
   due(nowMs: number): { readonly edges: readonly DueEdge[]; readonly nextMs: number | null } {
     const edges: DueEdge[] = [];
     let nextMs: number | null = null;
@@ -49,7 +51,7 @@ export class ClusterEdges {
         continue;
       }
       const edge = direction === 'rise' ? name : name === 'quorumLost' ? 'quorumRegained' : null;
-      // Quorum on one side of a split is not yet its return.
+      // Quorum in one partition does not count as regained.
       if (edge === 'quorumRegained' && this.standing('splitView').length > 0) continue;
       const settledMs = cell.changedMs + edgeRule(edge ?? name).settleMs;
       const reportedMs = edge === null ? undefined : this.#reportedMs.get(edge);
@@ -61,17 +63,17 @@ export class ClusterEdges {
     return { edges, nextMs };
   }
 
-  /** What is bad now of one kind, reported or not. */
+  /** Returns the active conditions of one kind, whether or not they were reported. */
   standing(name: EdgeName): DueEdge[] {
     return [...this.#known.values()].filter(({ edge, cell }) => edge === name && cell.isBad);
   }
 
-  /** Of that, what is about to be reported, settled or not. */
+  /** Returns the active conditions of one kind that have not been reported yet, even if they are not due. */
   rising(name: EdgeName): DueEdge[] {
     return this.standing(name).filter(({ cell }) => cell.edge === 'rise');
   }
 
-  /** Notes that an edge was reported, so that the next of its kind waits. */
+  /** Records that a transition was reported, which delays the next one of its kind. */
   reported(edge: EdgeName, nowMs: number): void {
     this.#reportedMs.set(edge, nowMs);
   }

@@ -10,27 +10,27 @@ export class DebouncedState {
   #sawChange = false;
   #previousMs: number | null = null;
 
-  /** @param reported what counts as reported before anything was seen; `null` takes the first value silently. */
+  /** @param reported the initial reported value. With `null`, the first observed value is accepted silently. */
   constructor(reported: boolean | null) {
     this.#reported = reported;
   }
 
-  /** When the present value was first seen. */
+  /** When the current value was first seen. */
   get changedMs(): number {
     return this.#changedMs;
   }
 
-  /** How long the value before the present one stood; `null` when its beginning was not seen. */
+  /** How long the previous value lasted; `null` if its start was not observed. */
   get previousMs(): number | null {
     return this.#previousMs;
   }
 
-  /** As it was read last. */
+  /** Whether the last known value is `true`. */
   get isBad(): boolean {
     return this.#value === true;
   }
 
-  /** Says nothing any more that could differ, so that it can be forgotten. */
+  /** Whether it is inactive and has no pending transition, so that it can be discarded. */
   get isAtRest(): boolean {
     return this.#value !== true && this.#reported !== true;
   }
@@ -45,13 +45,13 @@ export class DebouncedState {
     this.#reported ??= value;
   }
 
-  /** The edge that is waiting to be reported, if any, and since when it stands. */
+  /** The transition that is waiting to be reported, if any. */
   get edge(): 'rise' | 'fall' | null {
     if (!this.#isReadable || this.#value === null || this.#value === this.#reported) return null;
     return this.#value ? 'rise' : 'fall';
   }
 
-  /** Takes the present value as reported. */
+  /** Marks the current value as reported. */
   accept(): void {
     this.#reported = this.#value;
   }

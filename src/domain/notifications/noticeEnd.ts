@@ -1,14 +1,14 @@
 import { type Clock, delay } from '../../base/clock.ts';
 import type { Notice } from './noticeKinds.ts';
 
-/** How long somebody gets to read a notice, milliseconds. What it tells stands in tree and status bar for as long as it lasts. */
+/** How long the user gets to read a notification. The alarm remains in the tree and the status bar after that. */
 const readingMs = 30_000;
 const lookMs = 1_000;
 
 /**
- * Resolves when a notice is to go: once it is no longer true, or somebody has had the time to read it.
+ * Resolves when a notification should be dismissed: once it no longer applies, or the user has had time to read it.
  *
- * @param isSomebodyThere whether anybody is at the window now.
+ * @param isSomebodyThere returns whether the user is active in the window.
  */
 export async function noticeEnd(
   { holds }: Pick<Notice, 'holds'>,

@@ -36,32 +36,35 @@ function isFollowUp(edge: EdgeName): edge is FollowUp {
   return edge in followUps;
 }
 
-/** One notice per edge and cluster in this time; what comes meanwhile waits and is reported as one. */
+/**
+ * The minimum interval between notifications of one transition and cluster. Transitions within it are reported
+ * together afterward.
+ */
 export const quietMs = 10 * 60_000;
 
-/** What the watch asks the settings at the moment it matters. */
+/** The notification settings. They are read each time they are needed, so changes apply immediately. */
 export interface NoticeSettings {
   readonly isOn: (kind: NoticeKind) => boolean;
-  /** After this long in recovery a resource is stuck, milliseconds. */
+  /** How long a resource must be in recovery before it counts as stuck. */
   readonly stuckAfterMs: number;
-  /** After this long a disarmed stack is worth a reminder, milliseconds. */
+  /** How long HA must be disarmed before a reminder is shown. */
   readonly disarmReminderMs: number;
 }
 
-/** What a notice leads to: one of our commands. */
+/** A notification button that runs one of the extension's commands. */
 export interface NoticeButton {
   readonly label: string;
   readonly command: string;
   readonly argument: string | TaskAddress;
 }
 
-/** A finished notice. */
+/** A notification that is ready to be shown. */
 export interface Notice {
   readonly kind: NoticeKind;
   readonly edge: EdgeName | 'deletion' | 'start';
-  /** What happened and the next step. Names in it cannot form links. */
+  /** The event and the next step. Names in it cannot form links. */
   readonly text: string;
   readonly buttons: readonly NoticeButton[];
-  /** Whether it is still as the text says, and no page in sight says it. */
+  /** Returns whether the notification still applies and no visible page shows the same alarm. */
   readonly holds: () => boolean;
 }

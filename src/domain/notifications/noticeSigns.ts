@@ -2,15 +2,15 @@ import type { Alarm } from '../alarms/alarm.ts';
 import { alarmKind, isNotified } from '../alarms/alarmKinds.ts';
 import type { EdgeName, NoticeSettings } from './noticeKinds.ts';
 
-/** Something that is bad now and worth a notice once it has stood for a while. */
+/** An active condition that causes a notification once it has lasted long enough. */
 export interface Sign {
   readonly edge: EdgeName;
-  /** What it is about: the alarm, or one of the guests that share it. */
+  /** The id of the alarm, or of one of its guests. */
   readonly subject: string;
   readonly alarm: Alarm;
 }
 
-/** What of a cluster's alarms is worth a notice. Who acknowledged one does not want to hear of it. */
+/** Returns the conditions among a cluster's alarms that can cause a notification. Acknowledged alarms cause none. */
 export function signsOf(
   alarms: readonly Alarm[],
   settings: Pick<NoticeSettings, 'stuckAfterMs' | 'disarmReminderMs'>,

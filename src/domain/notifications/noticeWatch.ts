@@ -19,24 +19,24 @@ export interface NoticeWatchOptions {
   readonly model: FleetModel;
   readonly clock: Clock;
   readonly settings: NoticeSettings;
-  /** Whether somebody looks at this cluster's own page now, which speaks for itself. */
+  /** Returns whether the cluster's page is visible, in which case no notification is needed. */
   readonly isWatched: (clusterId: string) => boolean;
   readonly tell: (notice: Notice) => void;
 }
 
-/** Something that was reported, so that the same cluster over another connection does not report it again. */
+/** A reported transition. It is remembered so that a second connection to the same cluster does not report it again. */
 interface Reported {
   readonly edge: EdgeName;
   readonly clusterId: string;
-  /** What it was about, without the connection. */
+  /** The subject, in a form that is the same for all connections. */
   readonly subject: string;
-  /** By the watch's {@link PassedTime}, as for all that stands or is quiet for a while. */
+  /** Measured by {@link PassedTime}, like all debounce and quiet periods here. */
   readonly atMs: number;
 }
 
 /**
- * Tells changes for the worse, and quorum's return, over all clusters of a model. It reads nothing by itself: what nobody
- * needs read is not watched either.
+ * Emits notifications when alarms start and when quorum is regained, for all clusters of a model. It does not request
+ * any data itself, so it sees only the clusters that are being polled.
  */
 export class NoticeWatch implements Disposable {
   readonly #options: NoticeWatchOptions;
@@ -54,7 +54,7 @@ export class NoticeWatch implements Disposable {
     this.#flush();
   }
 
-  /** Whether something of this cluster was reported lately, so that a summary need not tell it again. */
+  /** Whether anything was recently reported for this cluster, so that a summary can skip it. */
   hasReported(clusterId: string): boolean {
     return this.#reported.some((reported) => reported.clusterId === clusterId);
   }
@@ -72,7 +72,7 @@ export class NoticeWatch implements Disposable {
     const touched = new Set(
       [...change.changed, ...change.removed, ...change.contexts].flatMap((id) => model.clusterIdOf(id) ?? []),
     );
-    // A record that went no longer says which cluster it was of; that is rare enough to look at all of them.
+    // A removed record no longer identifies its cluster. Removals are rare enough to check all clusters.
     this.#observe(change.ticked || change.removed.size > 0 ? known : known.filter((id) => touched.has(id)));
     this.#flush();
   }
@@ -115,15 +115,15 @@ export class NoticeWatch implements Disposable {
   }
 
   /**
-   * A split and the loss of the nodes behind it have one cause, and get one notice: that of the split, which says what becomes of
-   * their guests, unless their loss was told before the split was seen. What this leaves untold is reported as any other edge.
+   * Reports a network partition and the offline nodes behind it as one notification, because they have one cause. The
+   * partition is not reported if its nodes already were. Anything left over is reported like any other transition.
    */
   #tellSplit(clusterId: string, cluster: ClusterEdges, passedMs: number): void {
     const { model } = this.#options;
     const entry = model.clusterEntry(clusterId);
     const [split] = cluster.rising('splitView');
     const lost = cluster.standing('nodeLost');
-    // Without a cost its sides are not known, and it says nothing of guests.
+    // Without an impact, the partitions are unknown and the alarm says nothing about guests.
     if (entry === undefined || split === undefined || split.alarm.cost === null || lost.length === 0) return;
     const untold = cluster.rising('nodeLost');
     if (untold.length === 0 && lost.every((node) => this.#reportOf(clusterId, node) !== undefined)) {
@@ -140,11 +140,11 @@ export class NoticeWatch implements Disposable {
     this.#tell('splitView', { model, entries: [entry], edges: [split] }, untold);
   }
 
-  /** Whether it may be reported at all, and was not reported of the same cluster over another connection. */
+  /** Whether a transition is enabled and has not been reported for the same cluster through another connection. */
   #isNews(clusterId: string, cluster: ClusterEdges, due: DueEdge, passedMs: number): boolean {
     const { settings, isWatched } = this.#options;
     if (!settings.isOn(edgeRule(due.edge).kind) || isWatched(clusterId)) return false;
-    // Another connection's loss of sight is news of its own.
+    // Each connection reports its own loss of contact.
     const before = due.edge === 'unreachable' ? undefined : this.#reportOf(clusterId, due);
     if (before === undefined) this.#remember(clusterId, due, passedMs);
     else cluster.reported(due.edge, before.atMs);
@@ -173,13 +173,13 @@ export class NoticeWatch implements Disposable {
     for (const edge of byEdge.keys()) cluster.reported(edge, passedMs);
     for (const edge of edgeNames) {
       const edges = byEdge.get(edge);
-      // Clusters out of sight are reported together.
+      // Unreachable clusters are reported together.
       if (edges === undefined || edge === 'unreachable') continue;
       this.#tell(edge, { model, entries: [entry], edges });
     }
   }
 
-  /** Clusters behind one server go out of sight together and are reported together, though each was read at its own time. */
+  /** Reports the unreachable clusters of one server together, even though their last updates had different times. */
   #tellUnreadable(due: readonly (readonly [clusterId: string, edge: DueEdge])[], passedMs: number): void {
     const { model } = this.#options;
     const connections = new Set(due.map(([id]) => model.clusterEntry(id)?.connection.id));
@@ -201,7 +201,7 @@ export class NoticeWatch implements Disposable {
     for (const group of byConnection.values()) this.#tell('unreachable', { model, ...group });
   }
 
-  /** @param alsoTold edges of other kinds that the notice stands for; it stays while they do. */
+  /** @param alsoTold transitions of other kinds that the notification also covers. It applies as long as they do. */
   #tell(edge: EdgeName, about: Omit<NoticeSubject, 'nowMs'>, alsoTold: readonly DueEdge[] = []): void {
     const subject = { ...about, nowMs: this.#options.clock.now() };
     const { model, entries, edges } = subject;
@@ -219,7 +219,7 @@ export class NoticeWatch implements Disposable {
   }
 }
 
-/** What an edge is about, without the connection. */
+/** Returns the subject of a transition in a form that is the same for all connections. */
 function subjectOf({ subject, alarm }: DueEdge): string {
   return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
 }

@@ -1,15 +1,15 @@
 import type { Alarm } from '../alarms/alarm.ts';
+import { alarmMessages } from '../alarms/alarmMessages.ts';
 import { clusterDisplayName } from '../fleet/clusterNames.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { nameText } from '../text/labels.ts';
 
-/** News of one alarm with the name of its cluster or connection, which stands behind what is lost. */
+/** Prefixes the headline of an alarm with the name of its cluster or connection. */
 export function placedNews(model: FleetModel, alarm: Alarm, news: string): string {
-  const name = placeName(model, alarm);
-  return alarm.subject === null ? `${name}: ${news}` : `${news} · ${name}`;
+  return alarmMessages.withCluster({ cluster: placeName(model, alarm), headline: news });
 }
 
-/** Name of the cluster of an alarm; of its connection where that has reported none. */
+/** Returns the name of an alarm's cluster, or of its connection if that has not reported any cluster. */
 export function placeName(model: FleetModel, { clusterId, connectionId }: Alarm): string {
   const entry = clusterId === null ? undefined : model.clusterEntry(clusterId);
   return entry === undefined

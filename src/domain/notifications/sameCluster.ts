@@ -2,8 +2,8 @@ import { looksLikeOne, marksOf } from '../../contract/model/clusterMarks.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 
 /**
- * Whether two clusters, reported by different connections, are one and the same, so that what happens there is said once. By
- * certificates and guests: names and addresses are equal at sites that were made from one image.
+ * Whether two connections report the same cluster, so that its events are reported only once. It compares
+ * certificates and guests, because sites cloned from one image share names and addresses.
  */
 export function isSameCluster(model: FleetModel, oneId: string, otherId: string): boolean {
   if (oneId === otherId) return true;

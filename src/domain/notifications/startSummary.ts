@@ -1,13 +1,13 @@
 import type { Clock } from '../../base/clock.ts';
-import { plural } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { steadyNews } from '../alarms/alarmText.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { Notice, NoticeSettings } from './noticeKinds.ts';
 import { linkFree } from './noticeWords.ts';
+import { notificationMessages } from './notificationMessages.ts';
 import { placedNews } from './placedNews.ts';
 
-/** How long the first readings may take before the summary is made, milliseconds. */
+/** How long to wait for the first data before showing the summary. */
 const firstReadingsMs = 10_000;
 const namedAtMost = 3;
 
@@ -20,8 +20,8 @@ export interface StartSummaryOptions {
 }
 
 /**
- * One notice for everything that is found failing at the start, when nothing has changed yet. What is well, small by
- * design or not readable is none of it.
+ * Shows one notification at startup for all clusters that already have an unacknowledged critical alarm, because
+ * those alarms cause no transition.
  */
 export function tellAtStart({ model, clock, settings, isWatched, tell }: StartSummaryOptions): Disposable {
   return clock.setTimeout(() => {
@@ -41,14 +41,19 @@ export function tellAtStart({ model, clock, settings, isWatched, tell }: StartSu
       .slice(0, namedAtMost)
       .map((alarm) => linkFree(placedNews(model, alarm, steadyNews(alarm))));
     const more = failing.length - named.length;
-    const isOne = failing.length === 1;
-    const list = `${named.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+    const list = [...named, ...(more > 0 ? [notificationMessages.moreClusters({ count: more })] : [])].join(
+      '; ',
+    );
     tell({
       kind: 'start',
       edge: 'start',
-      text: `${plural(failing.length, 'cluster')} ${isOne ? 'needs' : 'need'} attention: ${list}. Look at the HA status${isOne ? '' : ' of each'}.`,
+      text: notificationMessages.startupSummary({ count: failing.length, alarms: list }),
       buttons: [
-        { label: 'Open HA Status', command: 'proxbox.cluster.openHaStatus', argument: worst.clusterId },
+        {
+          label: notificationMessages.openHaStatus(),
+          command: 'proxbox.cluster.openHaStatus',
+          argument: worst.clusterId,
+        },
       ],
       holds: () => {
         const reported = new Set(failing.map(({ id }) => id));

@@ -7,7 +7,7 @@ import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { SeenRecords } from '../fleet/seenRecords.ts';
 import { tieFields } from './relevantFields.ts';
 
-/** What of a guest decides about where it can run; load of guests changes all the time and moves nothing. */
+/** Returns the fields of a guest that determine where it can run. Its load changes constantly and has no effect. */
 export function decidingFields(guest: Guest): unknown[] {
   const { node, status, haManaged, maxCpu, maxMemoryBytes } = guest;
   return [node, status, haManaged, maxCpu, maxMemoryBytes, tieFields(guest)];
@@ -33,12 +33,12 @@ function clusterFields(cluster: Cluster): unknown[] {
   ];
 }
 
-/** Everything of a record that decides about foresight. */
+/** Returns the fields of a record that predictions depend on. */
 function fieldsOf(record: FleetRecord): unknown {
   if ('haManaged' in record) return decidingFields(record);
   if ('online' in record) return nodeFields(record);
   if ('quorum' in record) return clusterFields(record);
-  // Which storages a node has stands with the node; how full they are moves nothing.
+  // A node's record lists its storages, and their usage has no effect.
   return 'usedRatio' in record ? null : { ...record, rawStatus: null, stateSinceMs: null };
 }
 
@@ -46,7 +46,10 @@ function isAlike(before: number | null, now: number | null): boolean {
   return before === null || now === null ? before === now : Math.abs(now - before) < memoryStep;
 }
 
-/** Memory in use changes with every reading; only this much of a node more or less may decide whether guests fit. */
+/**
+ * Memory usage changes with every poll. Only a change of at least this fraction of a node's memory triggers a new
+ * prediction.
+ */
 const memoryStep = 0.05;
 
 function memoryShareOf(node: ClusterNode | undefined): number | null {
@@ -56,11 +59,11 @@ function memoryShareOf(node: ClusterNode | undefined): number | null {
     : memoryBytes / maxMemoryBytes;
 }
 
-/** Tells changes that decide about foresight from those that every reading brings: load, times, texts of rows. */
+/** Detects the changes that affect predictions, ignoring those that come with every poll, such as load and timestamps. */
 export class DecidingRecords {
   readonly #model: FleetModel;
   readonly #records: SeenRecords;
-  /** How much of each node's memory was in use when that last counted, 0…1. */
+  /** The memory usage of each node (0 to 1) at its last relevant change. */
   readonly #memoryShares = new Map<string, number | null>();
 
   constructor(model: FleetModel) {
@@ -68,14 +71,14 @@ export class DecidingRecords {
     this.#records = new SeenRecords(model, fieldsOf);
   }
 
-  /** Takes note of a cluster, so that later changes can be told from what was there. */
+  /** Starts tracking a cluster, so that later changes can be detected. */
   note(clusterId: string): void {
     this.#records.note(clusterId);
     for (const id of this.#model.index(clusterId).ids.node)
       this.#memoryShares.set(id, memoryShareOf(this.#model.node(id)));
   }
 
-  /** Clusters of which something changed that decides. */
+  /** Returns the clusters with a change that affects predictions. */
   touched(change: ModelChange): Set<string> {
     const clusters = this.#records.touched(change);
     for (const id of change.removed) this.#memoryShares.delete(id);

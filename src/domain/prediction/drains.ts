@@ -3,7 +3,7 @@ import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { drainProgress } from '../../ha/prediction/drainProgress.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 
-/** How far every drain of a cluster has got, by the name of its node. */
+/** Returns the progress of each drain in a cluster, by node name. */
 export function drainsOf(picture: ClusterPicture): ReadonlyMap<string, DrainProgress> {
   return new Map(
     picture.nodes

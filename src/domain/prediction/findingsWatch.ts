@@ -11,20 +11,23 @@ import { SeenRecords } from '../fleet/seenRecords.ts';
 import { pictureOf } from './pictureOf.ts';
 import { relevantFields } from './relevantFields.ts';
 
-/** How long news are gathered before a cluster is looked at, milliseconds. */
+/** How long changes are collected before a cluster is checked. */
 const settleMs = 2_000;
 
-/** What is remembered of a cluster between two looks. */
+/** The state of a cluster that is kept between checks. */
 interface Memory {
-  /** Signature of the cluster at rest, and since when (console clock) it is the same. */
+  /** The signature of the cluster in its steady state, and since when it has been unchanged (local clock). */
   rest: { readonly signature: string; readonly sinceMs: number } | null;
   due: Disposable | null;
-  /** Runs out when time alone makes a finding of what is there. */
+  /** The timer for the next check that is due because of time alone. */
   again: Disposable | null;
   seenAs: ReturnType<FleetModel['lastKnown']>;
 }
 
-/** Looks for faults in every cluster: soon after something changed on which they depend, and when time makes one. */
+/**
+ * Runs the HA configuration checks for every cluster, shortly after a relevant change and whenever a time limit
+ * expires.
+ */
 export class FindingsWatch implements Disposable {
   readonly #model: FleetModel;
   readonly #clock: Clock;
@@ -34,10 +37,10 @@ export class FindingsWatch implements Disposable {
   readonly #looked = new Emitter<string>();
   readonly #subscription: Disposable;
 
-  /** Id of a cluster that was looked at, whatever was found. */
+  /** Fires with the id of a cluster after each check, regardless of the result. */
   readonly onDidLook: Event<string> = this.#looked.event;
 
-  /** @param disarmedLimitMs asked at every look, because it is a setting. */
+  /** @param disarmedLimitMs read at every check, because it is a setting. */
   constructor(model: FleetModel, clock: Clock, disarmedLimitMs: () => number) {
     this.#model = model;
     this.#clock = clock;
@@ -47,7 +50,7 @@ export class FindingsWatch implements Disposable {
     this.lookAtAll();
   }
 
-  /** Looks at every cluster again, as when a setting changed. */
+  /** Checks all clusters again, for example after a setting has changed. */
   lookAtAll(): void {
     for (const { id } of this.#model.clusters()) this.#settle(id, settleMs);
   }
@@ -60,7 +63,7 @@ export class FindingsWatch implements Disposable {
 
   #take(change: ModelChange): void {
     const clusters = this.#records.touched(change);
-    // What was a fact a moment ago is a memory now, or the other way round: that is reported at once.
+    // A cluster whose data has become stale or current is checked immediately.
     for (const { id } of this.#model.clusters())
       if (this.#memories.has(id) && this.#memories.get(id)?.seenAs !== this.#model.lastKnown(id))
         this.#settle(id, 0);

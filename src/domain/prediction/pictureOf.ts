@@ -1,7 +1,7 @@
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 
-/** Everything reported about a cluster; `null` when the console does not know it. */
+/** Returns a snapshot of all records of a cluster; `null` if the cluster is unknown. */
 export function pictureOf(model: FleetModel, clusterId: string): ClusterPicture | null {
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined) return null;
@@ -18,8 +18,8 @@ export function pictureOf(model: FleetModel, clusterId: string): ClusterPicture 
 }
 
 /**
- * The same for an answer that somebody reads now: when nothing was heard of the cluster for long, that counts as a reading
- * that failed, whoever failed to read.
+ * Returns a snapshot for a prediction that the user requested. Stale data is marked as a failed poll, whether the
+ * extension or the server failed to update it.
  */
 export function pictureNow(model: FleetModel, clusterId: string): ClusterPicture | null {
   const picture = pictureOf(model, clusterId);

@@ -3,8 +3,8 @@ import type { FleetRecord } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 
 /**
- * Everything of a record that findings and the configuration document depend on. Load figures, times of reading and texts of rows
- * change with every round and find nothing.
+ * Returns the fields of a record that findings and the configuration document depend on. Load, timestamps and raw
+ * status texts are excluded, because they change with every poll.
  */
 export function relevantFields(record: FleetRecord): unknown {
   if ('haManaged' in record) {
@@ -17,7 +17,7 @@ export function relevantFields(record: FleetRecord): unknown {
   return 'usedRatio' in record ? null : record;
 }
 
-/** What ties a guest, whenever it was read. */
+/** Returns the local resources of a guest without the time at which they were loaded. */
 export function tieFields({ ties }: Pick<Guest, 'ties'>): unknown {
   return ties === null ? null : { ...ties, readAtMs: null };
 }

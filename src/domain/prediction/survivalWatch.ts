@@ -11,15 +11,16 @@ import { DecidingRecords } from './decidingRecords.ts';
 import { drainsOf } from './drains.ts';
 import { pictureOf } from './pictureOf.ts';
 
-/** How long news are gathered before a cluster is looked at, so that a burst of them is one look; milliseconds. */
+/** How long changes are collected before a cluster is evaluated, so that a burst causes one evaluation. */
 const settleMs = 2_000;
 /**
- * A cluster that nobody can be promised anything of rests this many times as long as the last look took: while thousands
- * of guests are read for the first time, news come all the time. A promise is looked at again without delay.
+ * After a result other than "tolerated", the next evaluation waits this many times as long as the last one took,
+ * because changes arrive constantly while thousands of guests are first loaded. A positive result is rechecked
+ * without this backoff.
  */
 const restPerWork = 5;
 
-/** What becomes of HA resources on nodes that are lost already; `null` without any. */
+/** Predicts the outcomes of the HA resources on nodes that are already offline; `null` if there are none. */
 function fatesNow(picture: ClusterPicture, lost: readonly string[]): LossFates | null {
   if (lost.length === 0) return null;
   const fated = whatIf(picture, lost).resources.filter(({ from }) => from !== null && lost.includes(from));
@@ -27,17 +28,17 @@ function fatesNow(picture: ClusterPicture, lost: readonly string[]): LossFates |
 }
 
 /**
- * Foresees for every cluster what the loss of each node would mean, one node at a time beside everything else, and how far
- * the drains have got that go on. It looks again when something changed that decides about it.
+ * Keeps the failure tolerance, drain progress and recovery predictions of every cluster up to date. It simulates one
+ * node failure per background task, and starts again after a relevant change.
  */
 export class SurvivalWatch implements Disposable {
   readonly #model: FleetModel;
   readonly #clock: Clock;
-  /** The next step of each cluster that is looked at, or is about to be. */
+  /** The pending task of each cluster that is being evaluated or is scheduled. */
   readonly #steps = new Map<string, Disposable>();
-  /** Clusters that changed while they were looked at. */
+  /** Clusters that changed during their evaluation. */
   readonly #outdated = new Set<string>();
-  /** How long clusters rest before they are looked at again, milliseconds. */
+  /** The delay before the next evaluation of each cluster, in milliseconds. */
   readonly #rests = new Map<string, number>();
   readonly #records: DecidingRecords;
   readonly #subscription: Disposable;
@@ -73,7 +74,7 @@ export class SurvivalWatch implements Disposable {
   }
 
   #look(clusterId: string): void {
-    // What came until now is in the picture.
+    // The snapshot includes all changes up to now.
     this.#outdated.delete(clusterId);
     const picture = pictureOf(this.#model, clusterId);
     if (picture === null) {
@@ -87,7 +88,10 @@ export class SurvivalWatch implements Disposable {
     else this.#finish(clusterId, () => this.#model.setSurvival(clusterId, null));
   }
 
-  /** One node per turn, all over the same picture: a node that comes or goes meanwhile must leave none out. */
+  /**
+   * Simulates one node per task, all on the same snapshot, so that no node is skipped if the membership changes
+   * meanwhile.
+   */
   #foresee(clusterId: string, picture: ClusterPicture): void {
     const nodes = nodesToLose(picture);
     const foreseen: WhatIf[] = [];
@@ -102,7 +106,7 @@ export class SurvivalWatch implements Disposable {
         this.#finish(clusterId, () => this.#model.setSurvival(clusterId, state));
         return;
       }
-      // Reading a large picture is a turn of its own.
+      // Preparing a large snapshot takes a task of its own.
       if (ask === null) ask = foreseeLosses(picture);
       else foreseen.push(ask([node]));
       this.#next(clusterId, 0, step);

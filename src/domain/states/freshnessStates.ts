@@ -1,27 +1,33 @@
 import { clockText } from '../../base/clockText.ts';
-import { formatAge, formatDuration } from '../../base/format.ts';
+import { formatAge } from '../../base/format.ts';
 import type { Cluster, ClusterEndpoint, Section } from '../../contract/model/cluster.ts';
 import type { FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
-import type { StateView, Tone } from '../../contract/stateView.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { timedText } from '../../contract/timedText.ts';
 import type { ConnectionState } from '../store/fleetSource.ts';
+import { failureStateMessages } from './failureStateMessages.ts';
+import { failureState } from './failureStates.ts';
+import { freshnessStateMessages } from './freshnessStateMessages.ts';
+import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
-/** What freshness needs to know of the connection a cluster came over. */
+/** The properties of a connection that determine how fresh a cluster's data is. */
 export interface ConnectionView {
   readonly state: ConnectionState;
-  /** Add to a server time to get the console's. */
+  /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
 }
 
-/** How old a cluster's data is in the sense of the thresholds: live, one read late, too old to judge, or none. */
+/** The age of a cluster's data: current, one update overdue, too old to evaluate, or never loaded. */
 export type DataAge = 'live' | 'late' | 'stale' | 'never';
 
 const liveLimitMs = 15_000;
 const lateLimitMs = 60_000;
 
 /**
- * Live up to 15 s or two reading intervals, late up to 60 s or four; older, after two failed reads in a row, or once the
- * cluster refuses to be read, the data cannot be judged any more.
+ * Classifies the age of a cluster's data. It is live for up to 15s or two polling intervals, and late for up to 60s
+ * or four intervals. It is stale after that, after two consecutive failures, or as soon as the cluster rejects a
+ * request.
  */
 export function dataAge(cluster: Cluster, connection: ConnectionView, nowMs: number): DataAge {
   const readAtMs = lastReadMs(cluster, connection);
@@ -32,8 +38,8 @@ export function dataAge(cluster: Cluster, connection: ConnectionView, nowMs: num
 }
 
 /**
- * How old what was read at a moment (console clock) is by time alone. A moment to come means that a clock was set since, so
- * nobody knows how old it is.
+ * Classifies data loaded at `readAtMs` (local clock) by its age alone. A time in the future means that a clock was
+ * changed, so the age is unknown and the data counts as stale.
  */
 export function ageOf(
   readAtMs: number,
@@ -48,7 +54,7 @@ export function ageOf(
   return ageMs > Math.max(liveLimitMs, 2 * intervalMs) ? 'late' : 'live';
 }
 
-/** When the cluster was last read, on the console's clock. */
+/** Returns when the cluster was last loaded, on the local clock. */
 export function lastReadMs(cluster: Cluster, connection: ConnectionView): number | null {
   const { lastSuccessMs } = cluster.freshness;
   return lastSuccessMs === null ? null : lastSuccessMs + connection.clockOffsetMs;
@@ -59,7 +65,7 @@ function readingIntervalMs(cluster: Cluster, state: ConnectionState): number {
   return Math.max(cluster.freshness.intervalMs ?? 0, polling);
 }
 
-/** How current a cluster's data is, or what keeps it from being current. */
+/** Returns the freshness of a cluster's data, or the failure that prevents updates. */
 export function freshnessState(cluster: Cluster, connection: ConnectionView, nowMs: number): StateView {
   const { state } = connection;
   if ((state.kind === 'waiting' || state.kind === 'halted') && isRefusal(state.error.code))
@@ -72,77 +78,100 @@ export function freshnessState(cluster: Cluster, connection: ConnectionView, now
   if (age === 'stale') {
     if (state.kind === 'waiting' || state.kind === 'halted') {
       return stateView(
-        `no answer since ${clockText(readAtMs)}`,
+        freshnessStateMessages.unreachableSince.message({ time: clockText(readAtMs) }),
         'unknown',
         'debug-disconnect',
-        'The server, or the cluster behind it, does not answer.',
-        'Test Connection',
+        failureStateMessages.unreachableExplanation(),
+        stateMessages.testConnection(),
       );
     }
     if (state.kind === 'idle') return pausedState();
-    return stateView(
-      'stale',
-      'unknown',
-      'history',
-      'What you see is old; reality may differ.',
-      'Refresh; read the reason in the banner.',
-      readAtMs,
-    );
+    return {
+      ...stateView(
+        freshnessStateMessages.stale,
+        'unknown',
+        'history',
+        freshnessStateMessages.staleExplanation(),
+        freshnessStateMessages.staleNextStep(),
+        readAtMs,
+      ),
+      timedLabel: timedText((age) => freshnessStateMessages.staleWithAge({ age })),
+    };
   }
   if (state.kind === 'idle') return pausedState();
   if (age === 'late') {
     return stateView(
-      `${formatAge(nowMs - readAtMs)} old`,
+      freshnessStateMessages.late.message({ age: formatAge(nowMs - readAtMs) }),
       'calm',
       'clock',
-      'One expected read is late.',
+      freshnessStateMessages.lateExplanation(),
       null,
     );
   }
   return state.kind === 'live' && state.via === 'polling'
     ? pollingState(state.intervalMs)
-    : stateView('live', 'calm', 'circle-filled', 'Current.', null, readAtMs);
+    : { ...liveState, sinceMs: readAtMs };
 }
+
+const liveState: StateView = {
+  ...stateView(
+    freshnessStateMessages.live,
+    'calm',
+    'circle-filled',
+    freshnessStateMessages.liveExplanation(),
+  ),
+  timedLabel: timedText((age) => freshnessStateMessages.liveWithAge({ age })),
+};
 
 function neverReadState(cluster: Cluster, state: ConnectionState): StateView {
   if (cluster.freshness.error !== null || cluster.freshness.consecutiveFailures > 0) {
     return stateView(
-      'no answer yet',
+      freshnessStateMessages.noResponseYet,
       'unknown',
       'debug-disconnect',
-      'The server, or the cluster behind it, does not answer.',
-      'Test Connection',
+      failureStateMessages.unreachableExplanation(),
+      stateMessages.testConnection(),
     );
   }
   return state.kind === 'connecting' || state.kind === 'live'
-    ? stateView('reading', 'busy', 'sync', 'Being read for the first time.')
+    ? stateView(freshnessStateMessages.loading, 'busy', 'sync', freshnessStateMessages.loadingExplanation())
     : stateView(
-        'never read',
+        freshnessStateMessages.neverLoaded,
         'unknown',
         'circle-large-outline',
-        'Nothing has been read here yet.',
-        'Test Connection',
+        stateMessages.notLoadedExplanation(),
+        stateMessages.testConnection(),
       );
 }
 
 function pausedState(): StateView {
-  return stateView('paused', 'off', 'debug-pause', 'No view needs data, so none is read.');
+  return stateView(
+    freshnessStateMessages.paused,
+    'off',
+    'debug-pause',
+    freshnessStateMessages.pausedExplanation(),
+  );
 }
 
 function pollingState(intervalMs: number): StateView {
-  return stateView(`every ${formatAge(intervalMs)}`, 'calm', 'watch', 'No live stream here.');
+  return stateView(
+    freshnessStateMessages.polling.message({ interval: formatAge(intervalMs) }),
+    'calm',
+    'watch',
+    freshnessStateMessages.pollingExplanation(),
+  );
 }
 
 /**
- * Why Proxmox itself refuses the last reading of a cluster (an expired token, another certificate), or `null`. It goes on
- * until somebody changes something, so it is reported at once.
+ * Returns the error if the last request to a cluster was rejected, for example because of an expired token or a
+ * changed certificate. Such an error persists until the user fixes it, so it is reported immediately.
  */
 export function clusterRefusal(cluster: Cluster): FleetError | null {
   const { error, consecutiveFailures } = cluster.freshness;
   return error !== null && consecutiveFailures > 0 && isRefusal(error.code) ? error : null;
 }
 
-/** Refusals are reported at once, however fresh the data still is. */
+/** Whether an error is a rejection. Rejections are reported immediately, even while the data is still fresh. */
 export function isRefusal(code: FleetErrorCode): boolean {
   return (
     code === 'unauthorized' ||
@@ -155,240 +184,115 @@ export function isRefusal(code: FleetErrorCode): boolean {
   );
 }
 
-/** How the console stands with a server. Countdowns are written into the label as of `nowMs`. */
+/** Returns the state of a connection. A countdown in the label is calculated as of `nowMs`. */
 export function connectionStateView(state: ConnectionState, nowMs: number): StateView {
   switch (state.kind) {
     case 'idle':
       return pausedState();
     case 'connecting':
-      return stateView('connecting', 'busy', 'sync', 'The server is being asked.');
+      return stateView(
+        freshnessStateMessages.connecting,
+        'busy',
+        'sync',
+        freshnessStateMessages.connectingExplanation(),
+      );
     case 'live':
-      return state.via === 'stream'
-        ? stateView('live', 'calm', 'circle-filled', 'Current.')
-        : pollingState(state.intervalMs);
+      return state.via === 'stream' ? liveState : pollingState(state.intervalMs);
     case 'waiting':
     case 'halted':
       return failureState(state.error, state.kind === 'waiting' ? state.retryAtMs : null, nowMs);
   }
 }
 
-interface FailureWords {
-  readonly label: string;
-  readonly tone: Tone;
-  readonly icon: string;
-  readonly explanation: string;
-  readonly nextStep: string;
-}
-
-const noAnswer: FailureWords = {
-  label: 'no answer',
-  tone: 'unknown',
-  icon: 'debug-disconnect',
-  explanation: 'The server, or the cluster behind it, does not answer.',
-  nextStep: 'Test Connection',
-};
-
-const notUnderstood: FailureWords = {
-  label: 'not understood',
-  tone: 'unknown',
-  icon: 'question',
-  explanation: 'Something answers there, but not with data this console understands.',
-  nextStep: 'Check the address.',
-};
-
-const failureWords: Readonly<Record<FleetErrorCode, FailureWords>> = {
-  timeout: noAnswer,
-  connectionRefused: noAnswer,
-  connectionReset: noAnswer,
-  hostNotFound: { ...noAnswer, label: 'name not found', nextStep: 'Check the host name.' },
-  unreachable: noAnswer,
-  tlsUntrusted: {
-    label: 'certificate refused',
-    tone: 'fail',
-    icon: 'shield',
-    explanation: 'The server did not prove who it is, so nothing was sent.',
-    nextStep: 'Review Certificate',
-  },
-  tlsFingerprintMismatch: {
-    label: 'certificate changed',
-    tone: 'fail',
-    icon: 'shield',
-    explanation: 'The certificate is not the pinned one; the key was not sent.',
-    nextStep: 'Review Certificate',
-  },
-  tlsToPlainPort: {
-    label: 'port does not speak HTTPS',
-    tone: 'warn',
-    icon: 'unlock',
-    explanation: 'The connection is set to HTTPS, the port answers in plain HTTP.',
-    nextStep: 'Turn Off Use HTTPS',
-  },
-  plainToTlsPort: {
-    label: 'port expects HTTPS',
-    tone: 'warn',
-    icon: 'lock',
-    explanation: 'The connection is set to HTTP, the port expects HTTPS.',
-    nextStep: 'Enable Use HTTPS',
-  },
-  tlsTooOld: {
-    label: 'TLS too old',
-    tone: 'warn',
-    icon: 'shield',
-    explanation: 'The server speaks only an old version of TLS, so nothing was sent.',
-    nextStep: 'Update the server.',
-  },
-  tlsHandshake: {
-    label: 'no encrypted connection',
-    tone: 'warn',
-    icon: 'shield',
-    explanation: 'The TLS handshake failed, so nothing was sent.',
-    nextStep: 'Test Connection',
-  },
-  unauthorized: {
-    label: 'key refused',
-    tone: 'fail',
-    icon: 'key',
-    explanation: 'The server rejects the key.',
-    nextStep: 'Update Key',
-  },
-  forbidden: {
-    label: 'not allowed',
-    tone: 'fail',
-    icon: 'key',
-    explanation: 'The key is accepted but lacks a privilege.',
-    nextStep: 'Grant Sys.Audit and VM.Audit, or use another key.',
-  },
-  rateLimited: {
-    label: 'waiting',
-    tone: 'warn',
-    icon: 'clock',
-    explanation: 'The server rejects this many requests from this address.',
-    nextStep: 'Raise the poll interval.',
-  },
-  lockedOut: {
-    label: 'locked out',
-    tone: 'warn',
-    icon: 'lock',
-    explanation: 'The server rejects this address for a while, also with the right key.',
-    nextStep: 'Wait.',
-  },
-  notOffered: {
-    label: 'too old',
-    tone: 'warn',
-    icon: 'circle-slash',
-    explanation: 'The server lacks a route this console needs.',
-    nextStep: 'Update the server.',
-  },
-  nodeUnreachable: {
-    ...noAnswer,
-    label: 'node not reachable',
-    explanation: 'The answering node cannot reach the node it should ask.',
-    nextStep: 'Check that node.',
-  },
-  httpError: { ...noAnswer, label: 'server error', explanation: 'The server answers with an error.' },
-  redirected: notUnderstood,
-  htmlInsteadOfJson: notUnderstood,
-  invalidJson: notUnderstood,
-  unexpectedShape: notUnderstood,
-  bodyTooLarge: notUnderstood,
-  secretUnavailable: {
-    label: 'key not readable',
-    tone: 'fail',
-    icon: 'key',
-    explanation: 'The stored key could not be read, so nothing was sent.',
-    nextStep: 'Update Key',
-  },
-  cancelled: { ...noAnswer, label: 'stopped', explanation: 'The request was stopped.', nextStep: 'Refresh' },
-  internal: {
-    ...noAnswer,
-    label: 'failed',
-    icon: 'question',
-    explanation: 'Something went wrong here.',
-    nextStep: 'Open Log',
-  },
-  unknown: {
-    ...noAnswer,
-    label: 'failed',
-    icon: 'question',
-    explanation: 'Something went wrong.',
-    nextStep: 'Open Log',
-  },
-};
-
-/** A failure as a short state; the whole sentence with its remedy is in `errorText.ts`. */
-export function failureState(error: FleetError, retryAtMs: number | null, nowMs: number): StateView {
-  const words = failureWords[error.code];
-  const untilMs =
-    (error.code === 'lockedOut' || error.code === 'rateLimited') && retryAtMs !== null ? retryAtMs : null;
-  const label = untilMs === null ? words.label : `${words.label} ${formatDuration(untilMs - nowMs)}`;
-  return stateView(label, words.tone, words.icon, words.explanation, words.nextStep);
-}
-
-/** How the transport to a server or node is secured. */
+/** Returns the TLS status of the connection to a server or node. */
 export function tlsState(tls: ClusterEndpoint['tls'] | null): StateView {
   switch (tls) {
     case 'verified':
-      return stateView('verified', 'calm', 'shield', 'The server proved who it is.');
-    case 'pinned':
       return stateView(
-        'pinned',
+        freshnessStateMessages.tlsVerified,
         'calm',
         'shield',
-        'The server proved who it is: its certificate is the pinned one.',
+        freshnessStateMessages.tlsVerifiedExplanation(),
+      );
+    case 'pinned':
+      return stateView(
+        freshnessStateMessages.tlsPinned,
+        'calm',
+        'shield',
+        freshnessStateMessages.tlsPinnedExplanation(),
       );
     case 'customCa':
       return stateView(
-        'verified by own CA',
+        freshnessStateMessages.tlsCustomCa,
         'calm',
         'shield',
-        'The server proved who it is to the given authority.',
+        freshnessStateMessages.tlsCustomCaExplanation(),
       );
     case 'notVerified':
       return stateView(
-        'not verified',
+        freshnessStateMessages.tlsNotVerified,
         'warn',
         'unlock',
-        'Anybody in between could pose as it.',
-        'Review Certificate',
+        freshnessStateMessages.tlsNotVerifiedExplanation(),
+        failureStateMessages.reviewCertificate(),
       );
     case 'plain':
       return stateView(
-        'not encrypted',
+        freshnessStateMessages.tlsPlain,
         'warn',
         'unlock',
-        'Key and data are sent unencrypted.',
-        'Enable Use HTTPS',
+        freshnessStateMessages.tlsPlainExplanation(),
+        failureStateMessages.enableHttps(),
       );
     case 'unknown':
     case null:
-      return notReportedState('How the transport is secured is not reported.');
+      return notReportedState(freshnessStateMessages.tlsNotReported());
   }
 }
 
-/** A part of a cluster's picture. "Not offered" is not "none". */
-export function sectionStateView(section: Section, offeredBy: string): StateView {
+/**
+ * Returns the state of one section of a cluster's data. An unsupported section is not the same as an empty one.
+ *
+ * @param requirement a sentence that names the version that provides the section, or an empty string.
+ */
+export function sectionStateView(section: Section, requirement: string): StateView {
   switch (section.state) {
     case 'read':
-      return stateView('read', 'calm', 'pass', 'Was read.');
+      return stateView(
+        freshnessStateMessages.sectionLoaded,
+        'calm',
+        'pass',
+        freshnessStateMessages.sectionLoadedExplanation(),
+      );
     case 'notOffered':
       return stateView(
-        'not offered',
+        freshnessStateMessages.sectionUnsupported,
         'off',
         'circle-slash',
-        `This server or Proxmox version does not provide it; that is not "none". ${offeredBy}`,
+        freshnessStateMessages.sectionUnsupportedExplanation({ requirement }),
       );
     case 'movedToRules':
-      return stateView('moved to rules', 'off', 'references', 'Groups were moved to rules on this cluster.');
+      return stateView(
+        freshnessStateMessages.sectionMigrated,
+        'off',
+        'references',
+        freshnessStateMessages.sectionMigratedExplanation(),
+      );
     case 'failed':
       return stateView(
-        'not readable',
+        freshnessStateMessages.sectionFailed,
         'unknown',
         'debug-disconnect',
-        'The last read of this part failed.',
-        'Refresh',
+        freshnessStateMessages.sectionFailedExplanation(),
+        failureStateMessages.refresh(),
       );
     case 'never':
-      return stateView('not read yet', 'off', 'circle-large-outline', 'Nothing has been read here yet.');
+      return stateView(
+        stateMessages.notLoaded,
+        'off',
+        'circle-large-outline',
+        stateMessages.notLoadedExplanation(),
+      );
     case 'unknown':
       return notReportedState();
   }

@@ -2,36 +2,55 @@ import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { notReportedState, stateView, unlistedState } from './states.ts';
+import { guestStateMessages } from './guestStateMessages.ts';
+import { rollUpCategory } from './rollUpCategory.ts';
+import { rollUpMessages } from './rollUpMessages.ts';
+import { stateMessages } from './stateMessages.ts';
+import { lastSeenState, notReportedState, stateView, unlistedState } from './states.ts';
 
+/** The inputs for a guest's state that its own record does not contain. */
 export interface GuestFacts {
-  /** Its node left the quorate part: Proxmox then repeats the last run state for minutes. */
+  /** Whether its node is offline. Proxmox keeps reporting the last status for several minutes after that. */
   readonly nodeLost: boolean;
-  /** Why a guest that is off should run; left out where nothing says so. */
+  /** The reason why a stopped guest should be running, if there is one. */
   readonly shouldRun?: keyof typeof offStates | null;
 }
 
-/** Guests that are off although nobody asked for it. */
+/** States of guests that are stopped although no user or task stopped them. */
 export const offStates = {
   wentOff: stateView(
-    'stopped by itself',
+    guestStateMessages.stoppedUnexpectedly,
     'fail',
     'vm-outline',
-    'It ran, and no task of Proxmox stopped it: it crashed, was shut down from inside, or did not come back with its node.',
-    'Start it, or acknowledge that it is to stay off.',
+    guestStateMessages.stoppedUnexpectedlyExplanation(),
+    guestStateMessages.stoppedUnexpectedlyNextStep(),
   ),
   notStarted: stateView(
-    'did not start with its node',
+    guestStateMessages.notStartedAtBoot,
     'fail',
     'vm-outline',
-    'It is set to start at boot, and is off although nobody stopped it since its node started.',
-    'Look at its last tasks, then start it.',
+    guestStateMessages.notStartedAtBootExplanation(),
+    guestStateMessages.notStartedAtBootNextStep(),
   ),
 } as const;
 
+// Nearly all guests are in one of these states, so they share the objects.
+const running = stateView(
+  guestStateMessages.running,
+  'calm',
+  'vm-running',
+  guestStateMessages.runningExplanation(),
+);
+const stopped = stateView(
+  guestStateMessages.stopped,
+  'off',
+  'vm-outline',
+  guestStateMessages.stoppedExplanation(),
+);
+
 type Run = Pick<Guest, 'status' | 'template'> & Partial<Pick<Guest, 'kind'>>;
 
-/** Run state of a guest; containers are drawn as boxes, everything else as a screen. */
+/** Returns the run state of a guest. Containers have different icons than VMs. */
 export function guestState(guest: Run, facts: GuestFacts): StateView {
   const state = runState(guest, facts);
   const icon = guest.kind === 'lxc' ? containerIcons[state.icon] : undefined;
@@ -44,58 +63,75 @@ const containerIcons: Readonly<Record<string, string>> = {
 };
 
 function runState(guest: Run, facts: GuestFacts): StateView {
-  if (guest.template) return stateView('template', 'off', 'file', 'A template never runs.');
+  if (guest.template)
+    return stateView(guestStateMessages.template, 'off', 'file', guestStateMessages.templateExplanation());
   const { status } = guest;
-  if (status === null) return notReportedState('The run state of this guest is not reported.');
-  if (status === 'unknown' || facts.nodeLost) {
+  if (status === null) return notReportedState(guestStateMessages.statusNotReported());
+  if (status === 'unknown')
     return stateView(
-      status === 'unknown' ? 'run state unknown' : `last seen ${plainText(status, 40)}`,
+      guestStateMessages.unknown,
       'unknown',
       'question',
-      'Its node does not answer, so this is not known.',
-      'See the node.',
+      stateMessages.nodeOfflineExplanation(),
+      stateMessages.checkNode(),
     );
-  }
+  if (facts.nodeLost) return lastSeenState(reportedState(status, null).label);
+  return reportedState(status, facts.shouldRun);
+}
+
+function reportedState(status: string, shouldRun: GuestFacts['shouldRun']): StateView {
   switch (status) {
     case 'running':
-      return stateView('running', 'calm', 'vm-running', 'Powered on.');
+      return running;
     case 'stopped':
-      if (facts.shouldRun != null) return offStates[facts.shouldRun];
-      return stateView('stopped', 'off', 'vm-outline', 'Powered off.');
+      return shouldRun == null ? stopped : offStates[shouldRun];
     case 'paused':
       return stateView(
-        'paused',
+        guestStateMessages.paused,
         'warn',
         'debug-pause',
-        'Halted with its memory kept.',
-        'Resume it if this was not intended.',
+        guestStateMessages.pausedExplanation(),
+        guestStateMessages.pausedNextStep(),
       );
     case 'suspended':
-      return stateView('suspended', 'held', 'debug-pause', 'Asleep.');
+      return stateView(
+        guestStateMessages.suspended,
+        'held',
+        'debug-pause',
+        guestStateMessages.suspendedExplanation(),
+      );
     case 'prelaunch':
-      return stateView('preparing', 'busy', 'sync', 'Created, not running yet.');
+      return stateView(
+        guestStateMessages.prelaunch,
+        'busy',
+        'sync',
+        guestStateMessages.prelaunchExplanation(),
+      );
     case 'io-error':
       return stateView(
-        'storage error',
+        guestStateMessages.ioError,
         'fail',
         'error',
-        'The guest stands still: its disk failed or is full.',
-        'Check the storage, then resume.',
+        guestStateMessages.ioErrorExplanation(),
+        guestStateMessages.ioErrorNextStep(),
       );
     case 'internal-error':
       return stateView(
-        'internal error',
+        guestStateMessages.internalError,
         'fail',
         'error',
-        'Its emulator (QEMU) failed.',
-        'Stop it, then start it.',
+        guestStateMessages.internalErrorExplanation(),
+        guestStateMessages.internalErrorNextStep(),
       );
     default:
       return unlistedState(status);
   }
 }
 
-/** Why a guest that is off should run; of those that HA manages HA reports what it does about them. */
+/**
+ * Returns why a stopped guest should be running, or `null`. Guests managed by HA are covered by their HA state
+ * instead.
+ */
 export function whyItShouldRun(
   { vmid, status, haManaged }: Pick<Guest, 'vmid' | 'status' | 'haManaged'>,
   { unaskedStops, missedStarts }: Pick<Cluster, 'unaskedStops' | 'missedStarts'>,
@@ -107,47 +143,62 @@ export function whyItShouldRun(
 
 const standstills = ['stopped', 'paused', 'io-error', 'internal-error'] as const;
 
-/** Run states in which a guest does no work, although its HA resource may be called started. */
+/** A status in which a guest is not executing, even though HA may report its resource as started. */
 export type Standstill = (typeof standstills)[number];
 
-/** Such a run state of a guest; `null` for any other, and where it is not reported. */
+/** Returns the guest's status if it is not executing, and `null` if it is or if the status was not reported. */
 export function standstillOf(guest: Pick<Guest, 'status'> | null | undefined): Standstill | null {
   return standstills.find((status) => status === guest?.status) ?? null;
 }
 
-/** A lock that a job holds; `null` when there is none. */
+/** Returns the state for a guest's lock, or `null` if the guest is not locked. */
 export function lockState(lock: string | null): StateView | null {
   return lock === null || lock === ''
     ? null
-    : stateView(`locked (${plainText(lock, 40)})`, 'held', 'lock', 'A job holds it.');
+    : stateView(
+        guestStateMessages.locked.message({ lock: plainText(lock, 40) }),
+        'held',
+        'lock',
+        guestStateMessages.lockedExplanation(),
+      );
 }
 
-/** Whether HA manages the guest. Not reported is not the same as not managed. */
+/** Returns whether HA manages the guest, as a state. "Not reported" is distinct from "not managed". */
 export function haManagedState(guest: Pick<Guest, 'haManaged'>): StateView {
   switch (guest.haManaged) {
     case 'managed':
-      return stateView('HA-managed', 'calm', 'shield', 'HA restarts it elsewhere if its node dies.');
+      return stateView(
+        guestStateMessages.haManaged,
+        'calm',
+        'shield',
+        guestStateMessages.haManagedExplanation(),
+      );
     case 'notManaged':
-      return stateView('not HA-managed', 'off', 'blank', 'Nobody restarts it if its node dies.');
+      return stateView(
+        guestStateMessages.notHaManaged,
+        'off',
+        'blank',
+        guestStateMessages.notHaManagedExplanation(),
+      );
     case 'unknown':
       return stateView(
-        'HA not reported',
+        guestStateMessages.haUnknown,
         'unknown',
         'question',
-        'Whether HA manages this guest is not reported; it may or may not.',
+        guestStateMessages.haUnknownExplanation(),
       );
   }
 }
 
-/** Word under which roll-ups count a guest. */
+/** Returns the category under which summaries count a guest, or `null` if they do not mention it. */
 export function guestBucket(state: StateView): string | null {
   switch (state.tone) {
     case 'fail':
     case 'warn':
     case 'held':
-      return state.label;
+      return rollUpCategory(state);
     case 'unknown':
-      return 'unknown';
+      return rollUpMessages.unknown();
     default:
       return null;
   }

@@ -1,26 +1,31 @@
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { guestState, type Standstill } from './guestStates.ts';
+import { haResourceStateMessages } from './haResourceStateMessages.ts';
 import type { ShutdownMode } from './nodeStates.ts';
-import { isProblemTone, notReportedState, stateView, unlistedState } from './states.ts';
+import { rollUpCategory } from './rollUpCategory.ts';
+import { rollUpMessages } from './rollUpMessages.ts';
+import { stateMessages } from './stateMessages.ts';
+import { isProblemTone, lastSeenState, notReportedState, stateView, unlistedState } from './states.ts';
 
+/** The inputs for an HA resource's state that its own record does not contain. */
 export interface ResourceFacts {
   readonly nowMs: number;
   readonly clockOffsetMs: number;
-  /** Its node left the quorate part: HA repeats the last state until the node is fenced. */
+  /** Whether its node is offline. HA keeps reporting the last state until the node is fenced. */
   readonly nodeLost: boolean;
   /** Set while its node shuts down cleanly or is offline after that. */
   readonly nodeShutdown?: ShutdownMode | null;
-  /** The list of guests says that its guest does no work. Left out where no such list was read. */
+  /** The status of its guest, if the guest is not executing. Omitted if the guest list was not loaded. */
   readonly standstill?: Standstill | null;
-  /** Why no node takes it, as What If foresees it while its node is lost; `null` or left out where one does. */
+  /** The predicted reason why no node can recover it while its node is offline; `null` or omitted if one can. */
   readonly whyStuck?: string | null;
 }
 
-/** The list of guests is up to 10 s old at Proxmox itself, so a guest that has just started may still be off in it. */
+/** Proxmox's own guest list is up to 10s old, so a guest that has just started may still be listed as stopped. */
 const startReportedMs = 30_000;
 
-/** States that tell what happens on the node itself; the others are the manager's own decisions. */
+/** States that describe activity on the node itself. All others are decisions of the HA manager. */
 const reportedByNode: ReadonlySet<string> = new Set([
   'started',
   'request_start',
@@ -31,37 +36,29 @@ const reportedByNode: ReadonlySet<string> = new Set([
   'relocate',
 ]);
 
-/** After this long in recovery no node fits, and the resource waits for somebody. */
+/** A resource that stays in recovery for longer than this has no eligible node and needs an operator. */
 const recoveryLimitMs = 3 * 60_000;
 
-/** The verbose state of an HA resource: what its status row says happens. */
+/** Returns the state of an HA resource, based on its row in the HA status. */
 export function haResourceState(resource: HaResource, facts: ResourceFacts): StateView {
-  if (resource.state === null) return notReportedState('No status row reports the state of this resource.');
+  if (resource.state === null) return notReportedState(haResourceStateMessages.statusNotReported());
   const sinceMs = resource.stateSinceMs === null ? null : resource.stateSinceMs + facts.clockOffsetMs;
   const reported = resourceWord(resource.state, { node: resource.node, sinceMs, nowMs: facts.nowMs });
-  // HA looks for a node for minutes, also where there is none to find.
+  // HA keeps looking for a node for minutes, even if none is eligible.
   if (facts.whyStuck != null && (resource.state === 'fence' || resource.state === 'recovery'))
     return noNodeFits(sinceMs, facts.whyStuck);
   if (facts.nodeShutdown != null && facts.standstill === 'stopped' && isMeantToRun(resource))
     return stoppedWithNode(facts.nodeShutdown);
   if (isStartedButOff(resource, facts)) return startedButOff(sinceMs, facts.nowMs);
-  // HA looks at the process alone, which goes on while the guest is paused or its disk fails.
+  // HA only checks the process, which keeps running while the guest is paused or its disk has failed.
   if (resource.state === 'started' && !facts.nodeLost && facts.standstill != null)
     return guestState({ status: facts.standstill, template: false }, { nodeLost: false });
-  return facts.nodeLost && reportedByNode.has(resource.state)
-    ? stateView(
-        `last seen ${reported.label}`,
-        'unknown',
-        'question',
-        'Its node does not answer, so this is not known.',
-        'See the node.',
-      )
-    : reported;
+  return facts.nodeLost && reportedByNode.has(resource.state) ? lastSeenState(reported.label) : reported;
 }
 
 /**
- * Whether HA calls a resource started whose guest does not run: it keeps the word while a node reboots in less time than a
- * fence takes, or while nobody looks after the guest there.
+ * Whether HA reports a resource as started although its guest is stopped. This happens when a node reboots faster
+ * than it is fenced, or when the node's LRM is not working.
  */
 function isStartedButOff({ state }: HaResource, { nodeLost, standstill }: ResourceFacts): boolean {
   return state === 'started' && !nodeLost && standstill === 'stopped';
@@ -74,50 +71,53 @@ export function isMeantToRun(resource: HaResource): boolean {
 
 function stoppedWithNode(mode: ShutdownMode): StateView {
   return stateView(
-    'stopped with its node',
+    haResourceStateMessages.stoppedWithNode,
     'warn',
     'vm-outline',
     mode === 'freeze'
-      ? 'HA stopped the guest for a reboot or shutdown of its node. The guest will stay down until the node is back.'
-      : 'HA stopped the guest for a shutdown of its node. HA will look for another node about a minute after the node goes offline.',
+      ? haResourceStateMessages.stoppedWithNodeFreezeExplanation()
+      : haResourceStateMessages.stoppedWithNodeFailoverExplanation(),
   );
 }
 
-/** HA reports it as started and its guest is off: at first because the list of guests is late. */
+/**
+ * Returns the state of a started resource whose guest is stopped. At first this is attributed to a delay of the guest
+ * list.
+ */
 export function startedButOff(sinceMs: number | null, nowMs: number): StateView {
   return sinceMs !== null && nowMs - sinceMs <= startReportedMs
     ? stateView(
-        'started just now',
+        haResourceStateMessages.justStarted,
         'busy',
         'sync',
-        'HA has started it; the list of guests does not show it yet.',
+        haResourceStateMessages.justStartedExplanation(),
       )
     : stateView(
-        'not running',
+        haResourceStateMessages.notRunning,
         'warn',
         'vm-outline',
-        'HA reports it as started, but the guest is not running.',
-        'If over 3 min: check pve-ha-lrm on its node.',
+        haResourceStateMessages.notRunningExplanation(),
+        haResourceStateMessages.notRunningNextStep(),
       );
 }
 
-/** A CRM state by itself, for detail pages. */
+/** Returns the CRM state of a resource without any other input, for detail pages. */
 export function crmState(resource: HaResource, facts: Pick<ResourceFacts, 'nowMs'>): StateView {
   return resource.crmState === null
-    ? notReportedState('The HA manager does not know this resource (yet).')
+    ? notReportedState(haResourceStateMessages.unknownToManager())
     : resourceWord(resource.crmState, { node: resource.node, sinceMs: null, nowMs: facts.nowMs });
 }
 
 function noNodeFits(
   sinceMs: number | null,
-  why = 'No node is allowed or able to take it; HA retries every round.',
+  why = haResourceStateMessages.noEligibleNodeExplanation(),
 ): StateView {
   return stateView(
-    'stuck: no node fits',
+    haResourceStateMessages.noEligibleNode,
     'fail',
     'debug-restart',
     why,
-    'Loosen the rule or bring a node back.',
+    haResourceStateMessages.noEligibleNodeNextStep(),
     sinceMs,
   );
 }
@@ -128,118 +128,138 @@ interface WordFacts {
   readonly nowMs: number;
 }
 
-const openTasks = 'If over 3 min: look at its tasks.';
+const started = stateView(
+  haResourceStateMessages.started,
+  'calm',
+  'play-circle',
+  haResourceStateMessages.startedExplanation(),
+);
 
-/** A state of an HA resource by its word alone, as in a record of the past. */
+/** Returns the state for an HA state name without further context, such as one from the event history. */
 export function resourceWordState(word: string, node: string | null): StateView {
   return resourceWord(word, { node, sinceMs: null, nowMs: 0 });
 }
 
 function resourceWord(word: string, facts: WordFacts): StateView {
-  const from = facts.node === null ? '' : ` from ${facts.node}`;
+  const messages = haResourceStateMessages;
+  const { node, sinceMs, nowMs } = facts;
   switch (word) {
     case 'started':
-      return stateView('started', 'calm', 'play-circle', 'Runs, and HA keeps it running.');
+      return started;
     case 'request_start':
     case 'starting':
-      return stateView('starting', 'busy', 'sync', 'The node is working on it.', openTasks);
+      return stateView(
+        messages.starting,
+        'busy',
+        'sync',
+        messages.startingExplanation(),
+        messages.checkTasks(),
+      );
     case 'queued':
-      return stateView('queued', 'busy', 'clock', 'HA has not picked it up yet.', openTasks);
+      return stateView(messages.queued, 'busy', 'clock', messages.queuedExplanation(), messages.checkTasks());
     case 'request_start_balance':
       return stateView(
-        'moving before start',
+        messages.rebalancing,
         'busy',
         'arrow-swap',
-        'A better node was chosen before its first start.',
-        openTasks,
+        messages.rebalancingExplanation(),
+        messages.checkTasks(),
       );
     case 'request_stop':
     case 'stopping':
-      return stateView('stopping', 'busy', 'sync', 'Shutting down as requested.');
+      return stateView(messages.stopping, 'busy', 'sync', messages.stoppingExplanation());
     case 'stopped':
-      return stateView(
-        'stopped (kept)',
-        'off',
-        'stop-circle',
-        'Off as requested; still moved to another node if its own dies.',
-      );
+      return stateView(messages.stopped, 'off', 'stop-circle', messages.stoppedExplanation());
     case 'disabled':
-      return stateView('disabled', 'off', 'circle-slash', 'Off and left where it is.');
+      return stateView(messages.disabled, 'off', 'circle-slash', messages.disabledExplanation());
     case 'ignored':
-      return stateView(
-        'ignored by HA',
-        'off',
-        'eye-closed',
-        'Configured, but HA does not touch or recover it.',
-      );
+      return stateView(messages.ignored, 'off', 'eye-closed', messages.ignoredExplanation());
     case 'migrate':
-      return stateView(`migrating${from}`, 'busy', 'arrow-swap', 'Moves while running.');
+      return stateView(
+        node === null ? messages.migrating : messages.migratingFrom.message({ node }),
+        'busy',
+        'arrow-swap',
+        messages.migratingExplanation(),
+      );
     case 'relocate':
       return stateView(
-        `relocating${from}`,
+        node === null ? messages.relocating : messages.relocatingFrom.message({ node }),
         'busy',
         'arrow-circle-right',
-        'Stops, moves, starts: a short outage.',
+        messages.relocatingExplanation(),
       );
     case 'fence':
       return stateView(
-        'waiting for fence',
+        messages.awaitingFencing,
         'fail',
         'zap',
-        'Its node is lost; it restarts elsewhere once that node is certainly off.',
-        'Wait for the countdown.',
-        facts.sinceMs,
+        messages.awaitingFencingExplanation(),
+        messages.awaitingFencingNextStep(),
+        sinceMs,
       );
     case 'recovery':
-      return facts.sinceMs !== null && facts.nowMs - facts.sinceMs > recoveryLimitMs
-        ? noNodeFits(facts.sinceMs)
-        : stateView('finding a new node', 'busy', 'debug-restart', 'Being placed now.', null, facts.sinceMs);
+      return sinceMs !== null && nowMs - sinceMs > recoveryLimitMs
+        ? noNodeFits(sinceMs)
+        : stateView(
+            messages.recovering,
+            'busy',
+            'debug-restart',
+            messages.recoveringExplanation(),
+            null,
+            sinceMs,
+          );
     case 'freeze':
       return stateView(
-        'on hold (freeze)',
+        messages.frozen,
         'held',
         'debug-pause',
-        'Left alone during a planned reboot or while disarmed; restarting it elsewhere would be wrong.',
-        'Thaws by itself when the node is back or HA is armed.',
+        messages.frozenExplanation(),
+        messages.frozenNextStep(),
       );
     case 'error':
       return stateView(
-        'error',
+        messages.error,
         'fail',
         'error',
-        'HA tried and gave up; it accepts nothing but "disabled".',
-        'Fix the cause, then run Recover from HA Error.',
+        messages.errorExplanation(),
+        messages.errorNextStep(),
       );
     case 'clearing error flag':
-      return stateView('clearing error', 'busy', 'sync', 'The error is being reset.');
+      return stateView(messages.clearingError, 'busy', 'sync', messages.clearingErrorExplanation());
     case 'deleting':
-      return stateView('leaving HA', 'busy', 'remove', 'Being taken out of HA; the guest stays.');
+      return stateView(messages.removing, 'busy', 'remove', messages.removingExplanation());
     case 'not found':
       return stateView(
-        'guest missing',
+        messages.guestMissing,
         'warn',
         'warning',
-        'HA is set to manage a guest that does not exist.',
-        'Remove the HA entry or restore the guest.',
+        messages.guestMissingExplanation(),
+        messages.guestMissingNextStep(),
       );
     case 'ignore':
-      return stateView('not watched', 'warn', 'eye-closed', 'HA is disarmed in ignore mode.', 'Arm HA.');
+      return stateView(
+        messages.unmonitored,
+        'warn',
+        'eye-closed',
+        messages.unmonitoredExplanation(),
+        stateMessages.armHa(),
+      );
     default:
       return unlistedState(word);
   }
 }
 
-/** Whether time alone can change its verdict: into "stuck", or from "started just now" into "not running". */
+/** Whether the state can change with time alone: to "no eligible node", or from "just started" to "not running". */
 export function isResourceTimed(resource: HaResource, facts: ResourceFacts): boolean {
   return resource.state === 'recovery' || resource.state === 'fence' || isStartedButOff(resource, facts);
 }
 
-/** What somebody configured: "started", "stopped", or `null` when not reported. */
+/** Returns the requested state of a resource, or `null` if it was not reported. `enabled` is an alias of `started`. */
 export function wantedWord(resource: HaResource): string | null {
   return resource.requestState === 'enabled' ? 'started' : resource.requestState;
 }
 
-/** Whether HA starts it on another node when its own is fenced, as far as its state reports. */
+/** Whether HA will restart the resource on another node when its node is fenced, judging by its state alone. */
 export function restartsElsewhere(resource: HaResource): boolean {
   return (
     wantedWord(resource) === 'started' &&
@@ -249,7 +269,7 @@ export function restartsElsewhere(resource: HaResource): boolean {
   );
 }
 
-/** Verbose states that fulfil a wanted state; anything else counts as "differs". */
+/** The actual states that satisfy each requested state. */
 const fulfils: Readonly<Record<string, readonly string[]>> = {
   started: ['started'],
   stopped: ['stopped'],
@@ -257,43 +277,43 @@ const fulfils: Readonly<Record<string, readonly string[]>> = {
   ignored: ['ignored', 'ignore'],
 };
 
-/** True when the state is known and is not what was asked for; `null` when either side is not reported. */
+/** Whether the actual state differs from the requested one; `null` if either was not reported. */
 export function differsFromWanted(resource: HaResource): boolean | null {
   const wanted = wantedWord(resource);
   if (wanted === null || resource.state === null) return null;
   return !(fulfils[wanted] ?? [wanted]).includes(resource.state);
 }
 
-/** Word under which roll-ups count a resource: "2 moving", "1 error"; `null` for those that need no mention. */
+/** Returns the category under which summaries count a resource, or `null` if they do not mention it. */
 export function resourceBucket(resource: HaResource, state: StateView): string | null {
   switch (resource.state) {
     case 'migrate':
     case 'relocate':
     case 'request_start_balance':
-      return 'moving';
+      return rollUpMessages.migrating();
     case 'recovery':
-      return state.tone === 'fail' ? 'stuck' : 'recovering';
+      return state.tone === 'fail' ? rollUpMessages.noEligibleNode() : rollUpMessages.recovering();
     case 'fence':
-      return 'waiting for fence';
+      return rollUpMessages.awaitingFencing();
     case 'error':
-      return 'error';
+      return rollUpMessages.inError();
     case 'freeze':
-      return state.tone === 'warn' ? state.label : 'on hold';
+      return state.tone === 'warn' ? rollUpCategory(state) : rollUpMessages.frozen();
     case 'not found':
-      return 'missing';
+      return rollUpMessages.missing();
     case 'ignore':
-      return 'not watched';
+      return rollUpMessages.unmonitored();
     case 'request_start':
     case 'starting':
     case 'queued':
-      return 'starting';
+      return rollUpMessages.starting();
     case 'request_stop':
     case 'stopping':
-      return 'stopping';
+      return rollUpMessages.stopping();
     case null:
-      return 'not reported';
+      return rollUpMessages.notReported();
     default:
-      if (state.tone === 'unknown') return 'unknown';
-      return isProblemTone(state.tone) ? state.label : null;
+      if (state.tone === 'unknown') return rollUpMessages.unknown();
+      return isProblemTone(state.tone) ? rollUpCategory(state) : null;
   }
 }

@@ -1,254 +1,285 @@
-import { plural } from '../../base/format.ts';
 import type { HaFencing, HaMaster } from '../../contract/model/cluster.ts';
 import type { Lrm } from '../../contract/model/node.ts';
 import { isMomentKnown } from '../../contract/model/seenMoment.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { timedText } from '../../contract/timedText.ts';
+import { haStackStateMessages as messages } from './haStackStateMessages.ts';
+import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
-/** After this long, a disarmed stack is no longer planned work but forgotten work. */
+/** If HA stays disarmed for longer than this, the operator has probably forgotten to arm it. */
 export const disarmReminderMs = 30 * 60_000;
 
-/** The CRM master: the node that decides for the whole cluster. */
+/** Returns the state of the CRM master, the node that makes the HA decisions for the cluster. */
 export function masterState(master: HaMaster, clockOffsetMs = 0): StateView {
-  const node = master.node === null ? '' : ` ${master.node}`;
+  const { node } = master;
   switch (master.state) {
     case 'active':
-      return stateView(
-        `master${node}${schedulerText(master)}`,
-        'calm',
-        'star-full',
-        'This node decides for the whole cluster.',
-      );
+      return activeMasterState(master);
     case 'idle':
-      return stateView('HA idle', 'off', 'circle-large-outline', 'No HA resource, so the manager sleeps.');
+      return stateView(messages.masterIdle, 'off', 'circle-large-outline', messages.masterIdleExplanation());
     case 'never':
-      return stateView('HA never used', 'off', 'circle-large-outline', 'No HA manager was ever needed here.');
+      return stateView(messages.neverUsed, 'off', 'circle-large-outline', messages.neverUsedExplanation());
     case 'silent':
-      return stateView(
-        'master silent',
-        'fail',
-        'debug-disconnect',
-        `The deciding node${node} stopped reporting; another takes over after about two minutes.`,
-        'Wait for the new master; check that node.',
-        reportMs(master.timestampS, clockOffsetMs),
-      );
+      return {
+        ...stateView(
+          messages.masterUnresponsive,
+          'fail',
+          'debug-disconnect',
+          node === null
+            ? messages.unnamedMasterUnresponsiveExplanation()
+            : messages.masterUnresponsiveExplanation({ node }),
+          messages.masterUnresponsiveNextStep(),
+          reportMs(master.timestampS, clockOffsetMs),
+        ),
+        timedLabel: timedText((age) => messages.masterUnresponsiveWithAge({ age })),
+      };
     case 'clockDrift':
       return stateView(
-        'clock drift',
+        messages.clockDrift,
         'warn',
         'watch',
-        'Clocks disagree, so ages below are unreliable.',
-        'Fix time sync on that node.',
+        messages.masterClockDriftExplanation(),
+        messages.clockDriftNextStep(),
       );
     case 'unknown':
-      return notReportedState('Which node decides is not reported.');
+      return notReportedState(messages.masterNotReported());
   }
 }
 
-/** What the label of a master says of how it places guests; by count goes without saying. */
-export function schedulerText(master: HaMaster): string {
-  return master.scheduler === 'static' || master.scheduler === 'dynamic'
-    ? ` (placement: ${master.scheduler} load)`
-    : '';
+/** The label names the scheduler unless it is the default one. The short label never does. */
+function activeMasterState({ node, scheduler }: HaMaster): StateView {
+  const label = node === null ? messages.masterUnnamed : messages.master.message({ node });
+  const state = stateView(label, 'calm', 'star-full', messages.masterExplanation());
+  if (scheduler !== 'static' && scheduler !== 'dynamic') return state;
+  return {
+    ...state,
+    params: { ...state.params, scheduler },
+    label: messages.masterWithScheduler({ master: state.label, scheduler }),
+  };
 }
 
-/** What fencing needs to know beside its row. */
+/** The inputs for the state of the HA stack that the fencing status does not contain. */
 export interface StackFacts {
-  /** Number of HA resources; decides whether standby is fine. */
+  /** The number of HA resources. Standby is a problem only if there are any. */
   readonly resources: number;
   readonly nowMs: number;
   readonly clockOffsetMs: number;
 }
 
-/** The HA stack as a whole: armed, standing by, or disarmed. */
+/** Returns the state of the HA stack as a whole: armed, on standby or disarmed. */
 export function fencingState(fencing: HaFencing, facts: StackFacts): StateView {
   const seenMs = fencing.sinceMs === null ? null : fencing.sinceMs + facts.clockOffsetMs;
-  // A stopwatch that starts with the server would call an old state new.
+  // Without a known start, the elapsed time would count from the server's start and make an old state look new.
   const sinceMs = isMomentKnown(fencing.sinceMs, fencing.lastArmedMs) ? seenMs : null;
   switch (fencing.state) {
     case 'armed':
-      return stateView('armed', 'ok', 'shield', 'Failed nodes are fenced and their guests restarted.');
+      return stateView(messages.armed, 'ok', 'shield', messages.armedExplanation());
     case 'standby':
       return facts.resources === 0
-        ? stateView('standby', 'off', 'shield', 'Nothing to guard.')
-        : stateView(
-            'standby, not guarding',
-            'warn',
-            'shield',
-            'There are resources but nobody guards them.',
-            'Check master and LRM rows.',
-          );
+        ? stateView(messages.standby, 'off', 'shield', messages.standbyExplanation())
+        : {
+            ...stateView(
+              messages.unprotected,
+              'warn',
+              'shield',
+              messages.unprotectedExplanation(),
+              messages.unprotectedNextStep(),
+            ),
+            shortLabel: messages.standby(),
+          };
     case 'disarming':
-      return stateView(
-        `disarming${fencing.resourceMode === null ? '' : ` (${fencing.resourceMode})`}`,
-        'warn',
-        'unlock',
-        'HA is being switched off and waits for running moves to end.',
-        null,
-        sinceMs,
-      );
-    case 'disarmed': {
-      const overdue = seenMs !== null && facts.nowMs - seenMs > disarmReminderMs;
-      const mode = { freeze: ' · freeze mode', ignore: ' · ignore mode', unknown: '' }[
-        fencing.resourceMode ?? 'unknown'
-      ];
-      const effect = {
-        freeze: ' Guests stay as they are.',
-        ignore: ' HA does not look at guests at all.',
-        unknown: '',
-      }[fencing.resourceMode ?? 'unknown'];
-      return stateView(
-        `disarmed${mode}`,
-        overdue ? 'fail' : 'warn',
-        'unlock',
-        `Nothing is fenced or recovered.${effect}`,
-        'Arm HA when the work is done.',
-        sinceMs,
-      );
-    }
+      return disarmingState(fencing, sinceMs);
+    case 'disarmed':
+      return disarmedState(fencing, sinceMs, seenMs !== null && facts.nowMs - seenMs > disarmReminderMs);
     case 'notOffered':
       return stateView(
-        'arm state not reported',
+        messages.armStateUnsupported,
         'off',
         'circle-slash',
-        'This Proxmox version does not report it; HA manager 5.1.3 and newer do. That is not "disarmed".',
+        messages.armStateUnsupportedExplanation(),
       );
     case 'unknown':
-      return notReportedState('Whether HA is armed is not reported.');
+      return notReportedState(messages.armStateNotReported());
   }
 }
 
-/** What an LRM's state needs to know beside its row. */
+function disarmingState({ resourceMode: mode }: HaFencing, sinceMs: number | null): StateView {
+  const label = mode === null ? messages.disarming : messages.disarmingInMode.message({ mode });
+  return {
+    ...stateView(label, 'warn', 'unlock', messages.disarmingExplanation(), null, sinceMs),
+    shortLabel: messages.disarming(),
+    timedLabel: timedText((age) =>
+      mode === null ? messages.disarmingWithAge({ age }) : messages.disarmingInModeWithAge({ age, mode }),
+    ),
+  };
+}
+
+const disarmedExplanations = {
+  freeze: messages.disarmedFreezeExplanation,
+  ignore: messages.disarmedIgnoreExplanation,
+  unknown: messages.disarmedExplanation,
+} as const;
+
+function disarmedState(fencing: HaFencing, sinceMs: number | null, isOverdue: boolean): StateView {
+  const mode = fencing.resourceMode ?? 'unknown';
+  const label = mode === 'unknown' ? messages.disarmed : messages.disarmedInMode.message({ mode });
+  return {
+    ...stateView(
+      label,
+      isOverdue ? 'fail' : 'warn',
+      'unlock',
+      disarmedExplanations[mode](),
+      stateMessages.armHaAfterMaintenance(),
+      sinceMs,
+    ),
+    shortLabel: messages.disarmed(),
+    timedLabel: timedText((age) =>
+      mode === 'unknown' ? messages.disarmedWithAge({ age }) : messages.disarmedInModeWithAge({ age, mode }),
+    ),
+  };
+}
+
+/** The inputs for an LRM's state that its own status does not contain. */
 export interface LrmFacts {
   /**
-   * The newest report in the same reply, epoch seconds, which tells how late it was there when the rows were read: nodes
-   * and whoever reads them need not have the same time. `null` without any.
+   * The newest report in the same response, in epoch seconds; `null` if there is none. It stands in for the cluster's
+   * current time, because the clocks of the nodes and the client may differ.
    */
   readonly newestReportS: number | null;
   readonly clockOffsetMs: number;
-  /** HA resources on this node that a drain still waits for; `null` when not known. */
+  /** The number of HA resources on this node that a drain is still waiting for; `null` if unknown. */
   readonly busy: number | null;
-  /** Whether the node itself answers; only with it can a silent LRM be told from a node that is off. */
+  /** Whether the node is online. This distinguishes an unresponsive LRM from a node that is powered off. */
   readonly isOnline?: boolean | null;
-  /** False while no HA manager was ever active: then no row is expected. */
+  /** False if the HA manager has never been active, in which case no LRM status is expected. */
   readonly haUsed: boolean;
 }
 
-/** Age after which Proxmox itself calls a report old. */
+/** The age after which Proxmox itself marks a report as old. */
 const reportLimitMs = 30_000;
 
-/** The local resource manager of a node. */
+const noLrmStatus = stateView(messages.lrmNoStatus, 'unknown', 'question', messages.lrmNoStatusExplanation());
+
+/** Returns the state of a node's local resource manager (LRM). */
 export function lrmState(lrm: Lrm | null, facts: LrmFacts): StateView {
   if (lrm === null) {
     return facts.haUsed
-      ? stateView('no report', 'unknown', 'question', 'Nothing to read for this node.')
-      : stateView('not used', 'off', 'circle-large-outline', 'No HA manager was ever needed here.');
+      ? noLrmStatus
+      : stateView(messages.lrmUnused, 'off', 'circle-large-outline', messages.neverUsedExplanation());
   }
   switch (lrm.state) {
     case 'active':
-      return stateView('active', 'calm', 'pulse', 'Runs HA guests.');
+      return stateView(messages.lrmActive, 'calm', 'pulse', messages.lrmActiveExplanation());
     case 'idle':
-      return stateView('idle', 'off', 'circle-large-outline', 'No HA guest here, nothing to do.');
+      return stateView(messages.lrmIdle, 'off', 'circle-large-outline', messages.lrmIdleExplanation());
     case 'waitingForLock':
       return stateView(
-        'waiting for lock',
+        messages.lrmWaitingForLock,
         'busy',
         'clock',
-        'Has work but not yet the right to do it.',
-        'If over 2 min: check quorum.',
+        messages.lrmWaitingForLockExplanation(),
+        messages.lrmWaitingForLockNextStep(),
       );
     case 'lostLock':
       return stateView(
-        'lost its lock',
+        messages.lrmLostLock,
         'fail',
         'zap',
-        'The node may no longer run HA guests and will reset.',
-        'Check its network.',
+        messages.lrmLostLockExplanation(),
+        messages.lrmLostLockNextStep(),
       );
     case 'maintenance':
       return isOldReport(lrm, facts) ? silentInMaintenance(lrm, facts) : lrmInMaintenance(facts.busy);
     case 'restarting':
-      return stateView(
-        'restarting LRM',
-        'held',
-        'debug-restart',
-        'Planned; guests are put on hold or moved by the shutdown policy.',
-      );
+      return {
+        ...stateView(messages.lrmRestarting, 'held', 'debug-restart', messages.lrmShutdownExplanation()),
+        shortLabel: messages.lrmRestartingShort(),
+      };
     case 'shuttingDown':
-      return stateView(
-        'shutting down',
-        'held',
-        'debug-stop',
-        'Planned; guests are put on hold or moved by the shutdown policy.',
-      );
+      return stateView(messages.lrmShuttingDown, 'held', 'debug-stop', messages.lrmShutdownExplanation());
     case 'disarmed':
-      // The cluster itself warns of it, once.
+      // Not a warning, because the cluster already shows one for all of its nodes.
       return stateView(
-        'disarmed',
+        messages.disarmed,
         'held',
         'unlock',
-        'Its watchdog is released because HA is disarmed.',
-        'Arm HA.',
+        messages.watchdogReleasedExplanation(),
+        stateMessages.armHa(),
       );
     case 'silent':
-      return stateView(
-        'silent',
-        'fail',
-        'debug-disconnect',
-        'No report for over 30 s. From a node without quorum this proves nothing.',
-        'Check the node; without a sign of life it is fenced.',
-        reportMs(lrm.timestampS, facts.clockOffsetMs),
-      );
+      return {
+        ...stateView(
+          messages.lrmUnresponsive,
+          'fail',
+          'debug-disconnect',
+          messages.lrmUnresponsiveExplanation(),
+          messages.lrmUnresponsiveNextStep(),
+          reportMs(lrm.timestampS, facts.clockOffsetMs),
+        ),
+        timedLabel: timedText((age) => messages.lrmUnresponsiveWithAge({ age })),
+      };
     case 'clockDrift':
-      return stateView('clock drift', 'warn', 'watch', 'Clock wrong.', 'Fix time sync on that node.');
+      return stateView(
+        messages.clockDrift,
+        'warn',
+        'watch',
+        messages.lrmClockDriftExplanation(),
+        messages.clockDriftNextStep(),
+      );
     case 'unreadable':
-      return stateView('no report', 'unknown', 'question', 'Nothing to read for this node.');
+      return noLrmStatus;
     case 'unknown':
-      return notReportedState('What the LRM does is not reported.');
+      return notReportedState(messages.lrmNotReported());
   }
 }
 
 function lrmInMaintenance(busy: number | null): StateView {
-  return stateView(
-    busy === null || busy === 0 ? 'maintenance' : `maintenance · ${plural(busy, 'HA resource')} still here`,
-    'held',
-    'tools',
-    'Leaving on purpose: HA guests move off and return later.',
-    'Watch the drain; end it with "ha-manager crm-command node-maintenance disable".',
-  );
+  const label =
+    busy === null || busy === 0 ? messages.lrmMaintenance : messages.lrmDraining.message({ count: busy });
+  return {
+    ...stateView(
+      label,
+      'held',
+      'tools',
+      messages.lrmMaintenanceExplanation(),
+      messages.lrmMaintenanceNextStep(),
+    ),
+    shortLabel: messages.lrmMaintenance(),
+  };
 }
 
-/** A silent report is expected of a drained node that is off, and of no other. */
+/** An outdated report is expected only from a node that was drained and then powered off. */
 function silentInMaintenance(lrm: Lrm, { busy, isOnline, clockOffsetMs }: LrmFacts): StateView {
   const sinceMs = reportMs(lrm.timestampS, clockOffsetMs);
   if (isOnline === true)
     return stateView(
-      'maintenance, LRM silent',
+      messages.lrmUnresponsiveInMaintenance,
       'warn',
       'debug-disconnect',
-      'The node answers, but its LRM has stopped reporting, so what is left on it is not moved.',
-      'Check the service pve-ha-lrm on that node.',
+      messages.lrmUnresponsiveInMaintenanceExplanation(),
+      messages.checkLrmService(),
       sinceMs,
     );
   if (busy !== null && busy > 0)
     return stateView(
-      `silent with ${plural(busy, 'HA resource')}`,
+      messages.lrmUnresponsiveWhileDraining.message({ count: busy }),
       'fail',
       'debug-disconnect',
-      'It was in maintenance and went silent before it was drained.',
-      'Check power and network.',
+      messages.lrmUnresponsiveWhileDrainingExplanation(),
+      stateMessages.checkPowerAndNetwork(),
       sinceMs,
     );
   return maintenancePoweredOff();
 }
 
-/** A node that went silent after it was put in maintenance: expected, when somebody shut it down. */
+/** Returns the state of a node that stopped reporting in maintenance mode, which is expected after a shutdown. */
 export function maintenancePoweredOff(): StateView {
   return stateView(
-    'maintenance, powered off',
+    messages.maintenancePoweredOff,
     'held',
     'debug-disconnect',
-    'Was put in maintenance and has since gone silent: expected if somebody shut it down.',
+    messages.maintenancePoweredOffExplanation(),
   );
 }
 
@@ -260,27 +291,25 @@ function isOldReport(lrm: Lrm, facts: LrmFacts): boolean {
   );
 }
 
-/** Whether the node would reset itself without quorum. */
+/** Returns the state of a node's watchdog, which resets the node when it loses quorum. */
 export function watchdogState(watchdog: Lrm['watchdog'] | undefined): StateView {
   switch (watchdog) {
     case 'active':
-      return stateView('armed', 'calm', 'lock', 'Without quorum this node resets within about 60 s.');
+      return stateView(messages.armed, 'calm', 'lock', messages.watchdogArmedExplanation());
     case 'standby':
-      return stateView('not armed', 'off', 'unlock', 'It would stay up.');
+      return stateView(messages.watchdogStandby, 'off', 'unlock', messages.watchdogStandbyExplanation());
     case 'released':
       return stateView(
-        'disarmed',
+        messages.disarmed,
         'warn',
         'unlock',
-        'Its watchdog is released because HA is disarmed.',
-        'Arm HA.',
+        messages.watchdogReleasedExplanation(),
+        stateMessages.armHa(),
       );
     case 'unknown':
     case null:
     case undefined:
-      return notReportedState(
-        'Whether this node would reset itself is not reported; that needs HA manager 5.1.3 or newer.',
-      );
+      return notReportedState(messages.watchdogNotReported());
   }
 }
 

@@ -1,13 +1,15 @@
-import { plural } from '../../base/format.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { isMomentKnown } from '../../contract/model/seenMoment.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { timedText } from '../../contract/timedText.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { maintenancePoweredOff } from './haStackStates.ts';
+import { nodeStateMessages as messages } from './nodeStateMessages.ts';
+import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView, unlistedState } from './states.ts';
 
-/** Memory and processors of a node beyond this leave nothing for the host itself. */
+/** Memory or CPU usage above this ratio leaves too little for the host itself. */
 export const exhaustedRatio = 0.95;
 
 /**
@@ -16,35 +18,39 @@ export const exhaustedRatio = 0.95;
  */
 export type ShutdownMode = 'failover' | 'freeze';
 
+/** The inputs for a node's state that its own record does not contain. */
 export interface NodeFacts {
   /** Set while the node is offline after a clean shutdown. */
   readonly shutdown?: ShutdownMode | null;
-  /** HA resources the CRM still places on this node. */
+  /** The number of HA resources that the CRM still places on this node. */
   readonly resources: number;
-  /** Of those, the ones that a drain waits for; `null` when not reported. Asked for in maintenance only. */
+  /** How many of those a drain is waiting for; `null` if not reported. Needed only in maintenance mode. */
   readonly busy?: number | null;
-  /** What was worked out of its drain a moment ago. */
+  /** The most recently calculated progress of its drain. */
   readonly drain?: DrainProgress | null;
-  /** Guests without HA on it that were not stopped, which nobody starts elsewhere. Asked for once it is lost only. */
+  /** The number of non-HA guests on it that were not stopped. Needed only while the node is offline. */
   readonly unmanaged?: number;
   readonly clockOffsetMs: number;
 }
 
-/** Whether membership counts a node in: `/cluster/status` first, `/cluster/resources` where that is silent. */
+/** Whether a node is a cluster member according to `/cluster/status`, with `/cluster/resources` as the fallback. */
 function isMember(node: ClusterNode): boolean | null {
   if (node.online !== null) return node.online;
   return node.status === 'online' ? true : node.status === 'offline' ? false : null;
 }
 
 /**
- * Whether a node is back while the HA manager still calls it unknown. Membership knows at once, the manager with its next
- * round; in between the node is neither lost nor one that HA uses.
+ * Whether a node is back online while the HA manager still reports it as unknown. Membership updates immediately and
+ * the manager in its next cycle; in between, the node is not offline, but HA does not use it.
  */
 export function isUnseenByHa(node: ClusterNode): boolean {
   return node.haState === 'unknown' && isMember(node) === true;
 }
 
-/** Whether a node has left the quorate part, as membership or the HA manager reports; `null` when neither does. */
+/**
+ * Whether a node has left the quorate partition, according to membership or the HA manager; `null` if neither reports
+ * it.
+ */
 export function isNodeLost(node: ClusterNode): boolean | null {
   const member = isMember(node);
   if (node.online === false || node.haState === 'fence' || node.haState === 'gone') return true;
@@ -53,12 +59,12 @@ export function isNodeLost(node: ClusterNode): boolean | null {
   return node.haState === 'online' || node.haState === 'maintenance' ? false : null;
 }
 
-/** Whether somebody has put the node into maintenance; it may be powered off then without being lost. */
+/** Whether the node is in maintenance mode, in which being powered off is not a failure. */
 export function isDeclared(node: ClusterNode): boolean {
   return isInMaintenance(node) === true;
 }
 
-/** Whether the loss of a node was seen to begin. One that was lost when the server began to look was lost before. */
+/** Whether the server observed the node going offline. If not, the node was already offline when the server started. */
 export function isLossMomentKnown({
   lostSinceMs,
   lastOnlineMs,
@@ -66,27 +72,28 @@ export function isLossMomentKnown({
   return isMomentKnown(lostSinceMs, lastOnlineMs);
 }
 
-/** Membership and HA manager's view of a node, as one state. */
+/** Returns the state of a node, combining its cluster membership and its HA status. */
 export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
   const sinceMs = node.lostSinceMs === null ? null : node.lostSinceMs + facts.clockOffsetMs;
   if (node.haState === 'fence') {
     return stateView(
-      'being fenced',
+      messages.beingFenced,
       'fail',
       'zap',
-      'Declared lost; HA waits until its watchdog has certainly reset it.',
-      'Wait for the countdown: recovery starts by itself.',
+      messages.beingFencedExplanation(),
+      messages.beingFencedNextStep(),
       sinceMs,
     );
   }
-  if (node.haState === 'gone') return stateView('removed', 'off', 'circle-slash', 'No longer a member.');
+  if (node.haState === 'gone')
+    return stateView(messages.removed, 'off', 'circle-slash', messages.removedExplanation());
   if (isUnseenByHa(node)) {
     return stateView(
-      'online, the HA manager has not seen it yet',
+      messages.rejoining,
       'warn',
       'debug-connected',
-      'Member of the quorate part again; HA neither starts nor moves guests there until its manager counts it in.',
-      "Wait for the manager's next round, about 10 s. If this stays, check pve-ha-crm on the master.",
+      messages.rejoiningExplanation(),
+      messages.rejoiningNextStep(),
     );
   }
   const lost = isNodeLost(node);
@@ -96,137 +103,162 @@ export function nodeState(node: ClusterNode, facts: NodeFacts): StateView {
     if (maintained && busy !== null && busy > 0) return lostWhileDraining(busy, sinceMs);
     if (maintained) return maintenancePoweredOff();
     if (facts.shutdown != null) return plannedOffline(facts.shutdown, sinceMs);
-    const word = sinceMs === null || isLossMomentKnown(node) ? 'lost' : 'lost at least';
-    return lostState(word, facts, sinceMs);
+    return offlineState(facts, sinceMs, isLossMomentKnown(node));
   }
   if (maintained) return inMaintenance(busy, facts.drain ?? null);
-  if (lost === null) return notReportedState('Whether this node is a member is not reported.');
+  if (lost === null) return notReportedState(messages.membershipNotReported());
   if (node.haState !== null && node.haState !== 'online') return unlistedState(node.haState);
-  return stateView('online', 'calm', 'server', 'Member of the quorate part.');
+  return stateView(messages.online, 'calm', 'server', messages.onlineExplanation());
 }
 
-/** The state of a node for its row in a list, without what the alarm of a lost one tells: since when, and what went with it. */
-export function bareNodeWord(node: ClusterNode, { label, tone }: StateView): string {
-  if (tone !== 'fail' || isNodeLost(node) !== true) return label;
-  return label.replace(/( at least)?( · .*)?$/, '');
+/** Returns the label for a node's row. For an offline node it omits the details that the node's alarm shows. */
+export function bareNodeWord(node: ClusterNode, { label, shortLabel, tone }: StateView): string {
+  return tone === 'fail' && isNodeLost(node) === true ? shortLabel : label;
 }
 
 /**
- * A node as a node without quorum sees it. Whom that one reaches is the only thing that it still knows for sure. `null` when even
- * that is not reported.
+ * Returns the state of a node as reported by a node without quorum, which only knows which nodes it can reach.
+ * Returns `null` if even that was not reported.
  */
 export function withoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateView | null {
   if (online === null) return null;
   return online
-    ? stateView(
-        'in the minority, online',
-        'fail',
-        'error',
-        'It runs, in a part of the cluster that has no quorum.',
-      )
+    ? stateView(messages.inMinority, 'fail', 'error', messages.inMinorityExplanation())
     : stateView(
-        'out of sight',
+        messages.unreachable,
         'fail',
         'debug-disconnect',
-        'The answering node does not reach it: it is off, or runs on in another part of the network.',
-        'Check power and network.',
+        messages.unreachableExplanation(),
+        stateMessages.checkPowerAndNetwork(),
       );
 }
 
 /**
- * A member of which Proxmox has no figures: it marks such a node `unknown` beside those that are online. `null` for any
- * other.
+ * Returns the state of an online node without statistics, whose status Proxmox reports as `unknown`. Returns `null`
+ * for any other node.
  */
 export function withoutFigures(node: Pick<ClusterNode, 'online' | 'status'>): StateView | null {
   if (node.online !== true || node.status !== 'unknown') return null;
   return stateView(
-    'reports no statistics',
+    messages.noStatistics,
     'unknown',
     'question',
-    'Member of the quorate part, but its statistics daemon reports nothing: it does not run, or a storage hangs and holds it up. Run states and load of its guests are old.',
-    'Check pvestatd and the storages on this node.',
+    messages.noStatisticsExplanation(),
+    messages.noStatisticsNextStep(),
   );
 }
 
-/** State of a node that is offline after a clean shutdown or during a reboot. */
+/** Returns the state of a node that is offline after a clean shutdown or during a reboot. */
 export function plannedOffline(mode: ShutdownMode, sinceMs: number | null): StateView {
+  const nextStep = mode === 'freeze' ? messages.waitOrPowerOn() : messages.powerOnAfterMaintenance();
+  return {
+    ...stateView(
+      messages.plannedOffline,
+      'warn',
+      'debug-disconnect',
+      messages.plannedOfflineExplanation(),
+      nextStep,
+      sinceMs,
+    ),
+    timedLabel: timedText((age) => messages.plannedOfflineWithAge({ age })),
+  };
+}
+
+/** Returns the state of a failed node. It mentions non-HA guests, because no HA state reports that they are down. */
+function offlineState(
+  { resources, unmanaged = 0 }: NodeFacts,
+  sinceMs: number | null,
+  isStartKnown: boolean,
+): StateView {
+  const { detail, explanation, nextStep } = describeOfflineGuests(resources, unmanaged);
+  const withAge = isStartKnown ? messages.offlineWithAge : messages.offlineWithMinimumAge;
+  const withDetail = (state: string): string =>
+    detail === null ? state : messages.offlineWithDetail({ state, detail });
+  return {
+    ...stateView(messages.offline, 'fail', 'debug-disconnect', explanation, nextStep, sinceMs),
+    params: { resources, unmanaged },
+    label: withDetail(messages.offline()),
+    timedLabel: timedText((age) => withDetail(withAge({ age }))),
+  };
+}
+
+function describeOfflineGuests(
+  resources: number,
+  count: number,
+): { readonly detail: string | null; readonly explanation: string; readonly nextStep: string } {
+  if (resources > 0)
+    return {
+      detail: null,
+      explanation:
+        count === 0 ? messages.offlineExplanation() : messages.offlineWithUnmanagedExplanation({ count }),
+      nextStep: stateMessages.checkPowerAndNetwork(),
+    };
+  return count === 0
+    ? {
+        detail: messages.noHaGuests(),
+        explanation: messages.offlineWithoutGuestsExplanation(),
+        nextStep: messages.repairNode(),
+      }
+    : {
+        detail: messages.unmanagedGuests({ count }),
+        explanation: messages.offlineUnmanagedOnlyExplanation({ count }),
+        nextStep: messages.repairNodeAndGuests(),
+      };
+}
+
+/** Returns the state of an online node in maintenance mode, with the progress of its drain. */
+function inMaintenance(busy: number | null, drain: DrainProgress | null): StateView {
+  if (busy === null)
+    return stateView(messages.maintenance, 'held', 'tools', messages.maintenanceExplanation());
+  const state = busy === 0 ? drainedState(drain?.moved ?? 0) : drainingState(busy, drain);
+  return { ...state, shortLabel: messages.maintenance() };
+}
+
+function drainedState(moved: number): StateView {
+  const returning = moved === 0 ? [] : [messages.willReturn({ count: moved })];
   return stateView(
-    'offline (planned)',
-    'warn',
-    'debug-disconnect',
-    'The node stopped its guests and shut down cleanly.',
-    mode === 'freeze' ? 'Wait for the node to return, or power it on.' : 'Power it on when the work is done.',
-    sinceMs,
+    messages.drained,
+    'held',
+    'tools',
+    [messages.drainedExplanation(), ...returning].join(' '),
   );
 }
 
-/** Guests without HA go down with their node and nobody starts them elsewhere, which no HA state reports. */
-function lostState(word: string, { resources, unmanaged = 0 }: NodeFacts, sinceMs: number | null): StateView {
-  const left = unmanaged === 0 ? '' : `${plural(unmanaged, 'guest')} without HA`;
-  if (resources > 0)
-    return stateView(
-      word,
-      'fail',
-      'debug-disconnect',
-      `Not in the quorate part. HA restarts none of its guests before it is fenced.${left === '' ? '' : ` ${left} on it will not start elsewhere.`}`,
-      'Check power and network.',
-      sinceMs,
-    );
-  return left === ''
-    ? stateView(
-        `${word} · no HA guests on it`,
-        'fail',
-        'debug-disconnect',
-        'No HA guest is placed on it.',
-        'Repair the node.',
-        sinceMs,
-      )
-    : stateView(
-        `${word} · ${left} on it`,
-        'fail',
-        'debug-disconnect',
-        `HA has nothing to recover from it. ${left} ${unmanaged === 1 ? 'is' : 'are'} down or out of reach with it and will not start elsewhere.`,
-        'Repair the node; decide about its guests without HA.',
-        sinceMs,
-      );
-}
-
-/** A member that somebody put in maintenance: how far its drain has got, by what still needs it. */
-function inMaintenance(busy: number | null, drain: DrainProgress | null): StateView {
-  if (busy === null) return stateView('maintenance', 'held', 'tools', 'Member, not to be used.');
+function drainingState(count: number, drain: DrainProgress | null): StateView {
   const moved = drain?.moved ?? null;
-  if (busy === 0)
-    return stateView(
-      'maintenance · drained',
-      'held',
-      'tools',
-      `No running HA resource is left on it.${moved === null || moved === 0 ? '' : ` ${plural(moved, 'HA resource')} ${moved === 1 ? 'comes' : 'come'} back after it.`} Guests without HA stay until somebody moves them.`,
-    );
-  const stuck = Math.min(drain?.stuck ?? 0, busy);
-  const soFar = moved === null ? '' : ` ${moved} of ${moved + busy} moved.`;
-  return stuck === 0
+  const blocked = Math.min(drain?.stuck ?? 0, count);
+  const progress = moved === null ? [] : [messages.drainProgress({ moved, total: moved + count })];
+  return blocked === 0
     ? stateView(
-        `maintenance · ${busy} to move`,
+        messages.draining.message({ count }),
         'held',
         'tools',
-        `Being drained: HA moves its resources to other nodes.${soFar}`,
+        [messages.drainingExplanation(), ...progress].join(' '),
       )
     : stateView(
-        `maintenance · ${busy} to move, ${stuck} stuck`,
+        messages.drainBlocked.message({ count, blocked }),
         'warn',
         'tools',
-        `Being drained, but no other node may take ${plural(stuck, 'HA resource')}.${soFar}`,
-        'Check Maintenance Readiness names what is stuck, and why.',
+        [messages.drainBlockedExplanation({ count: blocked }), ...progress].join(' '),
+        messages.drainBlockedNextStep(),
       );
 }
 
-function lostWhileDraining(busy: number, sinceMs: number | null): StateView {
-  return stateView(
-    `lost while draining · ${plural(busy, 'HA resource')}`,
-    'fail',
-    'debug-disconnect',
-    'It was in maintenance and went away before it was drained; what was left is restarted elsewhere once it is fenced.',
-    'Check power and network.',
-    sinceMs,
-  );
+function lostWhileDraining(count: number, sinceMs: number | null): StateView {
+  const detail = messages.remainingResources({ count });
+  return {
+    ...stateView(
+      messages.offlineWhileDraining,
+      'fail',
+      'debug-disconnect',
+      messages.offlineWhileDrainingExplanation(),
+      stateMessages.checkPowerAndNetwork(),
+      sinceMs,
+    ),
+    params: { count },
+    label: messages.offlineWithDetail({ state: messages.offline(), detail }),
+    timedLabel: timedText((age) =>
+      messages.offlineWithDetail({ state: messages.offlineWithAge({ age }), detail }),
+    ),
+  };
 }

@@ -1,151 +1,157 @@
+import { firstNames } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isRefused } from '../../ha/prediction/clusterPicture.ts';
+import { placementStateMessages as messages } from './placementStateMessages.ts';
+import { stateMessages } from './stateMessages.ts';
 import { stateView } from './states.ts';
 
-/** An HA rule, with how reality breaks it right now (see {@link ruleViolations}). */
+const maxViolationsShown = 3;
+
+/** Returns the state of an HA rule, given its current violations (see {@link ruleViolations}). */
 export function ruleState(rule: HaRule, violations: readonly string[] = []): StateView {
-  if (rule.disabled === true) return stateView('disabled', 'off', 'circle-slash', 'Switched off.');
-  if (isRefused(rule)) {
-    const conflicts = Object.values(rule.errors).flat();
-    const text = conflicts.map((conflict) => plainText(conflict, 200)).join(' ');
+  if (rule.disabled === true)
+    return stateView(messages.disabled, 'off', 'circle-slash', messages.disabledExplanation());
+  if (isRefused(rule)) return ignoredRuleState(rule);
+  if (rule.disabled === null)
     return stateView(
-      'infeasible, not applied',
-      'warn',
-      'warning',
-      `HA ignores this rule when it places guests; they keep running.${text === '' ? '' : ` Proxmox says: "${plainText(text, 300)}".`}`,
-      'Change or remove the rule.',
-    );
-  }
-  if (rule.disabled === null) {
-    return stateView(
-      'not reported whether in force',
+      messages.statusUnknown,
       'unknown',
       'question',
-      'Whether this rule is switched off could not be read.',
-      'Look in Proxmox.',
+      messages.disabledUnknownExplanation(),
+      stateMessages.checkInProxmox(),
     );
-  }
-  if (violations.length > 0) {
+  if (violations.length > 0) return violatedRuleState(violations);
+  if (rule.fromGroup !== null)
     return stateView(
-      'violated',
-      'warn',
-      'warning',
-      `Reality differs: ${violations.slice(0, 3).join('; ')}${violations.length > 3 ? `; ${violations.length - 3} more` : ''}.`,
-      'Compare the rule with where its members run.',
-    );
-  }
-  if (rule.fromGroup !== null) {
-    return stateView(
-      `from group ${plainText(rule.fromGroup, 60)}`,
+      messages.fromGroup.message({ group: plainText(rule.fromGroup, 60) }),
       'calm',
       'references',
-      'Same limit as the group, shown once during the move to rules.',
+      messages.fromGroupExplanation(),
     );
-  }
-  if (rule.kind === 'unknown' || rule.affinity === 'unknown') {
+  if (rule.kind === 'unknown' || rule.affinity === 'unknown')
     return stateView(
-      'kind not known',
+      messages.unknownType,
       'unknown',
       'question',
-      'This console does not know this kind of rule yet.',
-      'Look in Proxmox.',
+      messages.unknownTypeExplanation(),
+      stateMessages.checkInProxmox(),
     );
-  }
-  if (rule.conflictsTold === false) {
+  if (rule.conflictsTold === false)
     return stateView(
-      'not reported whether in force',
+      messages.statusUnknown,
       'unknown',
       'question',
-      'This server does not report which rules contradict each other, and HA leaves those out.',
-      'Look in Proxmox, or update the server.',
+      messages.conflictsUnknownExplanation(),
+      messages.conflictsUnknownNextStep(),
     );
-  }
-  return stateView('in force', 'calm', 'law', 'Applied.');
+  return stateView(messages.active, 'calm', 'law', messages.ruleActiveExplanation());
 }
 
-/** An HA group. */
-export function groupState(group: HaGroup, movedToRule: boolean): StateView {
-  return movedToRule
-    ? stateView(
-        'in force · also a rule',
-        'calm',
-        'references',
-        'Groups are moving to rules on this cluster; the same limit is listed as a rule.',
-      )
-    : stateView(
-        'in force',
-        'calm',
-        'layers',
-        group.restricted === null
-          ? 'Applied, but whether only its nodes are allowed or just preferred was not reported.'
-          : group.restricted
-            ? 'Applied: only its nodes are allowed.'
-            : 'Applied: its nodes are preferred.',
-      );
+function ignoredRuleState(rule: HaRule): StateView {
+  const conflicts = Object.values(rule.errors).flat();
+  const reason = plainText(conflicts.map((conflict) => plainText(conflict, 200)).join(' '), 300);
+  const sentences = [
+    messages.ignoredExplanation(),
+    ...(reason === '' ? [] : [messages.proxmoxReason({ reason })]),
+  ];
+  return stateView(messages.ignored, 'warn', 'warning', sentences.join(' '), messages.ignoredNextStep());
 }
 
-/** What a rule asks for: "keep apart", "prefer pve1 then pve2", "must avoid pve4". */
+function violatedRuleState(violations: readonly string[]): StateView {
+  const count = violations.length - maxViolationsShown;
+  const shown = [
+    ...violations.slice(0, maxViolationsShown),
+    ...(count > 0 ? [messages.moreViolations({ count })] : []),
+  ];
+  return stateView(
+    messages.violated,
+    'warn',
+    'warning',
+    messages.violatedExplanation({ violations: shown.join('; ') }),
+    messages.violatedNextStep(),
+  );
+}
+
+/** Returns the state of an HA group. */
+export function groupState({ restricted }: HaGroup, movedToRule: boolean): StateView {
+  if (movedToRule)
+    return {
+      ...stateView(messages.groupMigrated, 'calm', 'references', messages.groupMigratedExplanation()),
+      shortLabel: messages.active(),
+    };
+  if (restricted === null)
+    return stateView(messages.active, 'calm', 'layers', messages.groupRestrictionUnknownExplanation());
+  return stateView(
+    messages.active,
+    'calm',
+    'layers',
+    restricted ? messages.groupRestrictedExplanation() : messages.groupPreferredExplanation(),
+  );
+}
+
+/** Describes the constraint of a rule: "Keep separate", "Prefer pve1, then pve2", "Never on pve4". */
 export function ruleWords(rule: HaRule): string {
   if (rule.kind === 'resourceAffinity') {
     if (rule.affinity === 'unknown') return rawType(rule);
-    return rule.affinity === 'negative' ? 'keep apart' : 'keep together';
+    return rule.affinity === 'negative' ? messages.keepSeparate() : messages.keepTogether();
   }
   if (rule.kind !== 'nodeAffinity' || rule.affinity === 'unknown') return rawType(rule);
-  if (rule.affinity === 'negative') return limitWords(rule.strict, 'must avoid', 'avoid', rule.nodes);
-  return limitWords(rule.strict, 'only', 'prefer', rule.nodes);
+  const describe = rule.affinity === 'negative' ? describeAvoidedNodes : describePreferredNodes;
+  return describe(rule.strict, nodeOrder(rule.nodes));
 }
 
-/** What a group asks for: "only pve1", "prefer pve1 then pve2". */
+/** Describes the constraint of a group: "Only on pve1", "Prefer pve1, then pve2". */
 export function groupWords({ restricted, nodes }: HaGroup): string {
-  return limitWords(restricted, 'only', 'prefer', nodes);
+  return describePreferredNodes(restricted, nodeOrder(nodes));
 }
 
-function limitWords(
-  isLimit: boolean | null,
-  limit: string,
-  wish: string,
-  nodes: readonly PrioritizedNode[],
-): string {
-  return `${isLimit === null ? `${limit} or ${wish} (not reported)` : isLimit ? limit : wish} ${nodeOrder(nodes)}`;
+function describePreferredNodes(isStrict: boolean | null, nodes: string): string {
+  if (isStrict === null) return messages.onlyOrPreferNodes({ nodes });
+  return isStrict ? messages.onlyNodes({ nodes }) : messages.preferNodes({ nodes });
+}
+
+function describeAvoidedNodes(isStrict: boolean | null, nodes: string): string {
+  if (isStrict === null) return messages.neverOrAvoidNodes({ nodes });
+  return isStrict ? messages.neverNodes({ nodes }) : messages.avoidNodes({ nodes });
 }
 
 function rawType(rule: HaRule): string {
-  return rule.rawType === null ? 'kind not reported' : plainText(rule.rawType, 60);
+  return rule.rawType === null ? messages.typeNotReported() : plainText(rule.rawType, 60);
 }
 
-/** Nodes by falling priority: equals joined by a comma, steps by "then"; last those of which it cannot be read. */
+/** Lists nodes by descending priority: "pve1, pve2, then pve3". Nodes with an unknown priority come last. */
 export function nodeOrder(nodes: readonly PrioritizedNode[]): string {
-  if (nodes.length === 0) return 'no node';
-  const steps = new Map<number, string[]>();
-  const unplaced: string[] = [];
-  for (const { name, priority } of nodes) {
-    const step = priority === null ? unplaced : (steps.get(priority) ?? []);
-    step.push(plainText(name, 60));
-    if (priority !== null) steps.set(priority, step);
-  }
-  const order = [...steps]
-    .sort(([a], [b]) => b - a)
-    .map(([, names]) => names.sort().join(', '))
-    .join(' then ');
-  if (unplaced.length === 0) return order;
-  return [order, `${unplaced.sort().join(', ')} (priority not readable)`]
-    .filter((part) => part !== '')
-    .join(' and ');
+  if (nodes.length === 0) return messages.noNodes();
+  const namesAt = (priority: number | null): string =>
+    nodes
+      .filter((node) => node.priority === priority)
+      .map(({ name }) => plainText(name, 60))
+      .sort()
+      .join(', ');
+  const priorities = new Set(nodes.map(({ priority }) => priority));
+  const levels = [...priorities]
+    .filter((priority) => priority !== null)
+    .sort((a, b) => b - a)
+    .map(namesAt);
+  const unranked = priorities.has(null) ? messages.unknownPriority({ nodes: namesAt(null) }) : null;
+  if (levels.length === 0) return unranked ?? '';
+  const ranked = levels.reduce((higher, lower) => messages.priorityOrder({ higher, lower }));
+  return unranked === null ? ranked : messages.pair({ first: ranked, second: unranked });
 }
 
-/** A member of a rule and where the CRM has it; `node` is `null` when that is not reported. */
+/** A resource of a rule and the node that the CRM has placed it on; `node` is `null` if not reported. */
 export interface PlacedMember {
   readonly sid: string;
   readonly node: string | null;
-  /** Only running members can break a rule. */
+  /** Only started resources can violate a rule. */
   readonly started: boolean;
 }
 
 /**
- * How the present placement breaks a rule. Non-strict node rules are wishes and cannot be broken; members whose place is
- * not reported are left out.
+ * Describes each way in which the current placement violates a rule. Non-strict node rules are preferences and cannot
+ * be violated. Resources whose node was not reported are skipped.
  */
 export function ruleViolations(rule: HaRule, members: readonly PlacedMember[]): string[] {
   if (rule.disabled !== false || Object.keys(rule.errors).length > 0) return [];
@@ -157,7 +163,7 @@ export function ruleViolations(rule: HaRule, members: readonly PlacedMember[]): 
     const named = new Set(rule.nodes.map((node) => node.name));
     return placed
       .filter(({ node }) => named.has(node) === (rule.affinity === 'negative'))
-      .map(({ sid, node }) => `${sid} is on ${plainText(node, 60)}`);
+      .map(({ sid, node }) => describePlacement([sid], node));
   }
   if (rule.kind !== 'resourceAffinity') return [];
   const byNode = new Map<string, string[]>();
@@ -165,16 +171,22 @@ export function ruleViolations(rule: HaRule, members: readonly PlacedMember[]): 
   if (rule.affinity === 'positive') {
     return byNode.size < 2
       ? []
-      : [[...byNode].map(([node, sids]) => `${listed(sids)} on ${plainText(node, 60)}`).join(', ')];
+      : [[...byNode].map(([node, sids]) => describePlacement(sids, node)).join(', ')];
   }
   if (rule.affinity === 'negative') {
     return [...byNode]
       .filter(([, sids]) => sids.length > 1)
-      .map(([node, sids]) => `${listed(sids)} are together on ${plainText(node, 60)}`);
+      .map(([node, sids]) =>
+        messages.resourcesShareNode({ resources: listed(sids), node: plainText(node, 60) }),
+      );
   }
   return [];
 }
 
+function describePlacement(sids: readonly string[], node: string): string {
+  return messages.resourceOnNode({ resources: listed(sids), count: sids.length, node: plainText(node, 60) });
+}
+
 function listed(sids: readonly string[]): string {
-  return sids.length <= 4 ? sids.join(' and ') : `${sids.slice(0, 3).join(', ')} and ${sids.length - 3} more`;
+  return firstNames(sids, sids.length <= 4 ? 4 : 3);
 }

@@ -2,8 +2,9 @@ import type { Cluster, Section } from '../../contract/model/cluster.ts';
 import { ageOf, type ConnectionView, type DataAge, dataAge } from './freshnessStates.ts';
 
 /**
- * How old quorum is, which need not be as old as the rest: other lists may fail while it is still reported. Bad news counts
- * from whichever part was read last, because either may have brought it; good news only from the part that reported it.
+ * Classifies the age of the quorum status, which can be newer than the rest of the data because other lists may fail
+ * independently. A loss of quorum counts from the section that was loaded last, because either may have reported it.
+ * A healthy quorum counts only from the section that reported it.
  */
 export function quorumAge(cluster: Cluster, connection: ConnectionView, nowMs: number): DataAge {
   const { quorum, sections } = cluster;
@@ -35,7 +36,10 @@ export function quorumAge(cluster: Cluster, connection: ConnectionView, nowMs: n
   }
 }
 
-/** Whether quorum was reported as bad, and recently: that outranks every doubt about the rest of the picture. */
+/**
+ * Whether a loss of quorum or a split was reported recently. This takes precedence even if the rest of the data is
+ * stale.
+ */
 export function isBadNewsCurrent(cluster: Cluster, connection: ConnectionView, nowMs: number): boolean {
   const { state } = cluster.quorum;
   if (state !== 'notQuorate' && state !== 'split') return false;
@@ -43,7 +47,7 @@ export function isBadNewsCurrent(cluster: Cluster, connection: ConnectionView, n
   return age === 'live' || age === 'late';
 }
 
-/** When a part last brought rows, server clock. */
+/** Returns when a section last returned data, on the server's clock. */
 function reportedAtMs({ state, readAtMs }: Section): number | null {
   return state === 'read' || state === 'failed' ? readAtMs : null;
 }

@@ -1,182 +1,177 @@
+import type { Message } from '../../base/messageCatalog.ts';
 import type { Cluster, Quorum } from '../../contract/model/cluster.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import { quorumStateMessages as messages } from './quorumStateMessages.ts';
+import { stateMessages } from './stateMessages.ts';
 import { lastKnownState, stateView } from './states.ts';
 
-/** "can lose 2", "can lose none", or that the margin was not reported. */
+/** The part of a cluster that shows whether it has ever been loaded. */
+interface LoadHistory {
+  readonly freshness: Pick<Cluster['freshness'], 'lastSuccessMs' | 'consecutiveFailures'>;
+}
+
+/** Describes how many votes the cluster can lose: "tolerates 2 failures". */
+export function marginMessage(margin: number | null): Message {
+  if (margin === null) return messages.marginUnknown.message();
+  return margin <= 0 ? messages.noMargin.message() : messages.margin.message({ count: margin });
+}
+
+/** Returns the text of {@link marginMessage}. */
 export function marginText(margin: number | null): string {
-  if (margin === null) return 'margin not reported';
-  return margin <= 0 ? 'can lose none' : `can lose ${margin}`;
+  return marginMessage(margin).text;
 }
 
-/** "3/5", with what is missing left out; empty when no vote is known. */
-export function votesText(quorum: Quorum): string {
-  const { votes, expectedVotes } = quorum;
+/** Formats the votes as "3/5 votes". Returns an empty string if they are unknown. */
+export function votesText({ votes, expectedVotes }: Quorum): string {
   if (votes === null) return '';
-  return expectedVotes === null ? `${votes} votes` : `${votes}/${expectedVotes}`;
+  return expectedVotes === null
+    ? messages.votes({ votes })
+    : messages.votesOfExpected({ votes, expected: expectedVotes });
 }
 
-/** "3 of 5, need 3" for tables; "unknown" when no vote is known. */
-export function voteFigures(quorum: Quorum): string {
-  const { votes, expectedVotes, neededVotes } = quorum;
-  if (votes === null) return 'unknown';
-  const of = expectedVotes === null ? '' : ` of ${expectedVotes}`;
-  const need = neededVotes === null ? '' : `, need ${neededVotes}`;
-  return `${votes}${of}${need}`;
+/** Formats the votes for a table: "3 of 5, 3 required". Figures that were not reported are omitted. */
+export function voteFigures({ votes, expectedVotes, neededVotes }: Quorum): string {
+  if (votes === null) return messages.figuresUnknown();
+  const present =
+    expectedVotes === null ? String(votes) : messages.figuresOfExpected({ votes, expected: expectedVotes });
+  return neededVotes === null ? present : messages.figuresWithNeeded({ votes: present, needed: neededVotes });
 }
 
 /**
- * Quorum in words. Only the reported flag decides between quorate and not; votes are calculated beside it and can
- * narrow the verdict but never make it good.
+ * Returns the quorum state of a cluster. Only the flag that Proxmox reports decides whether the cluster is quorate. The
+ * calculated votes can lower the tone, but never raise it.
  */
-export function quorumState(
-  quorum: Quorum,
-  cluster: { readonly freshness: Pick<Cluster['freshness'], 'lastSuccessMs' | 'consecutiveFailures'> },
-): StateView {
+export function quorumState(quorum: Quorum, { freshness }: LoadHistory): StateView {
   switch (quorum.state) {
-    case 'quorate':
-      return quorateState(quorum);
-    case 'notQuorate':
-      return stateView(
-        join('no quorum', votesText(quorum)),
-        'fail',
-        'error',
-        `${whoAnswers(quorum)} sees no majority: no changes are possible, nodes with active HA reset after about 60 s, and the rows below are last known.`,
-        'Restore network or power to a majority.',
+    case 'quorate': {
+      const state = withVotes(quorateState(quorum), quorum);
+      return {
+        ...state,
+        label: messages.withMargin({ state: state.label, margin: marginText(quorum.margin) }),
+      };
+    }
+    case 'notQuorate': {
+      const node = quorum.answeringNode;
+      const explanation =
+        node === null ? messages.noQuorumUnnamedExplanation() : messages.noQuorumExplanation({ node });
+      return withVotes(
+        stateView(messages.noQuorum, 'fail', 'error', explanation, messages.noQuorumNextStep()),
+        quorum,
       );
+    }
     case 'split':
       return stateView(
-        'split view',
+        messages.split,
         'fail',
         'error',
-        'Nodes contradict each other, so the network is probably cut in two; the quorate side is shown.',
-        'Compare the views; check the cluster network.',
+        messages.splitExplanation(),
+        messages.splitNextStep(),
       );
     case 'standalone':
-      return stateView('standalone', 'off', 'server', 'One node, no votes to count.');
+      return stateView(messages.standalone, 'off', 'server', messages.standaloneExplanation());
     case 'unknown':
-      return cluster.freshness.lastSuccessMs === null && cluster.freshness.consecutiveFailures === 0
+      return freshness.lastSuccessMs === null && freshness.consecutiveFailures === 0
         ? stateView(
-            'not read yet',
+            stateMessages.notLoaded,
             'off',
             'circle-large-outline',
-            'Nothing has been read here yet.',
-            'Test Connection',
+            stateMessages.notLoadedExplanation(),
+            stateMessages.testConnection(),
           )
         : stateView(
-            'quorum unknown',
+            messages.unknown,
             'unknown',
             'question',
-            'It was not reported; it may be fine or an outage.',
-            'Test the connection; ask another node.',
+            messages.unknownExplanation(),
+            messages.unknownNextStep(),
           );
   }
 }
 
-function quorateState(quorum: Quorum): StateView {
-  const { margin, votes, expectedVotes } = quorum;
-  const figures = join('quorate', votesText(quorum));
-  const label = `${figures} · ${marginText(margin)}`;
-  if (margin === null) {
+/** Sets the label to the short label followed by the votes, and the parameters to the reported figures. */
+function withVotes(state: StateView, quorum: Quorum): StateView {
+  const { votes, expectedVotes, margin } = quorum;
+  return {
+    ...state,
+    params: {
+      ...(votes === null ? {} : { votes }),
+      ...(expectedVotes === null ? {} : { expectedVotes }),
+      ...(margin === null ? {} : { margin }),
+    },
+    label:
+      votes === null
+        ? state.shortLabel
+        : messages.withVotes({ state: state.shortLabel, votes: votesText(quorum) }),
+  };
+}
+
+function quorateState({ margin, votes, expectedVotes }: Quorum): StateView {
+  if (margin === null)
+    return stateView(messages.quorate, 'calm', 'info', messages.marginUnknownExplanation());
+  if (margin >= 1)
+    return stateView(messages.quorate, 'ok', 'pass', messages.quorateExplanation({ count: margin }));
+  if (margin < 0)
     return stateView(
-      label,
-      'calm',
-      'info',
-      'A majority of votes is present; how many more may go is not reported.',
-    );
-  }
-  if (margin >= 1) {
-    return stateView(
-      label,
-      'ok',
-      'pass',
-      `A majority of votes is present; ${margin === 1 ? 'one more' : `${margin} more`} may go and the cluster still works.`,
-    );
-  }
-  if (margin < 0) {
-    return stateView(
-      label,
+      messages.quorate,
       'warn',
       'warning',
-      'Proxmox reports a majority although fewer votes are counted than needed; the expected votes may have been lowered by hand.',
-      'Compare with "pvecm status" on a node.',
+      messages.tooFewVotesExplanation(),
+      messages.tooFewVotesNextStep(),
     );
-  }
-  if (votes !== null && votes === expectedVotes) {
+  if (votes !== null && votes === expectedVotes)
     return stateView(
-      label,
+      messages.quorate,
       'calm',
       'info',
-      'Everything is here, but a cluster this small survives no loss.',
-      'Consider a quorum device.',
+      messages.tooSmallExplanation(),
+      messages.tooSmallNextStep(),
     );
-  }
   return stateView(
-    label,
+    messages.quorate,
     'warn',
     'warning',
-    'One more lost vote makes the cluster read-only and resets nodes that run HA guests.',
-    'Bring a missing node or the device back before touching anything else.',
+    messages.noMarginExplanation(),
+    messages.noMarginNextStep(),
   );
 }
 
-/** Quorum as it was reported last: "was quorate 3/3". Never good, because it may be over. */
-export function lastQuorumState(
-  quorum: Quorum,
-  cluster: { readonly freshness: Pick<Cluster['freshness'], 'lastSuccessMs' | 'consecutiveFailures'> },
-): StateView {
-  // Figures without any successful read prove nothing.
+/** Returns the last known quorum state, with the votes but without the margin. Its tone is never healthy. */
+export function lastQuorumState(quorum: Quorum, cluster: LoadHistory): StateView {
+  // The figures are meaningless if the cluster has never been loaded.
   if (cluster.freshness.lastSuccessMs === null) return quorumState({ ...quorum, state: 'unknown' }, cluster);
   const state = quorumState(quorum, cluster);
-  if (state.tone === 'unknown') return state;
-  const was = {
-    quorate: join('was quorate', votesText(quorum)),
-    notQuorate: join('was without quorum', votesText(quorum)),
-    split: 'was split',
-    standalone: 'was standalone',
-    unknown: state.label,
-  }[quorum.state];
-  return { ...lastKnownState(state), label: was };
+  return lastKnownState(quorum.state === 'quorate' ? withVotes(state, quorum) : state);
 }
 
-/** The quorum device. `unknown` is not `none`: a server that does not report may well have one. */
+/** Returns the state of the quorum device. `unknown` differs from `none`: the cluster may have a device that is not reported. */
 export function quorumDeviceState(quorum: Quorum): StateView {
   switch (quorum.device.state) {
     case 'connected':
-      return stateView('device voting', 'calm', 'plug', 'Its vote is counted.');
+      return stateView(messages.deviceConnected, 'calm', 'plug', messages.deviceConnectedExplanation());
     case 'notConnected':
       return stateView(
-        'device lost',
+        messages.deviceDisconnected,
         quorum.margin !== null && quorum.margin <= 0 ? 'fail' : 'warn',
         'debug-disconnect',
-        "The device's votes are missing; with an odd node count that means no node may fail.",
-        'Check the QNetd host.',
+        messages.deviceDisconnectedExplanation(),
+        messages.deviceDisconnectedNextStep(),
       );
     case 'none':
-      return stateView('no device', 'off', 'dash', 'There is none.');
+      return stateView(messages.noDevice, 'off', 'dash', messages.noDeviceExplanation());
     case 'unknown':
-      return stateView('device unknown', 'unknown', 'question', 'This server does not report.');
+      return stateView(messages.deviceUnknown, 'unknown', 'question', messages.deviceUnknownExplanation());
   }
 }
 
-/** Badge of the cluster's mode: Cluster green, Standalone blue, Undefined grey. */
+/** Returns the badge for a cluster's mode: green for a cluster, blue for a standalone node, gray otherwise. */
 export function modeBadge(mode: Cluster['mode']): { readonly label: string; readonly tone: Tone } {
   switch (mode) {
     case 'cluster':
-      return { label: 'Cluster', tone: 'ok' };
+      return { label: messages.modeCluster(), tone: 'ok' };
     case 'standalone':
-      return { label: 'Standalone', tone: 'busy' };
+      return { label: messages.standalone(), tone: 'busy' };
     case 'undefined':
     case 'unknown':
-      return { label: 'Undefined', tone: 'off' };
+      return { label: messages.modeUndefined(), tone: 'off' };
   }
-}
-
-function whoAnswers(quorum: Quorum): string {
-  return quorum.answeringNode === null
-    ? 'The answering node'
-    : `The answering node (${quorum.answeringNode})`;
-}
-
-function join(word: string, figures: string): string {
-  return figures === '' ? word : `${word} ${figures}`;
 }

@@ -1,60 +1,94 @@
 import { formatAge, formatDuration } from '../../base/format.ts';
+import type { Message, MessageFormat } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
+import { defaultTimedText, formatTimedText, type TimedText } from '../../contract/timedText.ts';
+import { stateMessages } from './stateMessages.ts';
 
 /*
- * The table of states: how every value that Proxmox, the aggregator or the connection tells is worded, coloured and
- * explained. It is split by vocabulary into `*States.ts`; this file holds what they share. No screen words a state on
- * its own. Two rules hold for all of them: a value nobody reported is never drawn as good, and a word this console does not
- * know is shown raw.
+ * Helpers shared by the `*States.ts` files, which map every value reported by Proxmox, the aggregator or a connection to a
+ * label, a tone and an explanation. Two rules apply to all of them: a missing value is never shown as healthy, and an
+ * unrecognized value is shown verbatim.
  */
 
-/** One row of the table. */
+/** The label of a state: a catalog entry without parameters, or the result of `entry.message(params)`. */
+export type StateLabel = MessageFormat | Message;
+
+/** Returns the message of a label. */
+export function toMessage(label: StateLabel | string): Message {
+  if (typeof label === 'string') return { code: label, params: {}, text: label };
+  return typeof label === 'function' ? label.message() : label;
+}
+
+/** Creates a state. Its code and parameters are those of the label. */
 export function stateView(
-  label: string,
+  label: StateLabel | string,
   tone: Tone,
   icon: string,
   explanation: string,
   nextStep: string | null = null,
   sinceMs: number | null = null,
 ): StateView {
-  return { label, tone, icon, explanation, nextStep, sinceMs };
+  const { code, params, text } = toMessage(label);
+  return { code, params, label: text, shortLabel: text, tone, icon, explanation, nextStep, sinceMs };
 }
 
-/** A word that is not in the table: shown raw, never judged. */
+/** Returns a state that displays another text and keeps its code. */
+export function withLabel({ timedLabel: _, ...state }: StateView, label: string): StateView {
+  return { ...state, label };
+}
+
+/** Returns the state for an unrecognized value, which is shown verbatim. */
 export function unlistedState(raw: string): StateView {
   return stateView(
-    `unknown state "${plainText(raw, 40)}"`,
+    stateMessages.unrecognized.message({ state: plainText(raw, 40) }),
     'unknown',
     'question',
-    'This console does not know this word yet.',
-    'Look in Proxmox.',
+    stateMessages.unrecognizedExplanation(),
+    stateMessages.checkInProxmox(),
   );
 }
 
-/** A value that is absent: different from any value it could have. */
-export function notReportedState(explanation = 'This was not reported.'): StateView {
-  return stateView('not reported', 'unknown', 'question', explanation);
+/** Returns the state for a missing value. */
+export function notReportedState(explanation = stateMessages.notReportedExplanation()): StateView {
+  return stateView(stateMessages.notReported, 'unknown', 'question', explanation);
 }
 
-/** A state as memory: what was reported last, which cannot be judged now. */
+/** Marks a state as stale. The code of the original state is kept in `params.stateCode`. */
 export function lastKnownState(state: StateView): StateView {
   if (state.tone === 'unknown') return state;
+  const label = stateMessages.lastKnown({ state: state.label });
+  return {
+    code: stateMessages.lastKnown.code,
+    params: { state: state.label, stateCode: state.code },
+    label,
+    shortLabel:
+      state.shortLabel === state.label ? label : stateMessages.lastKnown({ state: state.shortLabel }),
+    tone: 'unknown',
+    icon: 'history',
+    explanation: stateMessages.lastKnownExplanation({ explanation: state.explanation }),
+    nextStep: null,
+    sinceMs: null,
+  };
+}
+
+/** Returns the state of a guest or HA resource on an offline node, given the label of its last reported state. */
+export function lastSeenState(label: string): StateView {
   return stateView(
-    `${state.label.startsWith('no ') ? 'had' : 'was'} ${state.label}`,
+    stateMessages.lastSeen.message({ state: label }),
     'unknown',
-    'history',
-    `Not known now. At the last reading: ${state.explanation}`,
-    null,
+    'question',
+    stateMessages.nodeOfflineExplanation(),
+    stateMessages.checkNode(),
   );
 }
 
-/** Whether a tone asks somebody to act. */
+/** Whether a tone requires the operator's attention. */
 export function isProblemTone(tone: Tone): boolean {
   return tone === 'fail' || tone === 'warn';
 }
 
-/** The state with the highest rank; the first of equals. */
+/** Returns the most severe state, or the first of several that are equally severe. */
 export function worstState(first: StateView, ...others: readonly StateView[]): StateView {
   return others.reduce(
     (worst, state) => (toneRank[state.tone] > toneRank[worst.tone] ? state : worst),
@@ -62,16 +96,17 @@ export function worstState(first: StateView, ...others: readonly StateView[]): S
   );
 }
 
-/** How the age behind a label is written. */
+/** The precision of an elapsed time: its largest unit (`age`) or its two largest units (`stopwatch`). */
 export type AgeForm = 'age' | 'stopwatch';
 
-/**
- * Label with its age behind the first fact: "stale 2m 14s", "disarmed 12 min · freeze mode", "lost 1 min 42 s". Screens that tick by
- * themselves use label and `sinceMs` instead.
- */
+/** Returns the label of a state, split around its elapsed time. */
+export function timedLabelOf({ label, timedLabel }: Pick<StateView, 'label' | 'timedLabel'>): TimedText {
+  return timedLabel ?? defaultTimedText(label);
+}
+
+/** Formats the label of a state with its elapsed time, if it has one: "Offline for 1m 42s". */
 export function stateText(state: StateView, nowMs: number, form: AgeForm = 'age'): string {
   if (state.sinceMs === null) return state.label;
   const age = form === 'age' ? formatAge(nowMs - state.sinceMs) : formatDuration(nowMs - state.sinceMs);
-  const [first = '', ...rest] = state.label.split(' · ');
-  return [`${first} ${age}`, ...rest].join(' · ');
+  return formatTimedText(timedLabelOf(state), age);
 }

@@ -4,53 +4,68 @@ import type { ClusterStorage } from '../../contract/model/storage.ts';
 import { mayHoldDisks, storageWarnRatio } from '../../contract/model/storageRisk.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from './states.ts';
+import { storageStateMessages as messages } from './storageStateMessages.ts';
 
-/** From this share on a storage may stop guests at any moment. */
+/** At this usage ratio, a storage may fill up and stop its guests at any moment. */
 const storageFailRatio = 0.95;
 
+/** The inputs for a storage's state that its own record does not contain. */
 export interface StorageFacts {
-  /** Nodes that are lost, or report nothing at all: their silence says nothing about the storage. */
+  /** Nodes that are offline or report nothing at all. A missing report from them says nothing about the storage. */
   readonly lostNodes: ReadonlySet<string>;
-  /** Nodes that have just started and may not have looked at their storages yet. */
+  /** Nodes that have just started and may not have checked their storages yet. */
   readonly newNodes: ReadonlySet<string>;
 }
 
-/** How full a storage is, and whether its nodes can use it. */
+/** Returns the state of a storage: its usage, and whether its nodes can reach it. */
 export function storageState(storage: ClusterStorage, { lostNodes, newNodes }: StorageFacts): StateView {
   const { nodes, silentNodes, usedRatio } = storage;
   if (nodes.length > 0 && nodes.every((node) => lostNodes.has(node)))
-    return notReportedState(nodes.length === 1 ? 'Its node is lost.' : 'The nodes that have it are lost.');
+    return notReportedState(messages.nodesOffline({ count: nodes.length }));
   if (usedRatio !== null && usedRatio >= storageWarnRatio)
     return stateView(
-      `${formatPercent(usedRatio)} full`,
+      messages.full.message({ percent: formatPercent(usedRatio) }),
       usedRatio >= storageFailRatio ? 'fail' : 'warn',
       'database',
-      `${usedRatio >= 1 ? 'With nothing free' : 'Once nothing is free'}, ${mayHoldDisks(storage) ? 'VMs on it freeze at their next write and containers get write errors' : 'backups and uploads to it fail'}.`,
-      'Free space or extend it: remove old snapshots, backups and unused disks.',
+      fullExplanation(storage, usedRatio >= 1),
+      messages.fullNextStep(),
     );
   const silent = silentNodes.filter((node) => !lostNodes.has(node));
   const away = silent.filter((node) => !newNodes.has(node));
   const names = plainText((away.length > 0 ? away : silent).join(', '), 80);
   if (away.length > 0)
     return stateView(
-      // The node of one that is not shared stands in its name already.
-      storage.node === null ? `not available on ${names}` : 'not available',
+      // The label of a local storage already includes its node.
+      storage.node === null ? messages.unavailableOn.message({ nodes: names }) : messages.unavailable,
       'warn',
       'debug-disconnect',
-      'Proxmox reports nothing of a storage that a node cannot reach. Guests with disks there may freeze, and backups to it fail.',
-      'Look on that node with "pvesm status", and at the server behind it.',
+      messages.unavailableExplanation(),
+      messages.unavailableNextStep(),
     );
-  if (silent.length > 0) return notReportedState(`${names} has just started and has not reported it yet.`);
-  if (usedRatio === null) return notReportedState('How full it is was not reported.');
-  return stateView(`${formatPercent(usedRatio)} used`, 'calm', 'database', 'Its nodes can use it.');
+  if (silent.length > 0)
+    return notReportedState(messages.nodesStarting({ nodes: names, count: silent.length }));
+  if (usedRatio === null) return notReportedState(messages.usageNotReported());
+  return stateView(
+    messages.used.message({ percent: formatPercent(usedRatio) }),
+    'calm',
+    'database',
+    messages.usedExplanation(),
+  );
 }
 
-/** "312 GiB free of 1.8 TiB"; `null` when not reported. */
+function fullExplanation(storage: ClusterStorage, isFull: boolean): string {
+  if (mayHoldDisks(storage))
+    return isFull ? messages.fullDisksExplanation() : messages.almostFullDisksExplanation();
+  return isFull ? messages.fullBackupsExplanation() : messages.almostFullBackupsExplanation();
+}
+
+/** Formats the free space as "312 GiB free of 1.8 TiB". Returns `null` if the size was not reported. */
 export function freeText({
   usedRatio,
   maxBytes,
 }: Pick<ClusterStorage, 'usedRatio' | 'maxBytes'>): string | null {
   if (maxBytes === null) return null;
-  if (usedRatio === null) return `of ${formatBytes(maxBytes)}`;
-  return `${formatBytes(maxBytes * (1 - usedRatio))} free of ${formatBytes(maxBytes)}`;
+  const total = formatBytes(maxBytes);
+  if (usedRatio === null) return messages.totalSpace({ total });
+  return messages.freeSpace({ free: formatBytes(maxBytes * (1 - usedRatio)), total });
 }

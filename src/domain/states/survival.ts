@@ -1,12 +1,13 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FatedResource, WhatIf } from '../../contract/model/whatIf.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { isShortOfMemory } from '../../ha/prediction/loadAfter.ts';
+import { failureToleranceMessages as messages } from './failureToleranceMessages.ts';
+import { stateMessages } from './stateMessages.ts';
 import { notReportedState, stateView } from './states.ts';
 
-/** Nodes whose loss is to be foreseen, in order. */
+/** Returns the nodes whose failure is simulated: those that are online, sorted by name. */
 export function nodesToLose({ nodes }: ClusterPicture): string[] {
   return nodes
     .filter(({ online }) => online === true)
@@ -14,49 +15,58 @@ export function nodesToLose({ nodes }: ClusterPicture): string[] {
     .sort();
 }
 
-/** Whether any one node may fail, with the few words of it that fit on the cluster's row. */
+/** Whether a cluster tolerates the failure of any one node. The label answers that question: "Yes", "No (…)". */
 export interface Survival extends StateView {
-  /** "survives any one node", "2 guests down if pve3 fails", "no failover", "failover unknown". */
+  /** A summary for the cluster's row: "Tolerates one node failure", "2 guests down if pve3 fails". */
   readonly badge: string;
-  /** What would stay down and why, or get short of memory; a sentence each, the first few. */
+  /** The badge for a table column whose heading already mentions a node failure. */
+  readonly shortBadge: string;
+  /** The first few guests that would stay down or nodes that would run low on memory, one sentence each. */
   readonly stranded: readonly string[];
 }
 
 const strandedShown = 3;
 
-/** Badge of everything that cannot be foreseen, or not any more. */
-export const unknownSurvivalBadge = 'failover unknown';
+/** The badge for a cluster whose failover cannot be predicted. */
+export const unknownSurvivalBadge = messages.unknownBadge();
 
-const disarmed: Survival = {
-  ...stateView(
-    'no (HA is disarmed)',
+function withBadge(state: StateView, badge: string, stranded: readonly string[] = []): Survival {
+  return { ...state, badge, shortBadge: badge, stranded };
+}
+
+/** Adds the "unknown" badge to a state that explains why failover cannot be predicted. */
+export function withUnknownBadge(state: StateView): Survival {
+  return withBadge(state, unknownSurvivalBadge);
+}
+
+const disarmed = withBadge(
+  stateView(
+    messages.disarmed,
     'warn',
     'unlock',
-    'While HA is disarmed, nobody starts the guests of a failed node elsewhere.',
-    'Arm HA when the work is done.',
+    messages.disarmedExplanation(),
+    stateMessages.armHaAfterMaintenance(),
   ),
-  badge: 'no failover',
-  stranded: [],
-};
+  messages.disarmedBadge(),
+);
 
-/** What the loss of one node breaks. */
+/** The impact of one node's failure. */
 interface Loss {
   readonly node: string;
-  /** HA resources that find no node, none that they can start on, or none because HA leaves them alone; `null` where quorum itself is lost. */
+  /** The number of HA resources that would stay down; `null` if quorum would be lost. */
   readonly stuck: number | null;
-  /** Of those, placed where they cannot start, or not placed at all. */
+  /** How many of those would fail to start or would not be recovered, as opposed to having no eligible node. */
   readonly failing: number;
   readonly stranded: readonly string[];
 }
 
 /**
- * Whether a cluster goes on when any one of its nodes fails, from the foresight for each of them.
+ * Evaluates whether a cluster tolerates the failure of any one node, from one prediction per node.
  *
- * @param gaps what was not read of the cluster, a sentence each; with any, nobody can say that it goes on.
+ * @param gaps one sentence for each part of the cluster that could not be loaded. Any gap rules out a positive result.
  */
 export function survivalState(foresights: readonly WhatIf[], gaps: readonly string[]): Survival {
-  if (foresights.length === 0)
-    return unknown('No node is online as far as reported, so the loss of one cannot be predicted.');
+  if (foresights.length === 0) return unknown(messages.noNodeOnline());
   const losses = foresights.flatMap((foreseen): Loss[] => {
     const node = plainText(foreseen.lost[0] ?? '', 40);
     if (foreseen.quorum.holds === false) return [{ node, stuck: null, failing: 0, stranded: [] }];
@@ -70,105 +80,107 @@ export function survivalState(foresights: readonly WhatIf[], gaps: readonly stri
   const [worst] = [...losses].sort(
     (a, b) => (b.stuck ?? Number.POSITIVE_INFINITY) - (a.stuck ?? Number.POSITIVE_INFINITY),
   );
-  // Without quorum nothing waits for anything; with it, only for HA to be armed.
+  // While the cluster has quorum, a resource waits only if HA is disarmed.
   const isDisarmed = foresights.some(
     ({ quorum, resources }) => quorum.holds === true && resources.some(({ fate }) => fate === 'waits'),
   );
   if (isDisarmed && worst?.stuck !== null) return disarmed;
   if (worst !== undefined) {
-    const words = losses.map(lossWords);
-    return {
-      ...stateView(
-        `no (${words.slice(0, 3).join('; ')}${words.length > 3 ? '; …' : ''})`,
-        'warn',
-        'warning',
-        'When one of these nodes fails, HA cannot keep everything running.',
-        'Run What If… on the node.',
-      ),
-      badge: lossBadge(worst, losses.length - 1),
-      stranded: worst.stranded,
-    };
+    const label = messages.notTolerated.message({ failures: firstItems(losses.map(lossWords)) });
+    const state = stateView(
+      label,
+      'warn',
+      'warning',
+      messages.notToleratedExplanation(),
+      messages.runWhatIf(),
+    );
+    return withBadge(state, lossBadge(worst, losses.length - 1), worst.stranded);
   }
   const unreported = foresights.find(
     ({ quorum, resources }) => quorum.holds === null || resources.some(({ fate }) => fate === 'unknown'),
   );
-  if (unreported !== undefined || gaps.length > 0)
-    return unknown(
-      `Whether one node may fail is not known: ${plainText(gaps[0] ?? unsureOf(foresights) ?? unreported?.unknowns[0] ?? 'an input is missing.', 300)}`,
-    );
+  if (unreported !== undefined || gaps.length > 0) {
+    const reason = gaps[0] ?? unsureOf(foresights) ?? unreported?.unknowns[0] ?? messages.missingInput();
+    return unknown(messages.unknownExplanation({ reason: plainText(reason, 300) }));
+  }
   const tight = foresights.flatMap(({ lost, targets }) =>
     targets.filter(isShortOfMemory).map(({ node }) => ({ without: plainText(lost[0] ?? '', 40), node })),
   );
   if (tight.length > 0) return shortOfMemoryState(tight);
-  const isExact = foresights.every((foreseen) => foreseen.isExact);
+  if (foresights.every((foreseen) => foreseen.isExact))
+    return {
+      ...withBadge(
+        stateView(messages.tolerated, 'ok', 'pass', messages.toleratedExplanation()),
+        messages.toleratedBadge(),
+      ),
+      shortBadge: messages.toleratedShortBadge(),
+    };
+  const explanation = messages.probablyToleratedExplanation({
+    caveat: plainText(foresights[0]?.unknowns[0] ?? '', 200),
+  });
   return {
-    ...stateView(
-      isExact ? 'yes' : 'yes, as far as known',
-      isExact ? 'ok' : 'held',
-      isExact ? 'pass' : 'info',
-      isExact
-        ? 'Quorum holds and every HA resource finds a node where it can start, whichever node fails.'
-        : `Every HA resource finds a node as far as known. ${plainText(foresights[0]?.unknowns[0] ?? '', 200)}`,
+    ...withBadge(
+      stateView(messages.probablyTolerated, 'held', 'info', explanation),
+      messages.probablyToleratedBadge(),
     ),
-    badge: isExact ? 'survives any one node' : 'survives any one node, as far as known',
-    stranded: [],
+    shortBadge: messages.probablyToleratedShortBadge(),
   };
 }
 
-/** Everything finds a node, but not all of it may fit there. */
+function firstItems(items: readonly string[]): string {
+  return [...items.slice(0, 3), ...(items.length > 3 ? ['…'] : [])].join('; ');
+}
+
+/** Returns the result for a cluster where every resource has an eligible node, but memory may run out. */
 function shortOfMemoryState(tight: readonly { readonly without: string; readonly node: string }[]): Survival {
-  const words = tight.map(({ without, node }) => `${plainText(node, 40)} without ${without}`);
-  const losses = new Set(tight.map(({ without }) => without));
-  return {
-    ...stateView(
-      `short of memory (${words.slice(0, 3).join('; ')}${words.length > 3 ? '; …' : ''})`,
-      'warn',
-      'warning',
-      'Every HA resource finds a node, but not enough memory there if every guest that arrives uses its limit.',
-      'Run What If… on the node.',
-    ),
-    badge: `short of memory without ${tight[0]?.without ?? ''}${losses.size > 1 ? ` +${losses.size - 1}` : ''}`,
-    stranded: tight
-      .slice(0, strandedShown)
-      .map(({ without, node }) => `${plainText(node, 40)} runs short of memory without ${without}.`),
-  };
+  const shortages = tight.map(({ without, node }) => ({ target: plainText(node, 40), node: without }));
+  const label = messages.lowMemory.message({
+    targets: firstItems(shortages.map((shortage) => messages.lowMemoryTarget(shortage))),
+  });
+  const node = shortages[0]?.node ?? '';
+  const others = new Set(shortages.map((shortage) => shortage.node)).size - 1;
+  return withBadge(
+    stateView(label, 'warn', 'warning', messages.lowMemoryExplanation(), messages.runWhatIf()),
+    others === 0 ? messages.lowMemoryBadge({ node }) : messages.lowMemoryOfSeveralBadge({ node, others }),
+    shortages.slice(0, strandedShown).map((shortage) => messages.lowMemoryDetail(shortage)),
+  );
 }
 
-/** "vm:109 gpu: rule gpu-host allows only pve3." */
+/** Names a resource that would stay down, followed by the reason. */
 function strandedWords({ sid, name, why }: FatedResource): string {
   return plainText(`${sid}${name === null ? '' : ` ${name}`}${why === null ? '' : `: ${why}`}`, 200);
 }
 
-/** "pve3: 2 guests stuck, 1 cannot start elsewhere". */
 function lossWords({ node, stuck, failing }: Loss): string {
-  if (stuck === null) return `${node}: quorum is lost`;
-  const homeless = stuck - failing;
-  const parts = [
-    ...(homeless === 0 ? [] : [`${plural(homeless, 'guest')} stuck`]),
-    ...(failing === 0
-      ? []
-      : [`${homeless === 0 ? plural(failing, 'guest') : failing} cannot start elsewhere`]),
-  ];
-  return `${node}: ${parts.join(', ')}`;
+  if (stuck === null) return messages.losesQuorum({ node });
+  const count = stuck - failing;
+  if (count === 0) return messages.cannotStart({ node, count: failing });
+  return failing === 0
+    ? messages.noEligibleNode({ node, count })
+    : messages.noEligibleNodeOrCannotStart({ node, count, failing });
 }
 
-/** Names the node with the worst loss, and how many others break something as well. */
-function lossBadge({ node, stuck }: Loss, others: number): string {
-  const nodes = others === 0 ? node : `${node} or ${plural(others, 'other node')}`;
-  const what = stuck === null ? 'no quorum' : `${plural(stuck, 'guest')} down`;
-  return `${what} if ${nodes} ${others > 1 ? 'fail' : 'fails'}`;
+/** Names the node whose failure has the worst impact, and counts the other nodes whose failure has any. */
+function lossBadge({ node, stuck: count }: Loss, others: number): string {
+  if (count === null)
+    return others === 0
+      ? messages.quorumLossBadge({ node })
+      : messages.quorumLossOfSeveralBadge({ node, others });
+  return others === 0
+    ? messages.guestsDownBadge({ node, count })
+    : messages.guestsDownOfSeveralBadge({ node, count, others });
 }
 
-/** How many guests nobody can promise a start, over all nodes; `null` when there is none. */
+/** Describes the guests that may not be able to start on another node; `null` if there are none. */
 function unsureOf(foresights: readonly WhatIf[]): string | null {
   const unsure = foresights.flatMap(({ resources }) =>
     resources.filter(({ fate, to }) => fate === 'unknown' && to !== null),
   );
   const [first] = unsure;
   if (first === undefined) return null;
-  return `whether ${plural(unsure.length, 'guest')} can start elsewhere. ${first.sid}: ${first.why ?? ''}`;
+  return messages.uncertainStarts({ count: unsure.length, sid: first.sid, reason: first.why ?? '' });
 }
 
 function unknown(why: string): Survival {
-  return { ...notReportedState(why), badge: unknownSurvivalBadge, stranded: [] };
+  return withUnknownBadge(notReportedState(why));
 }

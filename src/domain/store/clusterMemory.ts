@@ -1,7 +1,7 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { MemberListName } from '../../contract/model/fleetLists.ts';
 
-/** Which part of a cluster's reading brings the members of a list. */
+/** The section that provides the records of each list. */
 const sectionOf: Readonly<Record<MemberListName, SectionName>> = {
   nodes: 'status',
   groups: 'haGroups',
@@ -12,13 +12,13 @@ const sectionOf: Readonly<Record<MemberListName, SectionName>> = {
 };
 
 /**
- * What is remembered over a restart of the server: one that has just begun has not read its clusters yet, and that must
- * not empty a picture which was good a moment ago. A cluster's memory ends, list by list, once the new server has read it.
+ * Tracks the records that are retained across a server restart. A server that has just started has not loaded its
+ * clusters yet, which must not erase recent data. Each list is released once the server has loaded it.
  */
 export class ClusterMemory {
   readonly #members = new Map<string, Map<string, MemberListName>>();
 
-  /** Keeps the members of clusters which the new server knows but has not read. */
+  /** Retains the records of a cluster that the restarted server has not loaded yet. */
   keep(clusterKey: string, members: Iterable<readonly [id: string, list: MemberListName]>): void {
     this.#members.set(clusterKey, new Map(members));
   }
@@ -31,12 +31,12 @@ export class ClusterMemory {
     return this.#members.has(clusterKey);
   }
 
-  /** A remembered member that the new server has reported is its own again. */
+  /** Stops tracking a record, because the restarted server has reported it. */
   confirm(clusterKey: string, id: string): void {
     this.#members.get(clusterKey)?.delete(id);
   }
 
-  /** Ids that are gone, now that the new server has read this much of the cluster. */
+  /** Returns the retained ids that no longer exist, based on the sections that the restarted server has loaded. */
   release(cluster: Cluster): string[] {
     const members = this.#members.get(cluster.key);
     if (members === undefined || !wasRead(cluster)) return [];
@@ -52,11 +52,12 @@ export class ClusterMemory {
   }
 }
 
+/** Whether the server has loaded the cluster at least once. */
 export function wasRead(cluster: Cluster): boolean {
   return cluster.freshness.lastSuccessMs !== null;
 }
 
-/** The cluster as it was read last, with what a server that has not read it yet tells about its attempts. */
+/** Returns the last loaded version of a cluster, with the polling status of a server that has not loaded it yet. */
 export function asRemembered(known: Cluster, reported: Cluster): Cluster {
   return { ...known, freshness: { ...reported.freshness, lastSuccessMs: known.freshness.lastSuccessMs } };
 }

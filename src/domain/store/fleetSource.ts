@@ -2,32 +2,32 @@ import type { Event } from '../../base/event.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { FleetStore } from './fleetStore.ts';
 
-/** How the console stands with one server. Data in the store outlives every state. */
+/** The state of the connection to one server. The store keeps its data in every state. */
 export type ConnectionState =
-  /** Nobody needs data, so nothing is read. */
+  /** No view needs data, so none is requested. */
   | { readonly kind: 'idle' }
   | { readonly kind: 'connecting'; readonly sinceMs: number }
-  /** Stream is open, or polling and the last poll succeeded. */
+  /** The stream is open, or the last poll succeeded. */
   | { readonly kind: 'live'; readonly via: 'stream' | 'polling'; readonly intervalMs: number }
-  /** Will try again by itself. */
+  /** The connection failed and will be retried automatically. */
   | { readonly kind: 'waiting'; readonly error: FleetError; readonly retryAtMs: number }
-  /** Trying again makes no sense before the operator changed something (wrong key, certificate, too old). */
+  /** The connection failed and will not be retried until the user fixes the cause, such as a wrong key or certificate. */
   | { readonly kind: 'halted'; readonly error: FleetError };
 
-/** What the server can do, learned while connecting. */
+/** The capabilities of a server, detected while connecting. */
 export interface ServerCapabilities {
   readonly version: string | null;
-  /** Has `/fleet` and `/fleet/stream`. */
+  /** Whether it provides `/fleet` and `/fleet/stream`. */
   readonly fleet: boolean;
-  /** Has the HA reference routes; `false` means "too old". */
+  /** Whether it provides the HA routes of proxbox-api. A server without them is too old. */
   readonly ha: boolean;
 }
 
-/** All that the fleet model needs from a server: its records, and whether they are still arriving. */
+/** The part of a connection that the fleet model needs: its records and its state. */
 export interface FleetSource {
   readonly store: FleetStore;
   readonly state: ConnectionState;
-  /** `null` until the server was reached once. */
+  /** `null` until the server has been reached. */
   readonly capabilities: ServerCapabilities | null;
   readonly onDidChangeState: Event<ConnectionState>;
 }

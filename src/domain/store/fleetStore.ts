@@ -13,7 +13,7 @@ import {
 import { type FleetListName, fleetListNames, type MemberListName } from '../../contract/model/fleetLists.ts';
 import { asRemembered, ClusterMemory, wasRead } from './clusterMemory.ts';
 
-/** Ids that are new or changed, and ids that are gone, in one step of the store. */
+/** The ids that were added or changed, and those that were removed, in one update of the store. */
 export interface StoreChange {
   readonly changed: ReadonlySet<string>;
   readonly removed: ReadonlySet<string>;
@@ -22,8 +22,8 @@ export interface StoreChange {
 type RecordMaps = { readonly [List in FleetListName]: Map<string, FleetRecords[List][number]> };
 
 /**
- * Last known picture of one server's fleet, by record id. Nothing but newer data from the server ever removes a record:
- * losing the connection leaves everything in place, and so does a server that began anew and has read nothing yet.
+ * The last known records of one server's fleet, by record id. Only newer data from the server removes a record. A
+ * lost connection does not, and neither does a restarted server that has not loaded anything yet.
  */
 export class FleetStore {
   readonly #maps: RecordMaps = {
@@ -37,33 +37,33 @@ export class FleetStore {
   };
   readonly #byCluster = new Map<string, Record<MemberListName, Set<string>>>();
   readonly #memory = new ClusterMemory();
-  /** Records whose newest form could not be read, so that what is known of them is old. */
+  /** Records whose latest version could not be parsed, so the stored one is outdated. */
   readonly #unreadable = new Set<string>();
   readonly #changed = new Emitter<StoreChange>();
   #position: { readonly epoch: string; readonly seq: number } | null = null;
   #clockOffsetMs = 0;
-  /** Clusters of a snapshot in parts that are still to come, by key, with the ids of their members that came. */
+  /** During a snapshot in parts: the incomplete clusters by key, with the ids received so far. */
   readonly #awaited = new Map<string, Set<string>>();
 
-  /** Fired once per snapshot or delta that changed anything. */
+  /** Fires once for each snapshot or delta that changes anything. */
   readonly onDidChange: Event<StoreChange> = this.#changed.event;
 
-  /** Where in the server's stream this picture stands; `null` before the first snapshot. */
+  /** The store's position in the server's stream; `null` before the first snapshot. */
   get position(): { readonly epoch: string; readonly seq: number } | null {
     return this.#position;
   }
 
-  /** Add to a server time to get the console's. */
+  /** Add this to a server time to get the local time. */
   get clockOffsetMs(): number {
     return this.#clockOffsetMs;
   }
 
-  /** Whether every cluster of the last snapshot has come. */
+  /** Whether all clusters of the last snapshot have been received. */
   get isWhole(): boolean {
     return this.#awaited.size === 0;
   }
 
-  /** Whether clusters are still to come that this console has never seen. */
+  /** Whether the snapshot still has to deliver a cluster that the store has never held. */
   get isMissingClusters(): boolean {
     for (const key of this.#awaited.keys()) if (!this.#maps.clusters.has(`cluster:${key}`)) return true;
     return false;
@@ -81,17 +81,17 @@ export class FleetStore {
     return undefined;
   }
 
-  /** Whether the server reported something newer of a record that this console could not read. */
+  /** Whether the server sent a newer version of a record that could not be parsed. */
   isOutdated(id: string): boolean {
     return this.#unreadable.has(id);
   }
 
-  /** Ids of one kind that belong to a cluster key, in no particular order. */
+  /** Returns the ids of one list that belong to a cluster, in no particular order. */
   idsOf(clusterKey: string, name: MemberListName): ReadonlySet<string> {
     return this.#byCluster.get(clusterKey)?.[name] ?? noIds;
   }
 
-  /** Records of one kind that belong to a cluster key; costs no more than there are of them. */
+  /** Returns the records of one list that belong to a cluster, in time proportional to their number. */
   recordsOf<List extends MemberListName>(clusterKey: string, name: List): FleetRecords[List][number][] {
     const map = this.#maps[name];
     const records: FleetRecords[List][number][] = [];
@@ -103,9 +103,9 @@ export class FleetStore {
   }
 
   /**
-   * Replaces the picture; records that are equal to the known ones are not reported as changed.
+   * Replaces all records. Records that are equal to the stored ones are not reported as changed.
    *
-   * @param unreadable ids of records that came in a form nobody understands; what was known of them stays, as old.
+   * @param unreadable the ids of records that could not be parsed. Their stored versions are kept and marked as outdated.
    */
   applySnapshot(snapshot: FleetSnapshot, nowMs: number, unreadable: readonly string[] = []): void {
     this.#startOver(snapshot, nowMs);
@@ -119,10 +119,10 @@ export class FleetStore {
   }
 
   /**
-   * Begins a snapshot that comes cluster by cluster. Clusters that are not in it any more go at once, the others stay as they
-   * are known until their parts have come.
+   * Starts a snapshot that arrives cluster by cluster. Clusters that it does not list are removed immediately. The others keep
+   * their records until their parts arrive.
    *
-   * @param unreadable ids of clusters that came in a form nobody understands; they are there all the same.
+   * @param unreadable the ids of clusters that could not be parsed. They still count as listed.
    */
   beginParts(begin: FleetBegin, nowMs: number, unreadable: readonly string[] = []): void {
     this.#startOver(begin, nowMs);
@@ -135,7 +135,7 @@ export class FleetStore {
     this.#apply(emptyRecords(), gone, []);
   }
 
-  /** Takes the next records of a cluster. What it has no more goes with the last of them. */
+  /** Applies the next part of a cluster. With the last part, records that were in none of the parts are removed. */
   applyPart({ cluster, isLast, records }: FleetPart, unreadable: readonly string[] = []): void {
     const present = this.#awaited.get(cluster);
     if (present === undefined) return;
@@ -152,10 +152,10 @@ export class FleetStore {
   }
 
   /**
-   * Applies the next change. Returns false when it does not follow the known position, in which case the caller must ask
-   * for a snapshot; nothing was applied then.
+   * Applies the next delta. If it does not follow the current position, nothing is applied, the result is `false`, and the
+   * caller must request a snapshot.
    *
-   * @param nowMs `null` for a delta that is replayed: it was written long ago, so its time says nothing of the clocks.
+   * @param nowMs `null` for a replayed delta, whose old timestamp must not affect the clock offset.
    */
   applyDelta(delta: FleetDelta, nowMs: number | null, unreadable: readonly string[] = []): boolean {
     const position = this.#position;
@@ -167,12 +167,12 @@ export class FleetStore {
     return true;
   }
 
-  /** What changes of a cluster that is still to come is in its parts already. */
+  /** Applies a delta only to complete clusters. The pending parts of the others already include it. */
   #applyToWhole({ upserted, removed }: FleetDelta, unreadable: readonly string[]): void {
     const gone = [...removed];
     for (const id of removed) {
       const key = clusterKeyOf(id);
-      // One that is no longer read has no parts to come.
+      // A removed cluster will receive no more parts.
       if (id !== `cluster:${key}` || !this.#awaited.delete(key)) continue;
       for (const list of memberLists) gone.push(...this.idsOf(key, list));
     }
@@ -185,12 +185,12 @@ export class FleetStore {
     this.#apply(records, gone.filter(hasCome), unreadable.filter(hasCome));
   }
 
-  /** Takes the server's present time from a message that changes nothing. */
+  /** Updates the clock offset from a message that contains no changes. */
   noteServerTime(serverTimeMs: number, nowMs: number): void {
     const before = this.#clockOffsetMs;
     this.#clockOffsetMs = nowMs - serverTimeMs;
     if (Math.abs(this.#clockOffsetMs - before) < noticedOffsetMs) return;
-    // Every age reads differently now.
+    // All elapsed times are affected.
     this.#changed.fire({ changed: new Set(this.#maps.clusters.keys()), removed: noIds });
   }
 
@@ -232,7 +232,7 @@ export class FleetStore {
     else this.#memory.clear();
   }
 
-  /** Keeps what was known of clusters that this server has not read yet. */
+  /** Retains the records of clusters that the restarted server has not loaded yet. */
   #remember(clusters: readonly Cluster[]): void {
     this.#memory.clear();
     for (const cluster of clusters) {
@@ -291,7 +291,7 @@ export class FleetStore {
 }
 
 const noIds: ReadonlySet<string> = new Set();
-/** Smaller changes of the clock offset are reported with the next change; they come from the way of the messages. */
+/** Smaller changes of the clock offset are caused by latency and do not trigger an event. */
 const noticedOffsetMs = 1_000;
 const memberLists = [
   'nodes',

@@ -1,6 +1,7 @@
 import { plainText } from '../../base/text.ts';
+import { labelMessages } from './labelMessages.ts';
 
-/** Who did something, as its server names the person; "somebody" where it does not say. */
+/** Returns the name of the user who performed an action, or a placeholder if the server did not report one. */
 export function nameOf(actor: string | null): string {
-  return actor === null ? 'somebody' : plainText(actor, 40);
+  return actor === null ? labelMessages.unknownUser() : plainText(actor, 40);
 }

@@ -1,37 +1,39 @@
 import { clockText } from '../../base/clockText.ts';
 import { formatAge, formatDuration } from '../../base/format.ts';
+import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { Certificate, FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
 import type { ActionButton, PageAction } from '../../contract/panels.ts';
 import { haRoutesFloor } from '../../contract/version.ts';
+import { connectionErrorMessages as messages } from './connectionErrorMessages.ts';
 
-/** Whose error it is, and what is known around it. */
+/** The origin of an error, and what else is known about it. */
 export interface ErrorContext {
   readonly connectionName: string;
-  /** Names the cluster instead of the connection when the failure is the cluster's own. */
+  /** Set if the cluster failed rather than the connection. The error is then attributed to the cluster. */
   readonly clusterName?: string | undefined;
-  /** Lets buttons act on the connection. */
+  /** Required for buttons that act on the connection. */
   readonly connectionId?: string | undefined;
-  /** Its clusters' tokens lie on a server, so that no key of this console helps them. */
+  /** Whether the cluster's token is stored on an aggregator, where the extension cannot change it. */
   readonly hasServer?: boolean | undefined;
   readonly serverVersion?: string | null | undefined;
-  /** When the shown data was read, console clock. */
+  /** When the displayed data was loaded, on the local clock. */
   readonly dataFromMs?: number | null | undefined;
-  /** When the next try is due, console clock. */
+  /** When the next attempt is due, on the local clock. */
   readonly retryAtMs?: number | null | undefined;
   readonly nowMs?: number | undefined;
-  /** Route that was asked for, where the caller knows it. */
+  /** The requested route, if the caller knows it. */
   readonly route?: string | undefined;
 }
 
-/** An error in the console's one form. Each part is a whole sentence but `who`. */
+/** The description of an error. Every part except `who` consists of whole sentences. */
 export interface ErrorText {
-  /** "prod-api", "lab/10.0.0.11:8006". */
+  /** The connection or cluster, optionally with its endpoint: "prod-api", "lab/10.0.0.11:8006". */
   readonly who: string;
-  /** What did not work. */
+  /** The failure. */
   readonly what: string;
-  /** Why, as far as known; `null` when nothing is known. */
+  /** The cause; `null` if it is unknown. */
   readonly why: string | null;
   readonly next: string;
   readonly buttons: readonly ActionButton[];
@@ -44,16 +46,16 @@ interface Words {
   readonly why: string | null;
   readonly next: string;
   readonly verbs: readonly (readonly [label: string, verb: Verb])[];
-  /** Name the endpoint behind the connection or cluster. */
+  /** Whether `who` includes the endpoint. */
   readonly atEndpoint?: boolean;
 }
 
-/** An error with who, what, why and next, for toasts, banners and hovers. */
+/** Describes an error for notifications, banners and tooltips. */
 export function explainFleetError(error: FleetError, context: ErrorContext): ErrorText {
   const words = wordsOf(error, context);
   const owner = plainText(context.clusterName ?? context.connectionName, 60);
   const endpoint = words.atEndpoint && error.endpoint !== null ? plainText(error.endpoint, 80) : null;
-  // A connection without a name yet goes by its address.
+  // A connection that has no name yet is named after its host, which must not appear twice.
   const isSaid = endpoint !== null && endpoint.replace(/:\d+$/, '') === owner;
   const who = endpoint === null ? owner : isSaid ? endpoint : `${owner}/${endpoint}`;
   const { connectionId } = context;
@@ -69,7 +71,7 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
             ...(isAboutAddress(verb) && error.endpoint !== null ? { endpoint: error.endpoint } : {}),
           },
         }));
-  if (buttons.length < 2) buttons.push({ label: 'Details', action: { kind: 'openLog' } });
+  if (buttons.length < 2) buttons.push({ label: messages.detailsButton(), action: { kind: 'openLog' } });
   return {
     who,
     what: words.what,
@@ -79,12 +81,12 @@ export function explainFleetError(error: FleetError, context: ErrorContext): Err
   };
 }
 
-/** What is done about a certificate is done for the address that offered it. */
+/** Certificate actions apply to the endpoint that presented the certificate. */
 function isAboutAddress(verb: Verb): boolean {
   return verb === 'disableVerify' || verb === 'reviewCertificate';
 }
 
-/** The whole error as one paragraph: "prod-api: the server rejects this key. … Enter the current key." */
+/** Describes an error in one paragraph: "prod-api: The server rejected the key. … Enter the current key." */
 export function errorSentence(error: FleetError, context: ErrorContext): string {
   const { who, what, why, next } = explainFleetError(error, context);
   return [`${who}: ${what}`, why, next].filter((part) => part !== null).join(' ');
@@ -99,233 +101,223 @@ function wordsOf(error: FleetError, context: ErrorContext): Words {
 
 type Wording = (error: FleetError, context: ErrorContext, isCluster: boolean) => Words;
 
-const testVerb = ['Test Connection', 'test'] as const;
-const editVerb = ['Edit', 'edit'] as const;
-const keyVerb = ['Update Key', 'updateKey'] as const;
-const certificateVerb = ['Review Certificate', 'reviewCertificate'] as const;
+const testVerb = [messages.testConnectionButton(), 'test'] as const;
+const editVerb = [messages.editButton(), 'edit'] as const;
+const keyVerb = [messages.updateKeyButton(), 'updateKey'] as const;
+const certificateVerb = [messages.reviewCertificateButton(), 'reviewCertificate'] as const;
 
-const correctAtServer = "Correct the node's address in the configuration of the server.";
-
-/** What helps a cluster whose addresses and certificates are configured on a server, where no button here reaches. */
+/** Next steps for a cluster that is configured on an aggregator, where the extension's buttons have no effect. */
 const nextAtServer: Readonly<Partial<Record<FleetErrorCode, string>>> = {
-  hostNotFound: correctAtServer,
-  redirected: correctAtServer,
-  htmlInsteadOfJson: correctAtServer,
-  tlsToPlainPort: correctAtServer,
-  plainToTlsPort: correctAtServer,
-  tlsUntrusted:
-    "Compare the fingerprint with the node, then enter it, or the cluster's authority, in the configuration of the server.",
-  tlsFingerprintMismatch:
-    'If it was renewed, enter the new fingerprint in the configuration of the server; if nobody renewed it, treat it as an attack.',
-  unauthorized: 'Give the server a valid token for it.',
+  hostNotFound: messages.correctAddressOnAggregator(),
+  redirected: messages.correctAddressOnAggregator(),
+  htmlInsteadOfJson: messages.correctAddressOnAggregator(),
+  tlsToPlainPort: messages.correctAddressOnAggregator(),
+  plainToTlsPort: messages.correctAddressOnAggregator(),
+  tlsUntrusted: messages.trustOnAggregator(),
+  tlsFingerprintMismatch: messages.pinOnAggregator(),
+  unauthorized: messages.updateTokenOnAggregator(),
 };
 
 const textByCode: Readonly<Record<FleetErrorCode, Wording>> = {
   timeout: (error, context) => ({
-    what: `no answer in time${at(error)}.`,
+    what: messages.timeout({ server: serverName(error) }),
     why: null,
-    next: lastData(context) ?? 'Check that the server runs and can be reached from here.',
+    next: lastData(context) ?? messages.timeoutNextStep(),
     verbs: [testVerb],
   }),
   connectionRefused: (error) => ({
-    what: `nothing listens${at(error)}.`,
+    what: messages.connectionRefused({ server: serverName(error) }),
     why: null,
-    next: 'Check the port and that the service runs.',
+    next: messages.connectionRefusedNextStep(),
     verbs: [testVerb, editVerb],
   }),
   connectionReset: (error, context) => ({
-    what: `the connection${at(error)} was cut off.`,
+    what: messages.connectionReset({ server: serverName(error) }),
     why: null,
-    next: lastData(context) ?? 'Test the connection; a proxy or firewall may cut it.',
+    next: lastData(context) ?? messages.connectionResetNextStep(),
     verbs: [testVerb],
   }),
-  hostNotFound: (error) => ({
-    what: `the host name${error.endpoint === null ? '' : ` in ${plainText(error.endpoint, 80)}`} was not found.`,
+  hostNotFound: ({ endpoint }) => ({
+    what:
+      endpoint === null
+        ? messages.unnamedHostNotFound()
+        : messages.hostNotFound({ endpoint: plainText(endpoint, 80) }),
     why: null,
-    next: 'Check the spelling and the name server.',
+    next: messages.hostNotFoundNextStep(),
     verbs: [editVerb, testVerb],
   }),
   unreachable: (error) => ({
-    what: `no route to the server${at(error)}.`,
-    why: error.message.startsWith('the proxy ') ? `T${error.message.slice(1)}.` : null,
-    next: 'Check network, VPN and firewall.',
+    what: messages.unreachable({ server: serverName(error) }),
+    why: quoted(error),
+    next: messages.unreachableNextStep(),
     verbs: [testVerb],
   }),
   tlsUntrusted: (error) => ({
-    what: 'the certificate is not trusted.',
-    why: join(certificateWords(error.certificate), quoted(error), 'Nothing was sent.'),
-    next: 'Compare the fingerprint with the server, then trust it, or turn off Verify SSL for a network you trust.',
-    verbs: [certificateVerb, ['Turn Off Verify SSL', 'disableVerify']],
+    what: messages.certificateUntrusted(),
+    why: join(describeCertificate(error.certificate), quoted(error), messages.nothingSent()),
+    next: messages.certificateUntrustedNextStep(),
+    verbs: [certificateVerb, [messages.disableVerifyButton(), 'disableVerify']],
     atEndpoint: true,
   }),
   tlsFingerprintMismatch: (error) => ({
-    what: 'the certificate is not the pinned one.',
-    why: join(changedWords(error), 'The key was not sent.'),
-    next: 'If it was renewed, review the new one; if nobody renewed it, treat it as an attack.',
+    what: messages.certificateChanged(),
+    why: join(describeFingerprints(error), messages.keyNotSent()),
+    next: messages.certificateChangedNextStep(),
     verbs: [certificateVerb],
     atEndpoint: true,
   }),
   tlsToPlainPort: (error, _context, isCluster) =>
     isCluster
       ? {
-          what: `${port(error)} does not speak HTTPS, as Proxmox does.`,
-          why: 'Nothing was sent.',
-          next: 'Correct the address of the node.',
+          what: messages.nodePortNotHttps({ port: portName(error) }),
+          why: messages.nothingSent(),
+          next: messages.correctNodeAddress(),
           verbs: [editVerb],
         }
       : {
-          what: `${port(error)} does not speak HTTPS, the connection is set to HTTPS.`,
-          why: 'Nothing was read.',
-          next: 'Turn off Use HTTPS, or correct the port.',
-          verbs: [['Turn Off Use HTTPS', 'disableHttps'], editVerb],
+          what: messages.portNotHttps({ port: portName(error) }),
+          why: messages.noDataLoaded(),
+          next: messages.portNotHttpsNextStep(),
+          verbs: [[messages.disableHttpsButton(), 'disableHttps'], editVerb],
         },
   plainToTlsPort: (error, _context, isCluster) => ({
-    what: `${port(error)} expects HTTPS, the ${isCluster ? 'address' : 'connection'} is set to HTTP.`,
-    why: 'Nothing was read.',
-    next: isCluster ? 'Correct the address of the node.' : 'Enable Use HTTPS, or correct the port.',
-    verbs: isCluster ? [editVerb] : [['Enable Use HTTPS', 'enableHttps'], editVerb],
+    what: (isCluster ? messages.nodePortRequiresHttps : messages.portRequiresHttps)({
+      port: portName(error),
+    }),
+    why: messages.noDataLoaded(),
+    next: isCluster ? messages.correctNodeAddress() : messages.portRequiresHttpsNextStep(),
+    verbs: isCluster ? [editVerb] : [[messages.enableHttpsButton(), 'enableHttps'], editVerb],
   }),
   tlsTooOld: (error) => ({
-    what: 'the server speaks only an old version of TLS.',
-    why: join(quoted(error), 'Nothing was sent.'),
-    next: 'Update the server, or the proxy in front of it, to TLS 1.2 or later.',
+    what: messages.tlsTooOld(),
+    why: join(quoted(error), messages.nothingSent()),
+    next: messages.tlsTooOldNextStep(),
     verbs: [testVerb],
     atEndpoint: true,
   }),
   tlsHandshake: (error) => ({
-    what: 'no encrypted connection could be made.',
-    why: join(quoted(error), 'Nothing was sent.'),
-    next: 'Check that the address is right, and whether the server asks for a client certificate.',
+    what: messages.tlsHandshake(),
+    why: join(quoted(error), messages.nothingSent()),
+    next: messages.tlsHandshakeNextStep(),
     verbs: [testVerb, editVerb],
     atEndpoint: true,
   }),
   unauthorized: (error, _context, isCluster) =>
     isCluster
       ? {
-          what: 'Proxmox rejects the token; it may be expired.',
+          what: messages.tokenRejected(),
           why: quoted(error),
-          next: 'Enter a valid token.',
+          next: messages.tokenRejectedNextStep(),
           verbs: [keyVerb],
         }
       : {
-          what: 'the server rejects this key.',
-          why:
-            error.httpStatus === 429
-              ? 'Too many wrong keys came from this address; the right one is taken at once.'
-              : 'Reading has stopped so that your address is not locked out.',
-          next: 'Enter the current key.',
+          what: messages.keyRejected(),
+          why: error.httpStatus === 429 ? messages.keyRejectedRepeatedly() : messages.pollingStopped(),
+          next: messages.keyRejectedNextStep(),
           verbs: [keyVerb],
         },
   forbidden: (error, _context, isCluster) =>
     isCluster
       ? {
-          what: 'the token may not read this part.',
-          why: quoted(error) ?? 'A privilege is missing.',
-          next: 'Give it the role PVEAuditor on /.',
+          what: messages.tokenForbidden(),
+          why: quoted(error) ?? messages.missingPrivilege(),
+          next: messages.tokenForbiddenNextStep(),
           verbs: [testVerb],
         }
       : {
-          what: 'the key may not read here.',
+          what: messages.keyForbidden(),
           why: quoted(error),
-          next: 'Use a key with read access, or change its rights on the server.',
+          next: messages.keyForbiddenNextStep(),
           verbs: [keyVerb],
         },
   rateLimited: (error, context) => ({
-    what: 'too many requests in a minute from this address.',
-    why: retryWords('Reading goes on', error, context),
-    next:
-      context.dataFromMs == null
-        ? 'Raise the poll interval in the settings.'
-        : `Data is ${formatAge((context.nowMs ?? context.dataFromMs) - context.dataFromMs)} old. Raise the poll interval in the settings.`,
+    what: messages.rateLimited(),
+    why: describeRetry(messages.pollingResumes, error, context),
+    next: [...describeDataAge(context), messages.rateLimitedNextStep()].join(' '),
     verbs: [],
   }),
   lockedOut: (error, context) => ({
-    what: 'locked after too many wrong keys from this address, also for the right one.',
-    why: retryWords('Free again', error, context),
-    next: 'Nothing is sent until then; have the current key at hand.',
+    what: messages.lockedOut(),
+    why: describeRetry(messages.lockoutEnds, error, context),
+    next: messages.lockedOutNextStep(),
     verbs: [keyVerb],
   }),
   notOffered: (_error, context) => ({
-    what: `${versionWords(context)} has no ${context.route === undefined ? 'HA routes' : `route ${context.route}`}.`,
-    why: `HA needs ${haRoutesFloor} or later.`,
-    next: `Update the server to ${haRoutesFloor} or later.`,
+    what: describeMissingRoute(context),
+    why: messages.haRequiresVersion({ version: haRoutesFloor }),
+    next: messages.updateServer({ version: haRoutesFloor }),
     verbs: [testVerb],
   }),
   nodeUnreachable: (error) => ({
-    what: 'a node does not answer.',
-    why: quoted(error) ?? 'The rest is current.',
-    next: 'Check that node and the cluster network.',
+    what: messages.nodeUnreachable(),
+    why: quoted(error) ?? messages.otherDataCurrent(),
+    next: messages.nodeUnreachableNextStep(),
     verbs: [],
   }),
   httpError: (error) => ({
-    what: `the server answered with an error${error.httpStatus === null ? '' : ` (HTTP ${error.httpStatus})`}.`,
+    what:
+      error.httpStatus === null
+        ? messages.httpError()
+        : messages.httpErrorWithStatus({ status: error.httpStatus }),
     why: quoted(error),
-    next: 'Read the log; the server says more in its own.',
+    next: messages.httpErrorNextStep(),
     verbs: [],
   }),
   redirected: (error) => ({
-    what: 'the address redirects elsewhere.',
-    why: join(quoted(error), 'The key was not sent on to another host.'),
-    next: 'Enter the right address.',
+    what: messages.redirected(),
+    why: join(quoted(error), messages.keyNotForwarded()),
+    next: messages.correctAddress(),
     verbs: [editVerb],
   }),
   htmlInsteadOfJson: (error) => ({
-    what: 'got a web page instead of data.',
-    why: join(
-      quoted(error),
-      'The address points at a login page or a proxy; the key was not sent on to another host.',
-    ),
-    next: 'Correct the address.',
+    what: messages.htmlResponse(),
+    why: join(quoted(error), messages.htmlResponseCause(), messages.keyNotForwarded()),
+    next: messages.correctAddress(),
     verbs: [editVerb],
   }),
   invalidJson: (error) => ({
-    what: 'the answer is not readable.',
-    why: quoted(error) ?? 'It is not valid JSON.',
-    next: 'Check that the address is that of an aggregator; read the log.',
+    what: messages.invalidJson(),
+    why: quoted(error) ?? messages.invalidJsonCause(),
+    next: messages.checkAggregatorAddress(),
     verbs: [editVerb],
   }),
   unexpectedShape: (error) => ({
-    what: 'the answer is not the expected one.',
-    why: quoted(error) ?? 'The server may be of another kind or version.',
-    next: 'Check address and version; read the log.',
+    what: messages.unexpectedResponse(),
+    why: quoted(error) ?? messages.unexpectedResponseCause(),
+    next: messages.unexpectedResponseNextStep(),
     verbs: [testVerb],
   }),
   bodyTooLarge: (error) => ({
-    what: 'the answer is too large and was not read.',
+    what: messages.responseTooLarge(),
     why: quoted(error),
-    next: 'Check that the address is that of an aggregator; read the log.',
+    next: messages.checkAggregatorAddress(),
     verbs: [editVerb],
   }),
   secretUnavailable: (error) => ({
-    what: 'the stored key could not be read.',
-    why: join(quoted(error), 'Nothing was sent.'),
-    next: 'Enter the key again.',
+    what: messages.keyUnavailable(),
+    why: join(quoted(error), messages.nothingSent()),
+    next: messages.keyUnavailableNextStep(),
     verbs: [keyVerb],
   }),
-  cancelled: () => ({
-    what: 'the request was stopped before it ended.',
-    why: null,
-    next: 'Refresh to read again.',
-    verbs: [],
-  }),
+  cancelled: () => ({ what: messages.canceled(), why: null, next: messages.canceledNextStep(), verbs: [] }),
   internal: (error) => ({
-    what: 'something went wrong in this program.',
+    what: messages.internal(),
     why: quoted(error),
-    next: 'Open the log and report what it says.',
+    next: messages.internalNextStep(),
     verbs: [],
   }),
   unknown: (error) => ({
-    what: 'something went wrong that this version cannot name.',
+    what: messages.unknown(),
     why: quoted(error),
-    next: 'Open the log; a newer version may understand it.',
+    next: messages.unknownNextStep(),
     verbs: [],
   }),
 };
 
-/** The reporter's own words: quoted, cut, without secrets. */
+/** Quotes the original error message, truncated and with secrets redacted. */
 function quoted(error: FleetError): string | null {
-  const text = plainText(redactText(error.message), 300).trim();
-  return text === '' ? null : `Reported: "${text.replace(/\.$/, '')}".`;
+  const message = plainText(redactText(error.message), 300).trim();
+  return message === '' ? null : messages.details({ message: message.replace(/\.$/, '') });
 }
 
 function join(...parts: readonly (string | null)[]): string | null {
@@ -333,49 +325,66 @@ function join(...parts: readonly (string | null)[]): string | null {
   return text === '' ? null : text;
 }
 
-function at(error: FleetError): string {
-  return error.endpoint === null ? '' : ` on ${plainText(error.endpoint, 80)}`;
+function serverName({ endpoint }: FleetError): string {
+  return endpoint === null ? messages.unnamedServer() : plainText(endpoint, 80);
 }
 
-function port(error: FleetError): string {
-  const number = /:(\d+)$/.exec(error.endpoint ?? '')?.[1];
-  return number === undefined ? 'the port' : `port ${number}`;
+function portName({ endpoint }: FleetError): string {
+  const number = /:(\d+)$/.exec(endpoint ?? '')?.[1];
+  return number === undefined ? messages.unnamedPort() : messages.port({ number });
 }
 
-function lastData(context: ErrorContext): string | null {
-  return context.dataFromMs == null ? null : `Showing data from ${clockText(context.dataFromMs)}.`;
+function lastData({ dataFromMs }: ErrorContext): string | null {
+  return dataFromMs == null ? null : messages.showingDataFrom({ time: clockText(dataFromMs) });
 }
 
-function retryWords(lead: string, error: FleetError, context: ErrorContext): string | null {
-  const leftMs =
-    context.retryAtMs != null && context.nowMs !== undefined
-      ? context.retryAtMs - context.nowMs
-      : error.retryAfterS === null
-        ? null
-        : error.retryAfterS * 1000;
-  return leftMs === null ? null : `${lead} in ${formatDuration(leftMs)}.`;
+function describeDataAge({ dataFromMs, nowMs }: ErrorContext): string[] {
+  return dataFromMs == null ? [] : [messages.dataAge({ age: formatAge((nowMs ?? dataFromMs) - dataFromMs) })];
 }
 
-function versionWords(context: ErrorContext): string {
-  return context.serverVersion == null ? 'this server' : `version ${plainText(context.serverVersion, 40)}`;
+function describeRetry(
+  format: MessageFormat<'duration'>,
+  { retryAfterS }: FleetError,
+  { retryAtMs, nowMs }: ErrorContext,
+): string | null {
+  if (retryAtMs != null && nowMs !== undefined)
+    return format({ duration: formatDuration(retryAtMs - nowMs) });
+  return retryAfterS === null ? null : format({ duration: formatDuration(retryAfterS * 1000) });
 }
 
-function certificateWords(certificate: Certificate | null): string | null {
+function describeMissingRoute({ serverVersion, route }: ErrorContext): string {
+  const server =
+    serverVersion == null
+      ? messages.unnamedVersion()
+      : messages.version({ version: plainText(serverVersion, 40) });
+  return route === undefined
+    ? messages.haRoutesMissing({ server })
+    : messages.routeMissing({ server, route });
+}
+
+function describeCertificate(certificate: Certificate | null): string | null {
   if (certificate === null) return null;
-  return `It is for ${plainText(certificate.subject, 80)}, issued by ${plainText(certificate.issuer, 80)}, valid to ${plainText(certificate.validTo, 40)}.`;
+  return messages.certificateDetails({
+    subject: plainText(certificate.subject, 80),
+    issuer: plainText(certificate.issuer, 80),
+    validTo: plainText(certificate.validTo, 40),
+  });
 }
 
-function changedWords(error: FleetError): string | null {
-  const { certificate, expectedFingerprint } = error;
-  const was = expectedFingerprint === null ? null : `Was ${shortPrint(expectedFingerprint)}`;
-  const is =
+function describeFingerprints({ certificate, expectedFingerprint }: FleetError): string | null {
+  return join(
+    expectedFingerprint === null
+      ? null
+      : messages.pinnedFingerprint({ fingerprint: shortFingerprint(expectedFingerprint) }),
     certificate === null
       ? null
-      : `is ${shortPrint(certificate.fingerprint256)}, since ${plainText(certificate.validFrom, 40)}`;
-  if (was === null && is === null) return null;
-  return `${[was, is].filter((part) => part !== null).join('; ')}.`;
+      : messages.presentedFingerprint({
+          fingerprint: shortFingerprint(certificate.fingerprint256),
+          validFrom: plainText(certificate.validFrom, 40),
+        }),
+  );
 }
 
-function shortPrint(fingerprint: string): string {
+function shortFingerprint(fingerprint: string): string {
   return `${plainText(fingerprint, 95).slice(0, 11)}…`;
 }

@@ -2,6 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage.ts';
+import { labelMessages } from './labelMessages.ts';
 
 /** Longer names are truncated. */
 const nameLength = 60;
@@ -11,19 +12,21 @@ export function nameText(name: string): string {
   return plainText(name, nameLength);
 }
 
-/** "vm:105 db-01". */
+/** Returns the label of an HA resource: "vm:105 db-01". */
 export function resourceLabel(resource: HaResource): string {
   return withName(resource.sid, resource.name);
 }
 
-/** "105 db-01". */
+/** Returns the label of a guest: "105 db-01". */
 export function guestLabel(guest: Guest): string {
   return withName(String(guest.vmid), guest.name);
 }
 
-/** "local-lvm on pve1", or the name alone of one that nodes share. */
+/** Returns the label of a storage: "local-lvm on pve1", or only the name if it is shared. */
 export function storageLabel({ name, node }: Pick<ClusterStorage, 'name' | 'node'>): string {
-  return node === null ? nameText(name) : `${nameText(name)} on ${nameText(node)}`;
+  return node === null
+    ? nameText(name)
+    : labelMessages.localStorage({ storage: nameText(name), node: nameText(node) });
 }
 
 function withName(id: string, name: string | null): string {

@@ -1,8 +1,12 @@
 import type { VerbName } from '../../contract/operate/verbs.ts';
 import type { ActionButton } from '../../contract/panels.ts';
+import { operationLabelMessages } from './operationLabelMessages.ts';
 import { verbWords } from './verbWords.ts';
 
-/** A button that does something to records, after the question that the verb asks for. */
+/**
+ * Creates a button that runs an operation on records. Its label ends in an ellipsis if the operation asks for
+ * confirmation.
+ */
 export function verbButton(verb: VerbName, ids: readonly string[], off: string | null = null): ActionButton {
   const { title, stops } = verbWords[verb];
   return {
@@ -12,12 +16,12 @@ export function verbButton(verb: VerbName, ids: readonly string[], off: string |
   };
 }
 
-/** Moves the guests of a node elsewhere. */
+/** Creates the button that moves all guests off a node. */
 export function drainButton(id: string): ActionButton {
-  return { label: 'Drain Node…', action: { kind: 'drain', id } };
+  return { label: operationLabelMessages.drainNode(), action: { kind: 'drain', id } };
 }
 
-/** The way out of HA's error state for guests. */
+/** Creates the button that recovers guests from the HA error state. */
 export function recoverButton(ids: readonly string[], off: string | null = null): ActionButton {
-  return { label: 'Recover…', action: { kind: 'recover', ids: [...ids] }, off };
+  return { label: operationLabelMessages.recover(), action: { kind: 'recover', ids: [...ids] }, off };
 }

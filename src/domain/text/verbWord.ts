@@ -1,15 +1,15 @@
-/** How a verb is called, and what is lost by it. */
+/** How an operation is presented to the user. */
 export interface VerbWords {
-  /** Command and button: "Shut Down". */
+  /** The title of its command and button: "Shut Down". */
   readonly title: string;
-  /** Title of the notice while it goes on: "Shutting down vm 105". */
+  /** The start of its progress notification, which is followed by the target: "Shutting down". */
   readonly doing: string;
   readonly icon: string;
   readonly command: `proxbox.${'guest' | 'node' | 'ha'}.${string}`;
-  /** What it does to whoever uses the guest; `null` when nothing stops, and then nobody is asked. */
+  /** The disruption that it causes; `null` if there is none, in which case it needs no confirmation. */
   readonly stops: string | null;
-  /** What it is done to, where that is no guest or node. */
+  /** The kind of target, unless it is a guest or a node. */
   readonly on?: 'HA' | 'rule' | 'group';
-  /** Whether it can be called off while it is under way. */
+  /** Whether it can be canceled while it is running. */
   readonly isCancellable?: boolean;
 }

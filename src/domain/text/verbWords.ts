@@ -1,27 +1,29 @@
 import { guestVerbs } from '../../contract/operate/guest/guestVerbs.ts';
 import type { VerbName } from '../../contract/operate/verbs.ts';
 import { haVerbWords } from './haVerbWords.ts';
+import { operationLabelMessages } from './operationLabelMessages.ts';
 import type { VerbWords } from './verbWord.ts';
 
+/** How each operation is presented. */
 export const verbWords: Readonly<Record<VerbName, VerbWords>> = {
   ...guestVerbs,
   reboot_node: {
-    title: 'Reboot Node',
-    doing: 'Rebooting',
+    title: operationLabelMessages.rebootNode(),
+    doing: operationLabelMessages.rebootNodeProgress(),
     icon: 'debug-restart',
     command: 'proxbox.node.reboot',
-    stops: 'Guests that run on it are shut down, and those with onboot start again with it.',
+    stops: operationLabelMessages.rebootNodeWarning(),
   },
   shut_down_node: {
-    title: 'Shut Down Node',
-    doing: 'Shutting down',
+    title: operationLabelMessages.shutDownNode(),
+    doing: operationLabelMessages.shutDownNodeProgress(),
     icon: 'debug-stop',
     command: 'proxbox.node.shutDown',
-    stops: 'Guests that run on it are shut down.',
+    stops: operationLabelMessages.shutDownNodeWarning(),
   },
   wake_node: {
-    title: 'Wake Node',
-    doing: 'Waking',
+    title: operationLabelMessages.wakeNode(),
+    doing: operationLabelMessages.wakeNodeProgress(),
     icon: 'play',
     command: 'proxbox.node.wake',
     stops: null,

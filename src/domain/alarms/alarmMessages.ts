@@ -1,0 +1,29 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Formats of an alarm's headline, and texts that several kinds of alarms share. */
+export const alarmMessages = defineMessages('alarm', {
+  withSubject: '{subject} {condition}',
+  withAge: '{condition} for {age}',
+  withImpact: '{headline}, {impact}',
+  withCluster: '{cluster}: {headline}',
+  previousAlarms: 'Alarms before the connection was lost: {alarms}.',
+
+  guestsDown: '{count} {count:guest|guests} down',
+  guestsAtRisk: '{count} {count:guest|guests} at risk',
+  guestsAffected: '{count} {count:guest|guests} affected',
+
+  refresh: 'Refresh',
+  testConnection: 'Test Connection',
+  whatIf: 'What If…',
+  openGuest: 'Open Guest',
+  openStorage: 'Open Storage',
+  openTaskLog: 'Open Task Log',
+  openTimeline: 'Timeline',
+  revealNode: 'Reveal Node',
+  revealRule: 'Reveal Rule',
+  moveDisk: 'Move Disk…',
+  migrateGuest: 'Migrate Guest…',
+  migrateNamedGuest: 'Migrate {guest}…',
+  wakeNode: 'Wake Node',
+  wakeNodes: 'Wake {count} Nodes',
+});

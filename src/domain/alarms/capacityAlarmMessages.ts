@@ -1,0 +1,26 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Alarms about storages and overloaded nodes. A condition in lowercase follows the storage or the node. */
+export const capacityAlarmMessages = defineMessages('capacityAlarm', {
+  storage: 'Storage {storage}',
+  storageFull: '{percent} full',
+  storageUnavailable: 'unavailable',
+  storageUnavailableOn: 'unavailable on {nodes}',
+  backupsAtRisk: 'backups at risk',
+  writesAtRisk: 'writes at risk',
+  guestsMayFreeze: '{count} {count:guest|guests} may freeze',
+  maxGuestsMayFreeze: 'up to {count} {count:guest|guests} may freeze',
+  guestsAboutToStop: '{count} {count:guest|guests} about to stop',
+  maxGuestsAboutToStop: 'up to {count} {count:guest|guests} about to stop',
+  maxGuestsAtRisk: 'up to {count} {count:guest|guests} at risk',
+  guestsWithDisks: '{count} running {count:guest has|guests have} disks on this storage.',
+  possibleGuests: '{count} {count:guest|guests} may have disks on this storage.',
+  morePossibleGuests: '{count} more {count:guest|guests} may have disks on it.',
+
+  outOfMemory: 'out of memory',
+  outOfMemoryExplanation: 'The kernel will kill guests when the node runs out of memory.',
+  cpuOverloaded: 'CPU overloaded',
+  cpuOverloadedExplanation:
+    'Guests on this node are slow. HA may fence the node if its services get no CPU time.',
+  migrateGuests: 'Migrate guests to other nodes.',
+});

@@ -1,0 +1,20 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Alarms about guests. A condition in lowercase follows the names of the guests: "db-01 paused". */
+export const guestAlarmMessages = defineMessages('guestAlarm', {
+  inError: 'in error state',
+  inErrorImpact: 'HA will not retry',
+  noEligibleNode: 'without an eligible node',
+  notRunning: 'not running',
+  notRunningImpact: 'reported as started by HA',
+  stoppedUnexpectedly: 'stopped unexpectedly',
+  stoppedUnexpectedlyWithAge: 'stopped unexpectedly {age} ago',
+  notStartedAtBoot: 'not started at boot',
+  notStartedAtBootWithAge: 'not started at boot (detected {age} ago)',
+  ioError: 'paused by a storage error',
+  ioErrorCause: 'A disk returned an I/O error.',
+  ioErrorStorages: "The {count:guest's|guests'} disks are on {storages}.",
+  ioErrorOutlook: 'The {count:guest|guests} will stay paused until resumed. HA will not intervene.',
+  internalError: 'paused by an internal error',
+  paused: 'paused',
+});

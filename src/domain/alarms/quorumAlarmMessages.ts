@@ -1,0 +1,34 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Alarms about quorum, network partitions and missing votes. */
+export const quorumAlarmMessages = defineMessages('quorumAlarm', {
+  noQuorum: 'No quorum',
+  noQuorumWithVotes: 'No quorum ({votes})',
+  noQuorumWithVotesAndAge: 'No quorum for {age} ({votes})',
+  readOnly: 'cluster is read-only',
+  noQuorumExplanation: '{node} has no quorum, so no changes can be made and no guests can be started.',
+  noQuorumUnnamedExplanation:
+    'The connected node has no quorum, so no changes can be made and no guests can be started.',
+  unreachableNodes: '{nodes} {count:is|are} unreachable.',
+  unreachableGuests: '{count} {count:guest|guests} there may already be down.',
+  selfFencing: 'Nodes with HA guests will self-fence after about 60s without quorum.',
+  watchdogReset:
+    'After about 60s, the watchdog will reset {nodes}, which will stop {count} {count:guest|guests}.',
+  certificateRejected:
+    '{nodes} could not be queried because of a certificate error and may still have quorum.',
+  certificateRejectedNextStep:
+    'Review the certificate of {nodes} first. The cluster may still be running there.',
+  tokenRejected: '{nodes} rejected the token and may still have quorum.',
+  tokenRejectedNextStep: 'Enter a valid token for {nodes} first. The cluster may still be running there.',
+
+  partitioned: 'Network partitioned',
+  guestsIsolated: '{count} {count:guest|guests} isolated',
+  nodesIsolated: '{nodes} isolated',
+  partitionExplanation:
+    '{minority} {count:is|are} running without quorum. The partition with {majority} has quorum.',
+  alsoUnreachable: '{nodes} {count:is|are} also unreachable.',
+
+  deviceDisconnected: 'Quorum device disconnected',
+  noMargin: 'No spare votes',
+  votesPresent: '{votes} of {expected} present',
+});

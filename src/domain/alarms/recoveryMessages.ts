@@ -1,0 +1,30 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Sentences about the guests of an offline node, and the countdown to their recovery. */
+export const recoveryMessages = defineMessages('recovery', {
+  noGuests: 'No guests were running on this node.',
+  recovered: '{count} {count:guest|guests} recovered on {count:another node|other nodes}.',
+  partlyRecovered: '{running} of {count} relocated {count:guest|guests} {running:is|are} running.',
+  starting: '{count} {count:guest is|guests are} starting on {count:another node|other nodes}.',
+  calculating: 'Predicting the recovery of {count} HA {count:guest|guests}.',
+  willRestart: 'HA will restart {count} {count:guest|guests} ({names}) on {count:another node|other nodes}.',
+  willRestartAt: 'HA will restart {count} {count:guest|guests} ({names}) at about {time}.',
+  restartOverdue: 'HA was expected to restart {count} {count:guest|guests} ({names}) at {time}.',
+  storageMayPrevent: 'A problem with storage {storages} may prevent this.',
+  notRecoverable: '{name} will not be recovered. {reason}',
+  uncertain: '{name} may not be recovered. {reason}',
+  waiting: '{name} is waiting to be recovered. {reason}',
+  moreNotRecoverable: '{count} more {count:guest|guests} will not be recovered.',
+  notStartedByHa: 'HA will not start {names}.',
+  withState: '{name} (state: {state})',
+  withRequestedState: '{name} (requested state: {state})',
+  unmanaged: '{count} non-HA {count:guest|guests} ({names}) will stay down.',
+  unknownGuests: 'It is unknown whether {count} {count:guest was|guests were} running on this node.',
+
+  fencing: 'Fencing',
+  fencingDue: 'Fencing is due',
+  earliestRecovery: 'Earliest recovery',
+  recoveryDue: 'Recovery is due',
+  haRestart: 'HA restart',
+  haRestartDue: 'HA restart is due',
+});

@@ -1,0 +1,21 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Notifications about alarms, and the summary of the most severe alarm. */
+export const notificationMessages = defineMessages('notification', {
+  alarm: '{cluster}: {headline}. {details}',
+  withImpact: '{headline} ({impact})',
+  severalGuests: '{count} guests {condition}: {names}',
+  recoveryFinished: '{cluster}: HA has finished recovering the guests of {nodes}. {details}',
+  reminder: '{cluster}: {headline}. This is still unresolved. {nextStep}',
+  quorumRegained: '{cluster} has regained quorum.',
+  quorumRegainedWithVotes: '{cluster} has regained quorum with {votes} of {expected} votes ({margin}).',
+  quorumOutageDuration: 'It was without quorum for {duration}.',
+  startupSummary: '{count} {count:cluster needs|clusters need} attention: {alarms}. Check the HA status.',
+  moreClusters: 'and {count} more',
+  openHaStatus: 'Open HA Status',
+
+  brief: '{subject}: {explanation}',
+  briefInCluster: '{subject} in {cluster}: {explanation}',
+  affectedGuests: 'Affected guests: {names}.',
+  otherAlarms: 'Other alarms: {alarms}.',
+});

@@ -1,0 +1,44 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Results of the check whether a cluster tolerates the failure of any one node. */
+export const failureToleranceMessages = defineMessages('failureTolerance', {
+  tolerated: 'Yes',
+  toleratedBadge: 'Tolerates one node failure',
+  toleratedShortBadge: 'Tolerated',
+  toleratedExplanation:
+    'If any one node fails, the cluster will keep quorum and every HA resource can start on another node.',
+  probablyTolerated: 'Yes, based on the available data',
+  probablyToleratedBadge: 'Probably tolerates one node failure',
+  probablyToleratedShortBadge: 'Probably tolerated',
+  probablyToleratedExplanation:
+    'Based on the available data, every HA resource has an eligible node. {caveat}',
+  disarmed: 'No (HA is disarmed)',
+  disarmedBadge: 'No failover',
+  disarmedExplanation: 'While HA is disarmed, the guests of a failed node will not be restarted.',
+  notTolerated: 'No ({failures})',
+  notToleratedExplanation: 'If one of these nodes fails, HA cannot keep all guests running.',
+  runWhatIf: 'Run What If… on the node.',
+  losesQuorum: '{node}: quorum will be lost',
+  noEligibleNode: '{node}: {count} {count:guest has|guests have} no eligible node',
+  cannotStart: '{node}: {count} {count:guest|guests} cannot start on another node',
+  noEligibleNodeOrCannotStart:
+    '{node}: {count} {count:guest has|guests have} no eligible node, and {failing} cannot start on another node',
+  quorumLossBadge: 'No quorum if {node} fails',
+  quorumLossOfSeveralBadge: 'No quorum if {node} or {others} other {others:node fails|nodes fail}',
+  guestsDownBadge: '{count} {count:guest|guests} down if {node} fails',
+  guestsDownOfSeveralBadge:
+    '{count} {count:guest|guests} down if {node} or {others} other {others:node fails|nodes fail}',
+  lowMemory: 'Low memory ({targets})',
+  lowMemoryTarget: '{target} if {node} fails',
+  lowMemoryBadge: 'Low memory if {node} fails',
+  lowMemoryOfSeveralBadge: 'Low memory if {node} or {others} other {others:node fails|nodes fail}',
+  lowMemoryExplanation:
+    'Every HA resource has an eligible node, but memory will run out if all recovered guests use their maximum.',
+  lowMemoryDetail: '{target} will run low on memory if {node} fails.',
+  unknownBadge: 'Failover unknown',
+  noNodeOnline: 'No node is reported as online, so a node failure cannot be predicted.',
+  unknownExplanation: 'The effect of a node failure cannot be predicted. {reason}',
+  missingInput: 'Required data is missing.',
+  uncertainStarts:
+    'It is unknown whether {count} {count:guest|guests} can start on another node. {sid}: {reason}',
+});

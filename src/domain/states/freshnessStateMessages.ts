@@ -1,0 +1,47 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** States of a connection, of the age of a cluster's data, and of the lists that the data consists of. */
+export const freshnessStateMessages = defineMessages('freshnessState', {
+  live: 'Live',
+  liveWithAge: 'Live, updated {age} ago',
+  liveExplanation: 'The data is up to date.',
+  polling: 'Polling every {interval}',
+  pollingExplanation: 'This connection does not provide an event stream.',
+  late: 'Updated {age} ago',
+  lateExplanation: 'The latest update is overdue.',
+  stale: 'Stale',
+  staleWithAge: 'Stale, updated {age} ago',
+  staleExplanation: 'The data is out of date and may not reflect the current state.',
+  staleNextStep: 'Refresh, and see the banner for the cause.',
+  unreachableSince: 'Unreachable since {time}',
+  noResponseYet: 'No response yet',
+  loading: 'Loading',
+  loadingExplanation: 'The cluster is being loaded for the first time.',
+  neverLoaded: 'Never loaded',
+  paused: 'Paused',
+  pausedExplanation: 'Updates are paused because no open view needs them.',
+  connecting: 'Connecting',
+  connectingExplanation: 'Waiting for the server to respond.',
+
+  tlsVerified: 'Certificate verified',
+  tlsVerifiedExplanation: "The server's certificate is signed by a trusted CA.",
+  tlsPinned: 'Certificate pinned',
+  tlsPinnedExplanation: "The server's certificate matches the pinned fingerprint.",
+  tlsCustomCa: 'Verified by custom CA',
+  tlsCustomCaExplanation: "The server's certificate is signed by the configured CA.",
+  tlsNotVerified: 'Certificate not verified',
+  tlsNotVerifiedExplanation: 'The connection is vulnerable to man-in-the-middle attacks.',
+  tlsPlain: 'Not encrypted',
+  tlsPlainExplanation: 'The key and all data are sent unencrypted.',
+  tlsNotReported: 'The TLS status was not reported.',
+
+  sectionLoaded: 'Loaded',
+  sectionLoadedExplanation: 'This data was loaded.',
+  sectionUnsupported: 'Not supported',
+  sectionUnsupportedExplanation:
+    'This server or Proxmox VE version does not provide this data, so entries may exist that are not shown. {requirement}',
+  sectionMigrated: 'Migrated to rules',
+  sectionMigratedExplanation: 'HA groups have been migrated to HA rules on this cluster.',
+  sectionFailed: 'Failed to load',
+  sectionFailedExplanation: 'The last request for this data failed.',
+});

@@ -1,0 +1,42 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** States of a guest. */
+export const guestStateMessages = defineMessages('guestState', {
+  running: 'Running',
+  runningExplanation: 'The guest is running.',
+  stopped: 'Stopped',
+  stoppedExplanation: 'The guest is not running.',
+  stoppedUnexpectedly: 'Stopped unexpectedly',
+  stoppedUnexpectedlyExplanation:
+    'No Proxmox task stopped the guest. It crashed, was shut down from within, or did not start after its node rebooted.',
+  stoppedUnexpectedlyNextStep: 'Start the guest, or acknowledge the alarm to leave it stopped.',
+  notStartedAtBoot: 'Not started at boot',
+  notStartedAtBootExplanation:
+    'The guest is configured to start at boot. It is not running, although no task has stopped it since its node started.',
+  notStartedAtBootNextStep: "Check the guest's recent tasks, then start it.",
+  paused: 'Paused',
+  pausedExplanation: 'The guest is paused and remains in memory.',
+  pausedNextStep: 'Resume the guest if it was not paused on purpose.',
+  suspended: 'Suspended',
+  suspendedExplanation: 'The guest is in sleep mode.',
+  prelaunch: 'Preparing to start',
+  prelaunchExplanation: "The guest's process has been created but is not running yet.",
+  ioError: 'Storage error',
+  ioErrorExplanation: 'The guest is paused because its storage has failed or is full.',
+  ioErrorNextStep: 'Check the storage, then resume the guest.',
+  internalError: 'Internal error',
+  internalErrorExplanation: 'QEMU reported an internal error.',
+  internalErrorNextStep: 'Stop the guest, then start it again.',
+  template: 'Template',
+  templateExplanation: 'Templates cannot be started.',
+  unknown: 'Status unknown',
+  statusNotReported: 'The status of this guest was not reported.',
+  locked: 'Locked ({lock})',
+  lockedExplanation: 'A task has locked this guest.',
+  haManaged: 'Managed by HA',
+  haManagedExplanation: 'HA will restart this guest on another node if its node fails.',
+  notHaManaged: 'Not managed by HA',
+  notHaManagedExplanation: 'This guest will not be restarted if its node fails.',
+  haUnknown: 'HA status unknown',
+  haUnknownExplanation: 'The server did not report whether HA manages this guest.',
+});

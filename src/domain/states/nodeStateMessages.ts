@@ -1,0 +1,66 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** States of a node. */
+export const nodeStateMessages = defineMessages('nodeState', {
+  online: 'Online',
+  onlineExplanation: 'The node is in quorum.',
+  membershipNotReported: 'The server did not report whether this node is online.',
+  rejoining: 'Online, rejoining HA',
+  rejoiningExplanation:
+    'The node is back in quorum. HA will not start or move guests there until the HA manager has detected it.',
+  rejoiningNextStep: 'Wait about 10s for the HA manager. If this persists, check pve-ha-crm on the master.',
+  noLrmStatus: 'Online, no LRM status',
+  noLrmStatusExplanation:
+    'The node is in quorum, but it is unknown whether it is running and protecting HA guests.',
+  noStatistics: 'No statistics',
+  noStatisticsExplanation:
+    'The node is in quorum, but pvestatd is not reporting. It may be stopped, or blocked by a hung storage. The status and load of its guests are stale.',
+  noStatisticsNextStep: 'Check pvestatd and the storages on this node.',
+  inMinority: 'Online, without quorum',
+  inMinorityExplanation: 'The node is running in a partition that has no quorum.',
+  unreachable: 'Unreachable',
+  unreachableExplanation:
+    'The connected node cannot reach this node. It is powered off or in another network partition.',
+
+  offline: 'Offline',
+  offlineWithAge: 'Offline for {age}',
+  offlineWithMinimumAge: 'Offline for at least {age}',
+  offlineWithDetail: '{state} ({detail})',
+  noHaGuests: 'no HA guests',
+  unmanagedGuests: '{count} non-HA {count:guest|guests}',
+  remainingResources: '{count} HA {count:resource|resources} not drained',
+  offlineExplanation: 'The node has left the cluster. HA will restart its guests after fencing it.',
+  offlineWithUnmanagedExplanation:
+    'The node has left the cluster. HA will restart its guests after fencing it. {count} non-HA {count:guest|guests} will not be restarted.',
+  offlineWithoutGuestsExplanation: 'There are no HA guests on this node.',
+  offlineUnmanagedOnlyExplanation:
+    'There are no HA guests to recover. {count} non-HA {count:guest is|guests are} down or unreachable and will not be restarted.',
+  repairNode: 'Repair the node.',
+  repairNodeAndGuests: 'Repair the node, and decide how to recover its non-HA guests.',
+  offlineWhileDraining: 'Offline during drain',
+  offlineWhileDrainingExplanation:
+    'The node went offline before it was drained. HA will restart the remaining guests after fencing it.',
+  plannedOffline: 'Offline (planned)',
+  plannedOfflineWithAge: 'Offline for {age} (planned)',
+  plannedOfflineExplanation: 'The node stopped its guests and shut down cleanly.',
+  waitOrPowerOn: 'Wait for the node to return, or power it on.',
+  powerOnAfterMaintenance: 'Power the node on when maintenance is complete.',
+  beingFenced: 'Being fenced',
+  beingFencedExplanation: "The node is offline. HA is waiting for the node's watchdog to reset it.",
+  beingFencedNextStep: 'Wait for fencing to complete. Recovery will start automatically.',
+  removed: 'Removed',
+  removedExplanation: 'The node is no longer a member of the cluster.',
+
+  maintenance: 'Maintenance',
+  maintenanceExplanation: 'The node is in maintenance mode. HA will not place guests on it.',
+  drained: 'Maintenance (drained)',
+  drainedExplanation: 'No running HA resources remain on the node. Non-HA guests must be moved manually.',
+  willReturn: '{count} HA {count:resource|resources} will return after maintenance.',
+  draining: 'Maintenance ({count} to move)',
+  drainingExplanation: "HA is moving this node's resources to other nodes.",
+  drainProgress: '{moved} of {total} resources {moved:has|have} been moved.',
+  drainBlocked: 'Maintenance ({count} to move, {blocked} blocked)',
+  drainBlockedExplanation:
+    'The drain is blocked because {count} HA {count:resource has|resources have} no eligible node.',
+  drainBlockedNextStep: 'Run Check Maintenance Readiness to see which resources are blocked and why.',
+});

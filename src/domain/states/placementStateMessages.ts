@@ -1,0 +1,51 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** States and constraints of HA rules and HA groups. */
+export const placementStateMessages = defineMessages('placementState', {
+  active: 'Active',
+  ruleActiveExplanation: 'HA applies this rule.',
+  disabled: 'Disabled',
+  disabledExplanation: 'This rule is disabled.',
+  ignored: 'Ignored by HA',
+  ignoredExplanation:
+    'HA cannot satisfy this rule and ignores it when placing guests. The guests keep running.',
+  proxmoxReason: 'Proxmox reports: "{reason}".',
+  ignoredNextStep: 'Change or remove the rule.',
+  statusUnknown: 'Status unknown',
+  disabledUnknownExplanation: 'The server did not report whether this rule is disabled.',
+  conflictsUnknownExplanation:
+    'This server does not report conflicts between rules. HA ignores rules that conflict.',
+  conflictsUnknownNextStep: 'Check the rule in the Proxmox web interface, or update the server.',
+  violated: 'Violated',
+  violatedExplanation: 'The current placement violates this rule: {violations}.',
+  violatedNextStep: 'Compare the rule with the nodes that its resources are running on.',
+  fromGroup: 'From group {group}',
+  fromGroupExplanation: 'This rule has the same constraint as the group that it was migrated from.',
+  unknownType: 'Unknown type',
+  unknownTypeExplanation: 'This version of Proxbox does not recognize this type of rule.',
+  groupMigrated: 'Active (also a rule)',
+  groupMigratedExplanation:
+    'This cluster is migrating HA groups to rules. The same constraint is listed as a rule.',
+  groupRestrictedExplanation: 'Resources in this group can run only on its nodes.',
+  groupPreferredExplanation: 'Resources in this group prefer its nodes.',
+  groupRestrictionUnknownExplanation:
+    'The group is active, but the server did not report whether it is restricted.',
+
+  keepSeparate: 'Keep separate',
+  keepTogether: 'Keep together',
+  onlyNodes: 'Only on {nodes}',
+  preferNodes: 'Prefer {nodes}',
+  onlyOrPreferNodes: 'Require or prefer {nodes} (strictness unknown)',
+  neverNodes: 'Never on {nodes}',
+  avoidNodes: 'Avoid {nodes}',
+  neverOrAvoidNodes: 'Exclude or avoid {nodes} (strictness unknown)',
+  typeNotReported: 'Type not reported',
+  noNodes: 'no nodes',
+  priorityOrder: '{higher}, then {lower}',
+  unknownPriority: '{nodes} (priority unknown)',
+  pair: '{first} and {second}',
+
+  resourceOnNode: '{resources} {count:is|are} on {node}',
+  resourcesShareNode: '{resources} are on the same node ({node})',
+  moreViolations: '{count} more',
+});

@@ -1,0 +1,55 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** States of a cluster's quorum and its quorum device, and the formats of vote counts. */
+export const quorumStateMessages = defineMessages('quorumState', {
+  quorate: 'Quorate',
+  withVotes: '{state}, {votes}',
+  withMargin: '{state} ({margin})',
+  votes: '{votes} {votes:vote|votes}',
+  votesOfExpected: '{votes}/{expected} votes',
+  margin: 'tolerates {count} {count:failure|failures}',
+  noMargin: 'tolerates no failures',
+  marginUnknown: 'tolerance unknown',
+  figuresUnknown: 'Unknown',
+  figuresOfExpected: '{votes} of {expected}',
+  figuresWithNeeded: '{votes}, {needed} required',
+  quorateExplanation: 'The cluster has quorum and can lose {count} more {count:vote|votes}.',
+  marginUnknownExplanation: 'The cluster has quorum. The server did not report how many votes it can lose.',
+  tooFewVotesExplanation:
+    'Proxmox reports quorum with fewer votes than required. The expected votes may have been lowered manually.',
+  tooFewVotesNextStep: 'Run "pvecm status" on a node to verify.',
+  tooSmallExplanation: 'All votes are present, but the cluster is too small to tolerate a node failure.',
+  tooSmallNextStep: 'Consider adding a quorum device.',
+  noMarginExplanation:
+    'If one more vote is lost, the cluster will become read-only and nodes with HA guests will self-fence.',
+  noMarginNextStep: 'Restore a missing node or the quorum device before making other changes.',
+  noQuorum: 'No quorum',
+  noQuorumExplanation:
+    'The connected node ({node}) has no quorum. The cluster is read-only, and nodes with active HA will self-fence after about 60s. The last known state is shown.',
+  noQuorumUnnamedExplanation:
+    'The connected node has no quorum. The cluster is read-only, and nodes with active HA will self-fence after about 60s. The last known state is shown.',
+  noQuorumNextStep: 'Restore network or power to a majority of the nodes.',
+  split: 'Partitioned',
+  splitExplanation:
+    'The nodes disagree about quorum, so the network is probably partitioned. The quorate partition is shown.',
+  splitNextStep: 'Compare what each node reports, and check the cluster network.',
+  standalone: 'Standalone',
+  standaloneExplanation: 'Quorum does not apply to a single node.',
+  unknown: 'Quorum unknown',
+  unknownExplanation: 'The quorum status was not reported, so an outage cannot be ruled out.',
+  unknownNextStep: 'Test the connection, or connect to another node.',
+
+  deviceConnected: 'Device connected',
+  deviceConnectedExplanation: "The quorum device's vote is being counted.",
+  deviceDisconnected: 'Device disconnected',
+  deviceDisconnectedExplanation:
+    "The quorum device's votes are missing. With an odd number of nodes, the cluster cannot tolerate a node failure.",
+  deviceDisconnectedNextStep: 'Check the QNetd host.',
+  noDevice: 'No device',
+  noDeviceExplanation: 'No quorum device is configured.',
+  deviceUnknown: 'Device status unknown',
+  deviceUnknownExplanation: 'This server does not report the quorum device.',
+
+  modeCluster: 'Cluster',
+  modeUndefined: 'Undefined',
+});

@@ -1,0 +1,25 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Categories in a count of problems. Each follows a number, as in "2 migrating, 1 in error state". */
+export const rollUpMessages = defineMessages('rollUp', {
+  unknown: 'unknown',
+  notReported: 'not reported',
+  offline: 'offline',
+  removed: 'removed',
+  beingFenced: 'being fenced',
+  rejoining: 'rejoining HA',
+  inMaintenance: 'in maintenance',
+  drainBlocked: 'blocked while draining',
+  migrating: 'migrating',
+  noEligibleNode: 'without an eligible node',
+  recovering: 'recovering',
+  awaitingFencing: 'waiting for fencing',
+  inError: 'in error state',
+  frozen: 'frozen',
+  missing: 'missing',
+  unmonitored: 'not monitored',
+  starting: 'starting',
+  stopping: 'stopping',
+  full: 'full',
+  unavailable: 'unavailable',
+});

@@ -1,0 +1,21 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts that several kinds of states share. */
+export const stateMessages = defineMessages('state', {
+  unrecognized: 'Unknown state "{state}"',
+  unrecognizedExplanation: 'This version of Proxbox does not recognize this state.',
+  notReported: 'Not reported',
+  notReportedExplanation: 'This value was not reported.',
+  lastKnown: 'Last known: {state}',
+  lastKnownExplanation: 'The current state is unknown. At the last update: {explanation}',
+  lastSeen: 'Last seen: {state}',
+  nodeOfflineExplanation: 'The node is offline, so the current state is unknown.',
+  notLoaded: 'Not loaded yet',
+  notLoadedExplanation: 'No data has been loaded yet.',
+  checkNode: 'Check the node.',
+  checkInProxmox: 'Check it in the Proxmox web interface.',
+  checkPowerAndNetwork: "Check the node's power and network.",
+  testConnection: 'Test the connection.',
+  armHa: 'Arm HA.',
+  armHaAfterMaintenance: 'Arm HA when maintenance is complete.',
+});

@@ -1,0 +1,25 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** States of a storage. */
+export const storageStateMessages = defineMessages('storageState', {
+  used: '{percent} used',
+  usedExplanation: 'The storage is available on all of its nodes.',
+  full: '{percent} full',
+  fullDisksExplanation:
+    'The storage is full. VMs on it will pause on their next write, and containers will get write errors.',
+  almostFullDisksExplanation:
+    'When the storage is full, VMs on it will pause on their next write, and containers will get write errors.',
+  fullBackupsExplanation: 'The storage is full. Backups and uploads to it will fail.',
+  almostFullBackupsExplanation: 'When the storage is full, backups and uploads to it will fail.',
+  fullNextStep: 'Extend the storage, or remove old snapshots, backups and unused disks.',
+  unavailable: 'Unavailable',
+  unavailableOn: 'Unavailable on {nodes}',
+  unavailableExplanation:
+    'The node cannot reach this storage. Guests with disks on it may freeze, and backups to it will fail.',
+  unavailableNextStep: 'Run "pvesm status" on the node, and check the storage server.',
+  nodesOffline: "The storage's {count:node is|nodes are} offline.",
+  nodesStarting: '{nodes} {count:has|have} just started and {count:has|have} not reported this storage yet.',
+  usageNotReported: 'The usage of this storage was not reported.',
+  totalSpace: '{total} total',
+  freeSpace: '{free} free of {total}',
+});
