@@ -1,6 +1,6 @@
 import type { FleetModel } from '../domain/fleet/fleetModel.ts';
 
-/** Address of an object in Proxmox's own interface; `null` when the server reports no endpoint of its cluster. */
+/** Returns the URL of an object in the Proxmox web interface, or `null` if its cluster has no known endpoint. */
 export function proxmoxUrl(model: FleetModel, id: string): string | null {
   const clusterId = model.clusterIdOf(id);
   const endpoints = clusterId === undefined ? [] : (model.cluster(clusterId)?.endpoints ?? []);
@@ -8,13 +8,13 @@ export function proxmoxUrl(model: FleetModel, id: string): string | null {
   return endpoint === undefined ? null : `${endpoint.url}/${anchorOf(model, id)}`;
 }
 
-/** Whether there is an interface of Proxmox to open: behind simulated clusters there is none. */
+/** Whether an object can be opened in the Proxmox web interface. Simulated clusters do not have one. */
 export function hasInterface(model: FleetModel, id: string): boolean {
   const entry = model.entryOf(id);
   return entry !== undefined && entry.connection.kind !== 'demo';
 }
 
-/** The part behind `#` by which the interface selects an object. */
+/** Returns the URL fragment that selects an object in the web interface. */
 function anchorOf(model: FleetModel, id: string): string {
   const guest = model.guest(id) ?? model.guestOf(id);
   if (guest !== undefined) return `#v1:0:=${guest.kind === 'lxc' ? 'lxc' : 'qemu'}/${guest.vmid}`;

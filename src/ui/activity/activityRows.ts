@@ -1,4 +1,4 @@
-import { formatAge, formatDuration, plural } from '../../base/format.ts';
+import { formatAge, formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
@@ -11,12 +11,14 @@ import { type ListRow, wordRow } from '../changes/listRow.ts';
 import { itemLabel, operateTitle, opWord } from '../changes/operateWords.ts';
 import { runState } from '../changes/runStates.ts';
 import { taskOfRequest, taskOfRun } from '../changes/taskLogText.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { activityMessages } from './activityMessages.ts';
 import { journalDeed, journalState, taskOfEntry } from './journalStates.ts';
 
 /**
- * Rows of the Activity view: runs with their items, then what the journal tells, newest first.
+ * Returns the rows of the Activity view: runs with their items, then the audit journal, newest first.
  *
- * @param serverNowMs the time by the clock of a connection's server, which wrote the times shown.
+ * @param serverNowMs returns the current time on a connection's server, whose clock produced the timestamps.
  */
 export function activityRows(
   pictures: readonly DeskPicture[],
@@ -35,14 +37,20 @@ export function activityRows(
       : [
           wordRow(
             `failure/${connectionId}`,
-            `${plainText(connectionName, 60)}: not readable`,
-            stateView('not readable', 'unknown', 'warning', failure, 'Refresh.'),
+            activityMessages.connectionUnavailable({ connection: plainText(connectionName, 60) }),
+            stateView(
+              activityMessages.unavailable,
+              'unknown',
+              'warning',
+              failure,
+              activityMessages.refreshHint(),
+            ),
             failure,
           ),
         ],
   );
   if (runs.length === 0 && entries.length === 0)
-    return failures.length > 0 ? failures : [wordRow('activity/none', 'Runs and long tasks appear here.')];
+    return failures.length > 0 ? failures : [wordRow('activity/none', activityMessages.empty())];
   return [
     ...failures,
     ...runs.map(({ picture, run }) => runRow(picture, run, serverNowMs(picture.connectionId))),
@@ -58,16 +66,16 @@ function runRow(picture: DeskPicture, run: IntentRun, nowMs: number): ListRow {
   const verb = operateTitle(run);
   const label =
     verb === null
-      ? `Apply to ${cluster}, ${count} ${count === 1 ? 'change' : 'changes'}`
-      : `${verb} on ${cluster}`;
+      ? activityMessages.applyRun({ count, cluster })
+      : activityMessages.operationRun({ operation: verb, cluster });
   const startMs = run.created_at === null ? null : run.created_at * 1000;
   const time =
     startMs === null
       ? ''
       : run.state === 'done'
-        ? `${formatAge(nowMs - startMs)} ago`
+        ? commonMessages.ago({ age: formatAge(nowMs - startMs) })
         : formatDuration(Math.max(0, nowMs - startMs));
-  const description = [state.label, time, `by ${nameOf(run.actor)}`]
+  const description = [state.label, time, activityMessages.byActor({ actor: nameOf(run.actor) })]
     .filter((part) => part !== '')
     .join(' · ');
   return {
@@ -113,25 +121,29 @@ function journalRow(
   entries: readonly { readonly picture: DeskPicture; readonly entry: AuditEntry }[],
   serverNowMs: (connectionId: string) => number,
 ): ListRow {
+  const description = activityMessages.journalCount({ count: entries.length });
   return {
     id: 'journal',
-    label: 'Audit journal',
-    description: `last ${plural(entries.length, 'action')}`,
-    state: stateView('journal', 'calm', 'book', 'Who did what, as recorded by the server.'),
-    accessibleLabel: `Audit journal, last ${plural(entries.length, 'action')}`,
-    tooltip: 'Who did what, as recorded by the server.',
+    label: activityMessages.journal(),
+    description,
+    state: stateView(activityMessages.journal, 'calm', 'book', activityMessages.journalExplanation()),
+    accessibleLabel: `${activityMessages.journal()}, ${description}`,
+    tooltip: activityMessages.journalExplanation(),
     contextValue: 'journal',
     isOpen: false,
     open: null,
     children: entries.map(({ picture: { connectionId, nameCluster }, entry }): ListRow => {
       const state = journalState(entry);
       const task = taskOfEntry(connectionId, entry);
-      const age = entry.at === null ? '' : `${formatAge(serverNowMs(connectionId) - entry.at * 1000)} ago`;
+      const age =
+        entry.at === null
+          ? ''
+          : commonMessages.ago({ age: formatAge(serverNowMs(connectionId) - entry.at * 1000) });
       const label = journalDeed({
         ...entry,
         cluster: entry.cluster && nameCluster(entry.cluster),
       });
-      const description = [state.label, `by ${nameOf(entry.actor)}`, age]
+      const description = [state.label, activityMessages.byActor({ actor: nameOf(entry.actor) }), age]
         .filter((part) => part !== '')
         .join(' · ');
       return {

@@ -5,53 +5,75 @@ import { requestActions } from '../../contract/intent/deletionRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
 import { outcomeState } from '../changes/runStates.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
+import { activityMessages } from './activityMessages.ts';
 
 const requestDetails = z.object({
   action: z.enum(requestActions),
-  snapshot: z
-    .string()
-    .transform((name) => ({ name }))
-    .nullable()
-    .default(null),
+  snapshot: z.string().nullable().default(null),
 });
 
-/** What was done to what: "deletion request execute lab/qemu/105". VMIDs repeat across clusters. */
+/**
+ * Formats the action and target of an audit entry: "deletion request execute lab/qemu/105". The cluster is included
+ * because VMIDs are not unique across clusters.
+ */
 export function journalDeed({ action, target, cluster, details }: AuditEntry): string {
-  const what = [cluster, target].filter((part) => part !== null && part !== '').join('/');
-  // The journal files everything that needs a second person under the name of the first such action.
-  const { data: asked } = requestDetails.safeParse(details);
-  const noun = asked === undefined ? 'deletion' : wordsOf(asked).noun;
-  const deed = (action ?? 'unknown action').replace(/^deletion(?=_request_)/, noun);
-  const parts = [plainText(deed.replaceAll('_', ' '), 60), plainText(what, 160)];
-  return `${parts.filter((part) => part !== '').join(' ')}${asked === undefined ? '' : toSnapshot(asked)}`;
+  const path = [cluster, target].filter((part) => part !== null && part !== '').join('/');
+  // The journal records every approval request as `deletion_request_*`, including rollbacks.
+  const { data: request } = requestDetails.safeParse(details);
+  const code =
+    request?.action === 'rollback' ? action?.replace(/^deletion(?=_request_)/, 'rollback') : action;
+  const name = code?.replaceAll('_', ' ') ?? activityMessages.unknownAction();
+  const label = [plainText(name, 60), plainText(path, 160)].filter((part) => part !== '').join(' ');
+  return request?.snapshot == null
+    ? label
+    : activityMessages.actionWithSnapshot({ action: label, snapshot: plainText(request.snapshot, 40) });
 }
 
-/** The task of Proxmox that an action began; `null` when it began none. */
+/** Returns the Proxmox task that an action started, or `null` if it started none. */
 export function taskOfEntry(connectionId: string, { cluster, outcome }: AuditEntry): TaskAddress | null {
   return taskOfRequest(connectionId, { cluster, upid: auditedChangeSchema.parse(outcome).upid });
 }
 
-/** How an action in the journal ended, in the words that runs and requests use for it. */
+/** Returns the result of an audit entry, using the same states as runs and approval requests. */
 export function journalState({ result, outcome }: AuditEntry): StateView {
   const ended = outcomeState(auditedChangeSchema.parse(outcome).outcome);
   if (ended !== null) return ended;
   switch (result) {
     case 'succeeded':
-      return stateView('done', 'calm', 'pass', 'It succeeded.');
+      return stateView(activityMessages.succeeded, 'calm', 'pass', activityMessages.succeededExplanation());
     case 'failed':
-      return stateView('failed', 'fail', 'error', 'It was tried and failed.');
+      return stateView(activityMessages.failed, 'fail', 'error', activityMessages.failedExplanation());
     case 'blocked':
-      return stateView('refused', 'off', 'circle-slash', 'The server refused it; nothing was done.');
+      return stateView(
+        activityMessages.rejected,
+        'off',
+        'circle-slash',
+        activityMessages.rejectedExplanation(),
+      );
     case 'skipped':
-      return stateView('left out', 'off', 'circle-slash', 'There was nothing to do.');
+      return stateView(
+        activityMessages.skipped,
+        'off',
+        'circle-slash',
+        activityMessages.skippedExplanation(),
+      );
     case 'outcome_unknown':
-      return stateView('outcome unknown', 'unknown', 'question', 'It may have happened. Look at the guest.');
+      return stateView(
+        activityMessages.outcomeUnknown,
+        'unknown',
+        'question',
+        activityMessages.outcomeUnknownExplanation(),
+      );
     case 'open':
-      return stateView('not completed', 'unknown', 'question', 'It was started; its end was never recorded.');
+      return stateView(
+        activityMessages.incomplete,
+        'unknown',
+        'question',
+        activityMessages.incompleteExplanation(),
+      );
     case 'unknown':
-      return notReportedState('The server did not report how it ended.');
+      return notReportedState(activityMessages.resultNotReported());
   }
 }

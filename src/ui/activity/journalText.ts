@@ -1,9 +1,10 @@
 import { plainText } from '../../base/text.ts';
 import type { AuditEntry } from '../../contract/intent/audit.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
+import { activityMessages } from './activityMessages.ts';
 import { journalDeed, journalState } from './journalStates.ts';
 
-/** What a journal document shows. */
+/** The input for rendering the audit journal as a text document. */
 export interface JournalInput {
   readonly connectionName: string;
   /** Newest first. */
@@ -12,21 +13,21 @@ export interface JournalInput {
   readonly isCut: boolean;
 }
 
-/** The journal as a text: one entry per line, newest first, what was said below it. Times are UTC. */
+/** Renders the audit journal as text: one line per entry, followed by its message. Times are in UTC. */
 export function journalText({ connectionName, entries, isCut }: JournalInput): string {
   const lines = [
-    `# Audit journal of ${plainText(connectionName, 60)}, newest first. Times are UTC.`,
-    '# Verify Audit Journal checks that no row was changed or taken out; Export Audit Journal saves all of it.',
+    `# ${activityMessages.journalHeader({ connection: plainText(connectionName, 60) })}`,
+    `# ${activityMessages.journalCommands()}`,
     '',
     ...entries.flatMap(entryLines),
   ];
-  if (entries.length === 0) lines.push('Nothing has been done through this server yet.');
-  if (isCut) lines.push('', `# Older entries are not shown here. Export Audit Journal has them.`);
+  if (entries.length === 0) lines.push(activityMessages.journalEmpty());
+  if (isCut) lines.push('', `# ${activityMessages.journalTruncated()}`);
   return `${lines.join('\n')}\n`;
 }
 
 function entryLines(entry: AuditEntry): string[] {
-  const at = entry.at === null ? 'time not reported' : utcText(entry.at);
+  const at = entry.at === null ? activityMessages.timeNotReported() : utcText(entry.at);
   const line = [at, `#${entry.seq}`, journalState(entry).label, nameOf(entry.actor), journalDeed(entry)].join(
     '  ',
   );
@@ -34,10 +35,10 @@ function entryLines(entry: AuditEntry): string[] {
   return said === '' ? [line] : [line, `    ${said}`];
 }
 
-/** "2026-03-01 12:00:00"; what is no time at all is said to be none. */
+/** Formats epoch seconds as "2026-03-01 12:00:00". An invalid time is shown as not reported. */
 function utcText(seconds: number): string {
   const time = new Date(seconds * 1000);
   return Number.isNaN(time.getTime())
-    ? 'time not reported'
+    ? activityMessages.timeNotReported()
     : time.toISOString().replace('T', ' ').slice(0, 19);
 }

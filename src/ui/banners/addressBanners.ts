@@ -6,16 +6,17 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { isNodeLost } from '../../domain/states/nodeStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { bannerMessages } from './bannerMessages.ts';
 
-/** An address is silent for a moment while its node is updated, milliseconds. */
+/** How long an address may be unreachable without a warning, for example while its node is being updated. */
 const briefMs = 30_000;
 
-/** Failures of which the cluster's banners on transport speak. */
+/** Errors that `transportBanners` already reports. */
 const toldElsewhere: ReadonlySet<FleetErrorCode> = new Set(['tlsFingerprintMismatch', 'tlsUntrusted']);
 
 /**
- * Addresses that could not take over if the answering one fell silent. Nobody would notice before it does: the cluster is read over
- * another one. Those of lost nodes are left out, as the loss is said already.
+ * Returns warnings for fallback addresses that are failing. They would otherwise go unnoticed while the cluster is
+ * read through another address. Addresses of offline nodes are skipped, because those have their own alarm.
  */
 export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: number): Banner[] {
   const { endpoints, freshness, name } = entry.record;
@@ -38,7 +39,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
         `endpoint/${endpointId}/standIn`,
         'warn',
         'debug-disconnect',
-        `${who} could not take over if another address failed: ${what}`,
+        bannerMessages.fallbackUnavailable({ endpoint: who, error: what }),
         { why, next, buttons },
       ),
     ];

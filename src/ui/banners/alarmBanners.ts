@@ -1,22 +1,24 @@
 import { clockText } from '../../base/clockText.ts';
-import { plural } from '../../base/format.ts';
 import type { ActionButton, Banner, PageAction } from '../../contract/panels.ts';
+import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { pageNews, steadyNews } from '../../domain/alarms/alarmText.ts';
+import { newsWithAge, steadyNews } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { unreadParts } from '../../domain/model/unreadParts.ts';
 import { placedNews } from '../../domain/notifications/placedNews.ts';
 import { whyOff } from '../operations/whyOff.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { bannerMessages } from './bannerMessages.ts';
 
-/** Guests named on a page before the rest is only counted. */
+/** The number of guests that an alarm banner lists by name; the rest are only counted. */
 const namedAtMost = 12;
 
 /**
- * What is wrong with these clusters, loudest first, as a page begins; one calm line when nothing is.
+ * Returns the alarm banners for these clusters, most severe first, or an all-clear banner if there are no alarms.
  *
- * @param ownId for the page of one guest or storage: only what concerns it, and no line when nothing does.
- * @param isFleet for a page of all clusters, which is calm only while every server answers: one that does not may have more.
+ * @param recordId for a guest or storage page: limits the result to alarms that affect it, and omits the all-clear.
+ * @param isFleetPage for a page of all clusters: shows the all-clear only while every server is reachable.
  */
 export function alarmBanners(
   model: FleetModel,
@@ -46,19 +48,20 @@ export function alarmBanners(
   return isWhole && clusters.length > 0 && clusters.every(isKnown) ? [calmBanner(standing[0])] : standing;
 }
 
-/** The loudest alarms in a sentence each, without ticking numbers, for those who do not see the page. */
+/** Summarizes the most severe alarms for screen readers, without elapsed times. */
 export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterEntry[]): string {
   return shownAlarms(model, clusters)
     .filter((alarm) => alarm.acknowledged === null && !isStanding(alarm))
     .slice(0, 3)
-    .map((alarm) => `${placedNews(model, alarm, steadyNews(alarm)).replaceAll(' · ', ', ')}.`)
+    .map((alarm) => `${placedNews(model, alarm, steadyNews(alarm))}.`)
     .join(' ');
 }
 
 function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alarm[] {
   const shown = new Set(clusters.map(({ id }) => id));
   const alarms = model.alarms.all().filter(({ clusterId }) => clusterId !== null && shown.has(clusterId));
-  // A split that knows its sides tells of the nodes that answer behind it, whose guests still run.
+  // A partition alarm with known sides already covers the nodes in the other partition, whose guests are still
+  // running.
   const split = new Set(
     alarms
       .filter(
@@ -73,7 +76,7 @@ function shownAlarms(model: FleetModel, clusters: readonly ClusterEntry[]): Alar
   return alarms.filter((alarm) => !isCutOff(alarm));
 }
 
-/** A button that opens the page on which it stands would do nothing. */
+/** Removes the buttons that would open the page that is already shown. */
 function withoutWayTo(alarm: Alarm, id: string): Alarm {
   return {
     ...alarm,
@@ -81,7 +84,7 @@ function withoutWayTo(alarm: Alarm, id: string): Alarm {
   };
 }
 
-/** Why buttons are off is said in the first banner that has such a one. */
+/** Shows the reason for disabled buttons only in the first banner that has it. */
 function reasonsOnce(banners: readonly Banner[]): Banner[] {
   const said = new Set<ActionButton['off']>();
   return banners.map((banner) => {
@@ -94,22 +97,27 @@ function reasonsOnce(banners: readonly Banner[]): Banner[] {
 }
 
 /**
- * An alarm with its guests by name, the next step and what helps.
+ * Returns the banner for an alarm, with the affected guests, the next step and the action buttons.
  *
- * @param isPlaced whether it names its cluster, which the title of a page about that one alone does.
+ * @param includeCluster whether to name the cluster; a single-cluster page already has the name in its title.
  */
 export function alarmBanner(model: FleetModel, alarm: Alarm, isPlaced = true): Banner {
   const { id, tone, icon, sinceMs, meaning, nextStep, guests, actions, acknowledged } = alarm;
-  // One that the alarm is about is its subject, and has a button.
+  // The guest that the alarm is about already appears in the headline and has a button.
   const named = guests.filter((guest) => guest.id !== alarm.about).slice(0, namedAtMost);
   const by =
-    acknowledged === null ? '' : ` Acknowledged by ${acknowledged.by} at ${clockText(acknowledged.atMs)}.`;
-  const acknowledge = { label: 'Acknowledge', action: { kind: 'acknowledge', id } } as const;
+    acknowledged === null
+      ? ''
+      : ` ${bannerMessages.acknowledgedBy({ user: acknowledged.by, time: clockText(acknowledged.atMs) })}`;
+  const acknowledge = { label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } } as const;
+  const withCluster = (headline: string): string =>
+    isPlaced || alarm.subject === null ? placedNews(model, alarm, headline) : headline;
   return {
     id,
     tone: acknowledged === null ? tone : 'calm',
     icon,
-    what: isPlaced || alarm.subject === null ? placedNews(model, alarm, pageNews(alarm)) : pageNews(alarm),
+    what: withCluster(steadyNews(alarm)),
+    ...(sinceMs === null ? {} : { timedWhat: timedText((age) => withCluster(newsWithAge(alarm, age))) }),
     why: `${meaning}${by}`,
     guests: {
       named: named.map(({ id: guest, label }) => ({ label, action: { kind: 'open', id: guest } })),
@@ -129,7 +137,7 @@ function calmBanner(standing: Banner | undefined): Banner {
     id: 'well',
     tone: 'ok',
     icon: 'pass',
-    what: 'Nothing is failing now.',
+    what: bannerMessages.allClear(),
     why: standing === undefined ? null : `${standing.what} ${standing.why}`,
     next: null,
     buttons: standing?.buttons ?? [],
@@ -137,22 +145,25 @@ function calmBanner(standing: Banner | undefined): Banner {
   };
 }
 
-/** What was set up so that it hurts only later: all in one quiet line, with what shows more of each. */
+/** Combines persistent alarms (configuration risks) into one low-key banner, with one button for each. */
 function standingBanner(model: FleetModel, standing: readonly Alarm[], hasSeveral: boolean): Banner[] {
   if (standing.length === 0) return [];
   const named = standing.slice(0, 3);
   const more = standing.length - named.length;
-  const risks = named.map((alarm) =>
-    hasSeveral ? placedNews(model, alarm, steadyNews(alarm)) : steadyNews(alarm),
-  );
+  const warnings = named
+    .map((alarm) => (hasSeveral ? placedNews(model, alarm, steadyNews(alarm)) : steadyNews(alarm)))
+    .join('; ');
   const buttons = named.flatMap(({ actions }) => actions.slice(0, 1));
   return [
     {
       id: 'standing',
       tone: 'calm',
       icon: 'info',
-      what: 'To keep in mind:',
-      why: `${risks.join('; ')}${more > 0 ? `; and ${plural(more, 'other')}` : ''}.`,
+      what: bannerMessages.warnings(),
+      why:
+        more > 0
+          ? bannerMessages.warningListWithMore({ warnings, count: more })
+          : bannerMessages.warningList({ warnings }),
       next: null,
       sinceMs: null,
       buttons: buttons.filter(({ label }, at) => buttons.findIndex((other) => other.label === label) === at),
@@ -160,7 +171,7 @@ function standingBanner(model: FleetModel, standing: readonly Alarm[], hasSevera
   ];
 }
 
-/** What mends it is off, with the reason, where it cannot be done now. */
+/** Disables a remedy button, with the reason, if its operation is not currently available. */
 function asItIsNow(model: FleetModel, button: ActionButton): ActionButton {
   const { action } = button;
   switch (action.kind) {
@@ -177,7 +188,7 @@ function asItIsNow(model: FleetModel, button: ActionButton): ActionButton {
 
 const mends: ReadonlySet<PageAction['kind']> = new Set(['operate', 'recover', 'drain']);
 
-/** Two beside the one that acknowledges; what mends it takes the place of another. */
+/** Selects at most two buttons in addition to Acknowledge. Remedies take precedence over other actions. */
 function buttonsOf(actions: readonly ActionButton[], acknowledge: readonly ActionButton[]): ActionButton[] {
   const mending = actions.filter(({ action: { kind } }) => mends.has(kind));
   const others = actions.filter((button) => !mending.includes(button));

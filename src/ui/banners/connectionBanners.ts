@@ -4,22 +4,29 @@ import { haRoutesFloor } from '../../contract/version.ts';
 import { connectionButton, haSummaryRoute } from '../../domain/alarms/bannerParts.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { bannerMessages } from './bannerMessages.ts';
 
-/** What lasts about a server: how old it is, how the way to it is secured, whether it is simulated. Its failures are alarms. */
+/**
+ * Returns the persistent notices for a server: outdated version, insecure transport or demo data. Connection failures
+ * are alarms instead.
+ */
 export function connectionBanners(connection: ModelConnection): Banner[] {
   const { capabilities } = connection.connection;
   const banners: Banner[] = [];
   const id = `connection:${connection.id}`;
+  const name = nameText(connection.name);
   if (capabilities !== null && !capabilities.ha) {
-    const version =
-      capabilities.version === null ? 'this server' : `version ${plainText(capabilities.version, 40)}`;
+    const { version } = capabilities;
     banners.push({
       id: `${id}/tooOld`,
       tone: 'warn',
       icon: 'circle-slash',
-      what: `${nameText(connection.name)}: ${version} has no HA routes.`,
-      why: `${haSummaryRoute} is missing. Guests and nodes are shown, HA needs ${haRoutesFloor} or later.`,
-      next: `Update the server to ${haRoutesFloor} or later.`,
+      what:
+        version === null
+          ? bannerMessages.serverWithoutHa({ connection: name })
+          : bannerMessages.versionWithoutHa({ connection: name, version: plainText(version, 40) }),
+      why: bannerMessages.haRouteMissing({ route: haSummaryRoute, minimum: haRoutesFloor }),
+      next: bannerMessages.updateServer({ minimum: haRoutesFloor }),
       buttons: [],
       sinceMs: null,
     });
@@ -29,10 +36,10 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       id: `${id}/notVerified`,
       tone: 'warn',
       icon: 'unlock',
-      what: `${nameText(connection.name)}: the certificate is not verified.`,
-      why: 'Anybody in between could pose as the server and read the key.',
-      next: 'Pin its certificate or turn on Verify SSL.',
-      buttons: [connectionButton('Review Certificate', connection, 'reviewCertificate')],
+      what: bannerMessages.certificateNotVerified({ endpoint: name }),
+      why: bannerMessages.serverImpersonationRisk(),
+      next: bannerMessages.pinOrVerify(),
+      buttons: [connectionButton(bannerMessages.reviewCertificate(), connection, 'reviewCertificate')],
       sinceMs: null,
     });
   }
@@ -41,10 +48,10 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       id: `${id}/plain`,
       tone: 'warn',
       icon: 'unlock',
-      what: `${nameText(connection.name)}: the connection is not encrypted.`,
-      why: 'Key and data are sent unencrypted.',
-      next: 'Use HTTPS where the server offers it.',
-      buttons: [connectionButton('Enable Use HTTPS', connection, 'enableHttps')],
+      what: bannerMessages.notEncrypted({ connection: name }),
+      why: bannerMessages.notEncryptedRisk(),
+      next: bannerMessages.useHttps(),
+      buttons: [connectionButton(bannerMessages.enableHttps(), connection, 'enableHttps')],
       sinceMs: null,
     });
   }
@@ -53,10 +60,10 @@ export function connectionBanners(connection: ModelConnection): Banner[] {
       id: `${id}/demo`,
       tone: 'calm',
       icon: 'beaker',
-      what: 'Demo data: these clusters are simulated on this machine.',
-      why: 'Nothing here reaches a real Proxmox.',
+      what: bannerMessages.demo(),
+      why: bannerMessages.demoExplanation(),
       next: null,
-      buttons: [{ label: 'Remove Demo', action: { kind: 'removeDemo' } }],
+      buttons: [{ label: bannerMessages.removeDemo(), action: { kind: 'removeDemo' } }],
       sinceMs: null,
     });
   }

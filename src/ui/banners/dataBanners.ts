@@ -1,4 +1,4 @@
-import { plural } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { MissingRight } from '../../contract/model/missingRight.ts';
@@ -9,8 +9,12 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { isOnObject, missingRightWords } from '../../ha/checks/hiddenParts.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { bannerMessages } from './bannerMessages.ts';
 
-/** Addresses of a cluster that do not answer, or whose transport is not safe. */
+/** Banners about the quality of a cluster's data: certificates, failed sections, missing privileges and duplicates. */
+
+/** Returns banners for cluster addresses whose certificate was rejected or is not verified. */
 export function transportBanners(entry: ClusterEntry): Banner[] {
   const hasServer = entry.connection.kind === 'aggregator';
   return entry.record.endpoints.flatMap((endpoint) => {
@@ -51,17 +55,15 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
           `endpoint/${endpoint.endpointId}/notVerified`,
           'warn',
           'unlock',
-          `${who}: the certificate is not verified.`,
+          bannerMessages.certificateNotVerified({ endpoint: who }),
           {
-            why: 'Anybody in between could pose as this node and read the token.',
-            next: hasServer
-              ? 'Enter its fingerprint in the configuration of the server.'
-              : 'Pin its certificate or turn on Verify SSL.',
+            why: bannerMessages.nodeImpersonationRisk(),
+            next: hasServer ? bannerMessages.configureFingerprint() : bannerMessages.pinOrVerify(),
             buttons: hasServer
               ? []
               : [
                   connectionButton(
-                    'Review Certificate',
+                    bannerMessages.reviewCertificate(),
                     entry.connection,
                     'reviewCertificate',
                     endpoint.url.replace(/^https:\/\//, ''),
@@ -76,18 +78,18 @@ export function transportBanners(entry: ClusterEntry): Banner[] {
 }
 
 const sectionWords: Readonly<Record<SectionName, string>> = {
-  status: 'cluster status',
-  resources: 'guests and load',
-  haStatus: 'HA status',
-  haResources: 'HA resources',
-  haGroups: 'HA groups',
-  haRules: 'HA rules',
-  configNodes: 'votes',
-  qdevice: 'the quorum device',
-  managerStatus: 'the HA manager',
+  status: bannerMessages.sectionStatus(),
+  resources: bannerMessages.sectionResources(),
+  haStatus: bannerMessages.sectionHaStatus(),
+  haResources: bannerMessages.sectionHaResources(),
+  haGroups: bannerMessages.sectionHaGroups(),
+  haRules: bannerMessages.sectionHaRules(),
+  configNodes: bannerMessages.sectionConfigNodes(),
+  qdevice: bannerMessages.sectionQdevice(),
+  managerStatus: bannerMessages.sectionManagerStatus(),
 };
 
-/** Parts that fail while the rest is read, joined by their cause; and rows that were left out. */
+/** Returns banners for sections that failed to load, grouped by error, and for entries that could not be parsed. */
 export function sectionBanners(entry: ClusterEntry): Banner[] {
   const { sections, freshness } = entry.record;
   const name = nameText(entry.record.name);
@@ -107,7 +109,7 @@ export function sectionBanners(entry: ClusterEntry): Banner[] {
       hasServer: entry.connection.kind === 'aggregator',
     });
     return banner(entry, `section/${code}`, 'warn', 'warning', `${name}: ${text.what}`, {
-      why: `Missing: ${parts.join(', ')}; the rest is current.${text.why === null ? '' : ` ${text.why}`}`,
+      why: joinSentences(bannerMessages.missingSections({ sections: parts.join(', ') }), text.why),
       next: text.next,
       buttons: text.buttons,
     });
@@ -120,11 +122,11 @@ export function sectionBanners(entry: ClusterEntry): Banner[] {
         'droppedRows',
         'warn',
         'warning',
-        `${name}: ${plural(dropped, 'row')} could not be understood.`,
+        bannerMessages.droppedRows({ cluster: name, count: dropped }),
         {
-          why: 'They are left out, so lists may be incomplete.',
-          next: 'Open the log; a newer version may understand them.',
-          buttons: [{ label: 'Open Log', action: { kind: 'openLog' } }],
+          why: bannerMessages.droppedRowsExplanation(),
+          next: bannerMessages.droppedRowsNextStep(),
+          buttons: [{ label: commonMessages.openLog(), action: { kind: 'openLog' } }],
         },
       ),
     );
@@ -132,11 +134,12 @@ export function sectionBanners(entry: ClusterEntry): Banner[] {
   return banners;
 }
 
+/** Returns the number of entries in all sections of a cluster that could not be parsed. */
 export function droppedRows(cluster: Cluster): number {
   return sectionNames.reduce((sum, section) => sum + cluster.sections[section].droppedRows, 0);
 }
 
-/** Parts whose absence would be taken for "there is none", or for rest. */
+/** Parts whose absence could be mistaken for an empty list or an idle cluster. */
 const judgedParts: ReadonlySet<MissingRight['part']> = new Set([
   'guests',
   'load',
@@ -145,38 +148,28 @@ const judgedParts: ReadonlySet<MissingRight['part']> = new Set([
   'unknown',
 ]);
 
-/** What the credential of a cluster may not see. */
+/** Returns a banner that lists the privileges that a cluster's token lacks. */
 export function rightsBanners(entry: ClusterEntry): Banner[] {
   const missing = (entry.record.missingRights ?? []).filter(({ part }) => judgedParts.has(part));
   const [first, ...more] = missing;
   if (first === undefined) return [];
-  const rights = [...new Set(missing.map(({ privilege, path }) => `${privilege} on ${path}`))];
+  const privileges = [
+    ...new Set(missing.map(({ privilege, path }) => bannerMessages.privilegeOnPath({ privilege, path }))),
+  ].join(', ');
   return [
-    banner(
-      entry,
-      'rights',
-      'unknown',
-      'key',
-      `${nameText(entry.record.name)}: ${missingRightWords(first)}.`,
-      {
-        why:
-          more.length === 0
-            ? 'Lists without them are not empty, but not reported.'
-            : `Nor are these reported whole: ${more.map(missingRightWords).join('; ')}.`,
-        next: `Give it ${rights.join(', ')}; ${
-          missing.some(isOnObject)
-            ? 'a role there replaces the one from above'
-            : 'the role PVEAuditor on / has all of it'
-        }.`,
-        buttons: [refreshButton],
-      },
-    ),
+    banner(entry, 'rights', 'unknown', 'key', `${nameText(entry.record.name)}: ${missingRightWords(first)}`, {
+      why: more.length === 0 ? bannerMessages.hiddenByPrivileges() : more.map(missingRightWords).join(' '),
+      next: missing.some(isOnObject)
+        ? bannerMessages.grantOnObject({ privileges })
+        : bannerMessages.grantAuditor({ privileges }),
+      buttons: [refreshButton],
+    }),
   ];
 }
 
-/** A cluster that seems to be read twice. */
+/** Returns a banner if a cluster appears to be configured twice. */
 export function duplicateBanners(entry: ClusterEntry): Banner[] {
-  // By their keys, because what looks the same mostly has one name.
+  // Use the keys, because duplicate clusters usually have the same name.
   const { duplicateOf, key } = entry.record;
   if (duplicateOf === null) return [];
   return [
@@ -185,11 +178,11 @@ export function duplicateBanners(entry: ClusterEntry): Banner[] {
       'duplicate',
       'warn',
       'warning',
-      `${nameText(key)}: this looks like the same cluster as ${nameText(duplicateOf)}.`,
+      bannerMessages.duplicateCluster({ cluster: nameText(key), other: nameText(duplicateOf) }),
       {
-        why: 'Certificates, nodes and guests are equal; if it is the same, its objects are listed and counted twice.',
-        next: 'Compare the addresses of both entries; remove one only if both lead to the same nodes.',
-        buttons: [connectionButton('Edit Connection', entry.connection, 'edit')],
+        why: bannerMessages.duplicateExplanation(),
+        next: bannerMessages.duplicateNextStep(),
+        buttons: [connectionButton(bannerMessages.editConnection(), entry.connection, 'edit')],
       },
     ),
   ];

@@ -7,10 +7,10 @@ import { alarmBanners } from './alarmBanners.ts';
 import { silentBanners } from './pageBanners.ts';
 
 /**
- * What is wrong, for a page that is about something else of a cluster.
+ * Returns the alarm banners for the header of a page other than HA status, such as Capacity or Timeline.
  *
- * @param chosen console id of the cluster, or {@link everyCluster}
- * @param vmid the guest that the page is narrowed to: other guests' trouble is not shown then
+ * @param selected the id of the cluster, or {@link everyCluster}.
+ * @param vmid the guest that the page is limited to; alarms of other guests are then omitted.
  */
 export function leadingBanners(model: FleetModel, chosen: string, vmid: number | null = null): Banner[] {
   const clusters = shownClusters(model, chosen);
@@ -21,7 +21,7 @@ export function leadingBanners(model: FleetModel, chosen: string, vmid: number |
   return chosen === everyCluster ? [...alarms, ...silentBanners(model)] : alarms;
 }
 
-/** Calls back when banners read differently, for a page that costs too much to be built with every change. */
+/** Calls back when the banners change. Used by pages that are too expensive to rebuild on every model change. */
 export function watchBanners(model: FleetModel, banners: () => Banner[], changed: () => void): Disposable {
   let shown = banners();
   return model.onDidChange(() => {

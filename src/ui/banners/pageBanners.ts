@@ -8,10 +8,10 @@ import { duplicateBanners, rightsBanners, sectionBanners, transportBanners } fro
 import { migrationBanners } from './haBanners.ts';
 
 /**
- * What stands above a page: first what is wrong, then what keeps its picture from being whole.
+ * Returns all banners for the top of a page: alarms first, then notices about connections and incomplete data.
  *
- * @param guestId the guest that the page is about: other guests' trouble is not shown there.
- * @param isFleet whether the page is about all clusters
+ * @param guestId the guest that the page shows; alarms of other guests are then omitted.
+ * @param isFleetPage whether the page shows all clusters.
  */
 export function pageBanners(
   model: FleetModel,
@@ -32,7 +32,7 @@ export function pageBanners(
   ];
 }
 
-/** Whether an alarm says that a cluster refuses to be read for want of rights, which the note on them says better. */
+/** Whether this is the cluster's "permission denied" alarm, which the more detailed privilege banner replaces. */
 function isByRights(entry: ClusterEntry, alarmId: string): boolean {
   return (
     alarmId === `connection ${entry.id}` &&
@@ -41,7 +41,7 @@ function isByRights(entry: ClusterEntry, alarmId: string): boolean {
   );
 }
 
-/** Worst tone first; lasting notes at the end. */
+/** Sorts banners by tone, most severe first. */
 export function orderBanners(banners: readonly Banner[]): Banner[] {
   return [...banners].sort((a, b) => toneRank[b.tone] - toneRank[a.tone]);
 }
@@ -59,7 +59,7 @@ function clusterBanners(model: FleetModel, entry: ClusterEntry, nowMs: number): 
   ];
 }
 
-/** The same for servers that have reported no cluster. */
+/** Returns the alarms and notices of servers that have not reported any cluster. */
 export function silentBanners(model: FleetModel): Banner[] {
   const silent = model.connections.filter(({ connection }) => connection.store.list('clusters').size === 0);
   return [

@@ -6,10 +6,12 @@ import { liveTable } from '../pages/blocks.ts';
 import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { ListedTable } from '../table/listedTable.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { capacityMessages } from './capacityMessages.ts';
 import { clusterTable, storageTable } from './capacityTables.ts';
 import { openStoragePage } from './storagePage.ts';
 
-/** Opens what a cluster has left or, for {@link everyCluster}, all of them; a storage has a page of its own. */
+/** Opens the Capacity page for one cluster or for {@link everyCluster}, or the storage page for a storage id. */
 export function openCapacityPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
   return about.startsWith('storage:')
     ? openStoragePage(about, surroundings)
@@ -40,12 +42,12 @@ class CapacityPage extends BasePage implements ConsolePage {
   build(): PageContent {
     const { model } = this.#surroundings;
     return {
-      tab: 'Capacity',
-      title: 'Capacity',
-      subtitle: 'what clusters and storages have left',
+      tab: capacityMessages.title(),
+      title: capacityMessages.title(),
+      subtitle: capacityMessages.subtitle(),
       state: '',
       choices: [clusterChoice(model, this.#selected)],
-      buttons: [{ label: 'Refresh', action: { kind: 'refresh' } }],
+      buttons: [{ label: commonMessages.refresh(), action: { kind: 'refresh' } }],
       banners: leadingBanners(model, this.#selected),
       summary: '',
       blocks: [

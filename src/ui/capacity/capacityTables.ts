@@ -1,3 +1,4 @@
+import { formatBytes } from '../../base/format.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import {
@@ -9,27 +10,31 @@ import {
 } from '../../domain/fleet/clusterCapacity.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { freeText } from '../../domain/states/storageStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { missingRightFor, missingRightWords, whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { capacityMessages } from './capacityMessages.ts';
 
-/** What clusters have left, the one with the least memory first. */
+/** Builds the table of cluster capacity, sorted so that the cluster with the least free memory comes first. */
 export function clusterTable(model: FleetModel, entries: readonly ClusterEntry[], nowMs: number): TableModel {
   return {
     id: 'clusters',
-    title: 'Clusters',
+    title: capacityMessages.clusters(),
     columns: [
-      { id: 'cluster', title: 'Cluster', priority: 1 },
-      { id: 'memory', title: 'Memory free', priority: 1, align: 'end' },
-      { id: 'memoryUse', title: 'Memory', priority: 1, align: 'end' },
-      { id: 'cpu', title: 'CPU', priority: 1, align: 'end' },
-      { id: 'storage', title: 'Storage free', priority: 2, align: 'end' },
-      { id: 'storageUse', title: 'Storage', priority: 2, align: 'end' },
+      { id: 'cluster', title: commonMessages.cluster(), priority: 1 },
+      { id: 'memory', title: capacityMessages.freeMemory(), priority: 1, align: 'end' },
+      { id: 'memoryUse', title: commonMessages.memory(), priority: 1, align: 'end' },
+      { id: 'cpu', title: commonMessages.cpu(), priority: 1, align: 'end' },
+      { id: 'storage', title: capacityMessages.freeStorage(), priority: 2, align: 'end' },
+      { id: 'storageUse', title: commonMessages.storage(), priority: 2, align: 'end' },
     ],
     rows: entries.flatMap((entry) => clusterRow(model, entry, nowMs) ?? []),
-    empty: 'No cluster is known yet.',
+    empty: capacityMessages.noClusters(),
     notice: null,
     sortedBy: 'memory',
     groupings: [],
@@ -40,9 +45,10 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
   const context = model.context(entry.id, nowMs);
   if (context === undefined) return undefined;
   const { cpu, memory, storage } = clusterCapacity(model, entry.id);
-  // Figures of a cluster that cannot be read are memories.
+  // The figures of an unreachable cluster are only the last known values.
   const isOld = context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
-  const name = `${clusterDisplayName(model, entry)}${isOld ? ' · last known' : ''}`;
+  const cluster = clusterDisplayName(model, entry);
+  const name = isOld ? capacityMessages.staleCluster({ cluster }) : cluster;
   const { tone } = clusterState(model, context, entry.id);
   const hidden = whyHidden(entry.record, 'storages');
   return {
@@ -63,19 +69,19 @@ function clusterRow(model: FleetModel, entry: ClusterEntry, nowMs: number): Tabl
   };
 }
 
-/** The least first: a table opens with its greatest figure on top. */
+/** Returns a cell for free space. The sort key is negated because tables sort in descending order by default. */
 function freeCell(share: Share | null): Cell {
   const text = roomText(share);
   return share === null || text === null
-    ? unknownCell('A node or storage did not report it.')
-    : { text: text.replace(/ free of .*/, ''), hint: text, sort: share.used - share.max };
+    ? unknownCell(capacityMessages.valueNotReported())
+    : { text: formatBytes(share.max - share.used), hint: text, sort: share.used - share.max };
 }
 
 function useCell(share: Share | null, hint: string | null): Cell {
   return ratioCell(share === null ? null : ratioOf(share), hint);
 }
 
-/** Storages, the fullest first. */
+/** Builds the table of storages, fullest first. */
 export function storageTable(
   model: FleetModel,
   entries: readonly ClusterEntry[],
@@ -87,42 +93,42 @@ export function storageTable(
   });
   return {
     id: 'storages',
-    title: 'Storage',
+    title: commonMessages.storage(),
     columns: [
-      { id: 'storage', title: 'Storage', priority: 1 },
-      ...(isEvery ? [{ id: 'cluster', title: 'Cluster', priority: 1 } as const] : []),
-      { id: 'node', title: 'Node', priority: 1 },
-      { id: 'use', title: 'Use', priority: 1, align: 'end' },
-      { id: 'free', title: 'Free', priority: 1, align: 'end' },
-      { id: 'state', title: 'State', priority: 2 },
-      { id: 'type', title: 'Type', priority: 3 },
-      { id: 'content', title: 'Content', priority: 3 },
+      { id: 'storage', title: commonMessages.storage(), priority: 1 },
+      ...(isEvery ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 1 } as const] : []),
+      { id: 'node', title: commonMessages.node(), priority: 1 },
+      { id: 'use', title: capacityMessages.usage(), priority: 1, align: 'end' },
+      { id: 'free', title: capacityMessages.free(), priority: 1, align: 'end' },
+      { id: 'state', title: commonMessages.state(), priority: 2 },
+      { id: 'type', title: commonMessages.type(), priority: 3 },
+      { id: 'content', title: commonMessages.content(), priority: 3 },
     ],
     rows,
-    empty: 'No storage is reported. The token needs Datastore.Audit on /storage.',
+    empty: capacityMessages.noStorages(),
     notice: hiddenStorages(entries),
     sortedBy: 'use',
     groupings: [
-      { key: 'node', label: 'node' },
-      { key: 'type', label: 'type' },
-      ...(isEvery ? [{ key: 'cluster', label: 'cluster' }] : []),
+      { key: 'node', label: commonMessages.node() },
+      { key: 'type', label: commonMessages.type() },
+      ...(isEvery ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
     ],
   };
 }
 
-/** Clusters whose storages are not all listed, with what would show them; `null` where every one is. */
+/** Names the clusters with hidden storages and the privilege that each lacks. Returns `null` if there are none. */
 function hiddenStorages(entries: readonly ClusterEntry[]): string | null {
   const sentences = entries.flatMap(({ record }) => {
     const right = missingRightFor(record, 'storages');
-    return right === null ? [] : `${nameText(record.name)}: ${missingRightWords(right)}.`;
+    return right === null ? [] : `${nameText(record.name)}: ${missingRightWords(right)}`;
   });
   return sentences.length === 0 ? null : sentences.join(' ');
 }
 
-/** How full it is stands beside it. */
-function usabilityText({ tone, label }: StateView): string {
-  if (/ full$/.test(label)) return 'running full';
-  return tone === 'calm' ? 'usable' : label;
+/** Returns the state without the percentage, which has its own column. */
+function usabilityText({ tone, code, label }: StateView): string {
+  if (code === storageStateMessages.full.code) return capacityMessages.lowSpace();
+  return tone === 'calm' ? capacityMessages.available() : label;
 }
 
 function storageRow(model: FleetModel, id: string, cluster: string): TableRow | undefined {
@@ -130,8 +136,8 @@ function storageRow(model: FleetModel, id: string, cluster: string): TableRow | 
   const state = model.state(id);
   if (storage === undefined || state === undefined) return undefined;
   const name = nameText(storage.name);
-  const node = storage.node === null ? 'shared' : nameText(storage.node);
-  const type = nameText(storage.type ?? 'not reported');
+  const node = storage.node === null ? capacityMessages.shared() : nameText(storage.node);
+  const type = nameText(storage.type ?? commonMessages.notReported());
   const content = storage.content.map(nameText).join(', ');
   const free = freeText(storage);
   const freeBytes =
@@ -148,7 +154,9 @@ function storageRow(model: FleetModel, id: string, cluster: string): TableRow | 
       node: { text: node, ...(storage.node === null ? { hint: storage.nodes.join(', ') } : {}) },
       use: ratioCell(storage.usedRatio, free),
       free:
-        free === null || freeBytes === null ? unknownCell('Not reported.') : { text: free, sort: freeBytes },
+        free === null || freeBytes === null
+          ? unknownCell(stateMessages.notReportedExplanation())
+          : { text: free, sort: freeBytes },
       state: { ...stateCell(state), text: usabilityText(state) },
       type: { text: type },
       content: { text: content },

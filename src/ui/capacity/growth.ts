@@ -1,9 +1,11 @@
-import { formatBytes, plural } from '../../base/format.ts';
+import { formatBytes } from '../../base/format.ts';
 import type { StoragePoint } from '../../contract/model/storageDetail.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { capacityMessages } from './capacityMessages.ts';
 
 const dayS = 86_400;
 
-/** Growth in bytes a day: the slope of the straight line that is nearest to all points. `null` with fewer than two. */
+/** Returns a storage's growth in bytes per day by linear regression, or `null` with fewer than two data points. */
 export function growthPerDay(points: readonly StoragePoint[]): number | null {
   const reported = points.flatMap(({ timeS, usedBytes }) =>
     usedBytes === null ? [] : [{ timeS, usedBytes }],
@@ -23,19 +25,21 @@ export function growthPerDay(points: readonly StoragePoint[]): number | null {
   return spread === 0 ? null : common / spread;
 }
 
-/** "grows 12 GiB a day, full in about 27 d"; what it would take longer than a year for is not foreseen. */
+/** Describes a storage's growth, with a forecast if it will be full within a year. */
 export function growthText(
   points: readonly StoragePoint[],
   usedBytes: number | null,
   totalBytes: number | null,
 ): string {
   const perDay = growthPerDay(points);
-  if (perDay === null) return 'not reported';
+  if (perDay === null) return commonMessages.notReported();
   const enough = (totalBytes ?? 0) / 10_000;
-  if (Math.abs(perDay) <= enough) return 'hardly changes';
-  if (perDay < 0) return `shrinks by ${formatBytes(-perDay)} a day`;
+  if (Math.abs(perDay) <= enough) return capacityMessages.growthStable();
+  if (perDay < 0) return capacityMessages.shrinking({ size: formatBytes(-perDay) });
   const leftDays = usedBytes === null || totalBytes === null ? null : (totalBytes - usedBytes) / perDay;
-  const grows = `grows by ${formatBytes(perDay)} a day`;
-  if (leftDays === null || leftDays <= 0 || leftDays > 365) return grows;
-  return `${grows}, full ${leftDays < 1 ? 'within a day' : `in about ${plural(Math.round(leftDays), 'day')}`}`;
+  const size = formatBytes(perDay);
+  if (leftDays === null || leftDays <= 0 || leftDays > 365) return capacityMessages.growing({ size });
+  return leftDays < 1
+    ? capacityMessages.fullWithinDay({ size })
+    : capacityMessages.fullInDays({ size, days: Math.round(leftDays) });
 }

@@ -1,4 +1,5 @@
-import { formatBytes, formatPercent, plural } from '../../base/format.ts';
+import { formatBytes, formatPercent } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { StorageDetail } from '../../contract/model/storageDetail.ts';
@@ -17,16 +18,18 @@ import { ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { serverOf } from '../serverOf.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { capacityMessages } from './capacityMessages.ts';
 import { growthText } from './growth.ts';
 
-/** How often it is read while the page is seen; sooner while guests are still being read, milliseconds. */
+/** The polling interval while the page is visible. The shorter one applies while guests are still being scanned. */
 const everyMs = 60_000;
 const soonMs = 2_000;
 
-/** Thin pools stop all their disks when their metadata is full, which nothing else shows. */
+/** Warning threshold for thin pool metadata. Full metadata stops every disk in the pool, and no other view shows it. */
 const metadataWarnRatio = 0.8;
 
-/** Opens the page of a storage: how full it is, how it grows, and which guests lie there. */
+/** Opens the page of a storage, which shows its usage, its growth and the guests that have disks on it. */
 export function openStoragePage(about: string, surroundings: PageSurroundings): ConsolePage {
   return new StoragePage(about, surroundings);
 }
@@ -64,18 +67,19 @@ class StoragePage extends BasePage implements ConsolePage {
     const label =
       storage === undefined ? this.about.slice(this.about.lastIndexOf('/') + 1) : storageLabel(storage);
     const entry = this.#entry;
+    const cluster = entry === undefined ? null : clusterDisplayName(model, entry);
     const { value: detail, error } = this.#reading;
     return {
-      tab: entry === undefined ? label : `${label} in ${clusterDisplayName(model, entry)}`,
+      tab: cluster === null ? label : capacityMessages.storageTab({ storage: label, cluster }),
       title: label,
-      subtitle: entry === undefined ? 'storage' : `storage of ${clusterDisplayName(model, entry)}`,
-      state: [{ state: model.state(this.about) ?? notReportedState('The cluster reports no such storage.') }],
-      buttons: [ownButton('refresh', 'Refresh')],
+      subtitle: cluster === null ? commonMessages.storage() : capacityMessages.storageSubtitle({ cluster }),
+      state: [{ state: model.state(this.about) ?? notReportedState(capacityMessages.storageNotFound()) }],
+      buttons: [ownButton('refresh', commonMessages.refresh())],
       banners: entry === undefined ? [] : alarmBanners(model, [entry], this.about),
       summary: '',
       blocks: [
         { id: 'facts', kind: 'facts', facts: this.#facts(detail) },
-        // Of a storage that is not listed nothing was asked, and the title says so.
+        // No request is sent for an unknown storage, and the page header already reports it as missing.
         ...(error === null || storage === undefined
           ? []
           : [{ id: 'error', ...text([{ quiet: unread(error) }]) }]),
@@ -102,7 +106,7 @@ class StoragePage extends BasePage implements ConsolePage {
   async #read(): Promise<StorageDetail> {
     const storage = this.#surroundings.model.storage(this.about);
     const entry = this.#entry;
-    if (storage === undefined || entry === undefined) throw new Error('The cluster reports no such storage.');
+    if (storage === undefined || entry === undefined) throw new Error(capacityMessages.storageNotFound());
     const query = { timeframe: this.#timeframe, ...(storage.node === null ? {} : { node: storage.node }) };
     const params = { cluster: entry.record.key, storage: storage.name };
     return serverOf(entry.connection).read(routes.storageDetail, params, query);
@@ -112,23 +116,30 @@ class StoragePage extends BasePage implements ConsolePage {
     const storage = this.#surroundings.model.storage(this.about) ?? detail?.storage ?? undefined;
     const used = detail?.usedBytes ?? null;
     const total = detail?.totalBytes ?? null;
+    const nodes = storage?.nodes.map(nameText).join(', ') ?? commonMessages.notReported();
     return [
       {
-        label: 'Used',
+        label: capacityMessages.used(),
         value:
           used === null || total === null
-            ? 'not reported'
-            : `${formatBytes(used)} of ${formatBytes(total)} · ${formatBytes(total - used)} free`,
+            ? commonMessages.notReported()
+            : capacityMessages.usedAndFree({
+                used: formatBytes(used),
+                total: formatBytes(total),
+                free: formatBytes(total - used),
+              }),
       },
-      ...(detail === null ? [] : [{ label: 'Growth', value: growthText(detail.growth, used, total) }]),
-      { label: 'Type', value: nameText(storage?.type ?? 'not reported') },
-      { label: 'Content', value: storage?.content.map(nameText).join(', ') || 'not reported' },
+      ...(detail === null
+        ? []
+        : [{ label: capacityMessages.growth(), value: growthText(detail.growth, used, total) }]),
+      { label: commonMessages.type(), value: nameText(storage?.type ?? commonMessages.notReported()) },
       {
-        label: 'Nodes',
-        value:
-          storage === undefined
-            ? 'not reported'
-            : `${storage.node === null ? 'shared by ' : ''}${storage.nodes.map(nameText).join(', ')}`,
+        label: commonMessages.content(),
+        value: storage?.content.map(nameText).join(', ') || commonMessages.notReported(),
+      },
+      {
+        label: commonMessages.nodes(),
+        value: storage?.node === null ? capacityMessages.sharedBy({ nodes }) : nodes,
       },
       ...(detail === null ? [] : thinFacts(detail)),
     ];
@@ -141,14 +152,18 @@ class StoragePage extends BasePage implements ConsolePage {
     const left = guestsAsked - guestsRead;
     return section(
       'guests',
-      `Guests with disks here: ${guests.length}`,
-      left > 0 ? text([{ quiet: `${plural(left, 'more guest')} still to be read.` }]) : null,
+      capacityMessages.guestsWithDisksCount({ count: guests.length }),
+      left > 0 ? text([{ quiet: capacityMessages.guestsPending({ count: left }) }]) : null,
       rows.length === 0
         ? null
         : {
             kind: 'list',
-            caption: 'Guests with disks here',
-            columns: [{ title: 'Guest' }, { title: 'Size of its disks', isNeeded: true }, { title: 'Node' }],
+            caption: capacityMessages.guestsWithDisks(),
+            columns: [
+              { title: commonMessages.guest() },
+              { title: capacityMessages.diskSize(), isNeeded: true },
+              { title: commonMessages.node() },
+            ],
             rows: rows.map(({ vmid, sizeBytes }) => {
               const id = model.guestId(clusterId, vmid);
               const guest = model.guest(id);
@@ -156,7 +171,7 @@ class StoragePage extends BasePage implements ConsolePage {
               return {
                 cells: [
                   [{ link: label, action: { kind: 'open', id } }],
-                  sizeBytes === null ? 'not reported' : formatBytes(sizeBytes),
+                  sizeBytes === null ? commonMessages.notReported() : formatBytes(sizeBytes),
                   nameText(guest?.node ?? ''),
                 ],
               };
@@ -166,30 +181,41 @@ class StoragePage extends BasePage implements ConsolePage {
   }
 }
 
-/** How full a thin pool is, its metadata apart. */
+/** Returns the data and metadata usage of a thin pool. */
 function thinFacts({ thinPool, thinPoolError }: StorageDetail): Fact[] {
   if (thinPool === null)
-    return thinPoolError === null ? [] : [{ label: 'Thin pool', value: unread(thinPoolError) }];
+    return thinPoolError === null
+      ? []
+      : [{ label: capacityMessages.thinPool(), value: unread(thinPoolError) }];
   const { name, usedBytes, totalBytes, metadataUsedBytes, metadataTotalBytes } = thinPool;
   const ratio = (used: number | null, total: number | null): number | null =>
     used === null || !total ? null : used / total;
   const metadata = ratio(metadataUsedBytes, metadataTotalBytes);
   const data = ratio(usedBytes, totalBytes);
-  const value = metadata === null ? 'not reported' : `${formatPercent(metadata)} of its metadata used`;
+  const usage =
+    metadata === null
+      ? commonMessages.notReported.message()
+      : capacityMessages.metadataUsage.message({ percent: formatPercent(metadata) });
   const isTight = metadata !== null && metadata >= metadataWarnRatio;
   return [
-    { label: 'Thin pool', value: `${nameText(name)}${data === null ? '' : `, ${formatPercent(data)} used`}` },
     {
-      label: 'Metadata',
-      value,
+      label: capacityMessages.thinPool(),
+      value:
+        data === null
+          ? nameText(name)
+          : capacityMessages.thinPoolUsage({ pool: nameText(name), percent: formatPercent(data) }),
+    },
+    {
+      label: capacityMessages.metadata(),
+      value: usage.text,
       ...(isTight
         ? {
             state: stateView(
-              value,
+              usage,
               'warn',
               'warning',
-              'When the metadata is full, every disk in the pool stops.',
-              'Extend it with "lvextend --poolmetadatasize".',
+              capacityMessages.metadataFullRisk(),
+              capacityMessages.extendMetadata(),
             ),
           }
         : {}),
@@ -209,22 +235,26 @@ function growthBlock(
     growthError !== null
       ? text([{ quiet: unread(growthError) }])
       : growthTimeframe !== timeframe
-        ? text([{ quiet: `Reading the last ${timeframe}…` }])
+        ? text([{ quiet: capacityMessages.loadingHistory() }])
         : points.length === 0
-          ? text([{ quiet: 'Nothing was recorded for this period.' }])
+          ? text([{ quiet: capacityMessages.noHistory() }])
           : null;
   return section(
     'growth',
-    'Use over time',
+    capacityMessages.usageHistory(),
     timeframeChoice(timeframe),
     note,
     points.length === 0
       ? null
-      : { kind: 'chart', timesS: points.map(({ timeS }) => timeS), series: [{ label: 'Used', percent }] },
+      : {
+          kind: 'chart',
+          timesS: points.map(({ timeS }) => timeS),
+          series: [{ label: capacityMessages.used(), percent }],
+        },
   );
 }
 
 function unread(error: FleetError): string {
   const { what, why } = explainFleetError(error, ofProxmox);
-  return `Not readable: ${[what, why].filter((part) => part !== null).join(' ')}`;
+  return capacityMessages.loadFailed({ error: joinSentences(what, why) });
 }

@@ -6,28 +6,29 @@ import { byCodeUnit } from '../../ha/haRecords.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
+import { haDocumentMessages } from './haDocumentMessages.ts';
 
-/** Something that has a line of its own. */
+/** Identifies a line of the document that a problem can point to. */
 export type Anchor = 'cluster' | 'votes' | 'stack' | 'unmanaged' | `${'group' | 'rule' | 'sid'}:${string}`;
 
-/** A cluster's HA configuration as plain text, in the manner of Proxmox's own files. */
+/** A cluster's HA configuration as plain text, in the format of Proxmox's configuration files. */
 export interface HaDocument {
   readonly text: string;
-  /** Line numbers from 0. */
+  /** The zero-based line number of each anchor. */
   readonly lines: ReadonlyMap<Anchor, number>;
-  /** Text of a line, empty where there is none. */
+  /** Returns the text of a line, or an empty string if the line does not exist. */
   lineAt(line: number): string;
 }
 
-/** Longest value on a line. */
 const valueLength = 500;
+const notReported = haDocumentMessages.notReported();
 
-/** Writes what is reported of a cluster's HA configuration. Nothing in it ticks, so it changes only when something was changed. */
+/** Renders a cluster's HA configuration. The text contains no times, so it only changes when the configuration does. */
 export function haDocument(picture: ClusterPicture, clusterName: string): HaDocument {
   const lines: string[] = [];
   const anchors = new Map<Anchor, number>();
   const add = (text: string, anchor?: Anchor): void => {
-    // The first of namesakes has the anchor.
+    // If two entries have the same name, the first one gets the anchor.
     if (anchor !== undefined && !anchors.has(anchor)) anchors.set(anchor, lines.length);
     lines.push(text);
   };
@@ -41,24 +42,24 @@ export function haDocument(picture: ClusterPicture, clusterName: string): HaDocu
     add(`${type}: ${plainText(id, valueLength)}`, anchor);
   };
 
-  add(`# HA configuration of ${plainText(clusterName, 100)}. Read only: change it in Proxmox.`);
+  add(`# ${haDocumentMessages.header({ cluster: plainText(clusterName, 100) })}`);
   writeCluster(picture, block, property);
   const heading = (title: string, section: SectionName, count: number): void => {
     const why = whyNotRead(section, picture.cluster.sections[section]);
     add('');
-    if (why !== null) add(`# ${title}: ${why} What follows is what was known.`);
-    else add(count === 0 ? `# ${title}: none` : `# ${title}`);
+    if (why !== null) add(`# ${haDocumentMessages.staleSection({ section: title, reason: why })}`);
+    else add(`# ${count === 0 ? haDocumentMessages.emptySection({ section: title }) : title}`);
   };
   const { groups, rules, resources, cluster } = picture;
   if (cluster.placementModel !== 'rules' || groups.length > 0) {
-    heading('Groups', 'haGroups', groups.length);
+    heading(haDocumentMessages.groups(), 'haGroups', groups.length);
     for (const group of byName(groups)) writeGroup(group, block, property);
   }
   if (cluster.placementModel !== 'groups' || rules.length > 0) {
-    heading('Rules', 'haRules', rules.length);
+    heading(haDocumentMessages.rules(), 'haRules', rules.length);
     for (const rule of byName(rules)) writeRule(rule, block, property);
   }
-  heading('Resources', 'haResources', resources.length);
+  heading(haDocumentMessages.resources(), 'haResources', resources.length);
   for (const resource of [...resources].sort((a, b) => byNumber(a, b)))
     writeResource(resource, groups, block, property);
 
@@ -69,12 +70,15 @@ export function haDocument(picture: ClusterPicture, clusterName: string): HaDocu
     .sort((a, b) => a.vmid - b.vmid);
   if (unmanaged.length > 0) {
     add('');
-    add('# Running guests that are not HA-managed', 'unmanaged');
-    for (const guest of unmanaged)
-      add(
-        `# ${sidOf(guest)} ${plainText(guest.name ?? '', 60)} on ${plainText(guest.node ?? 'a node not reported', 60)}`,
-        `sid:${sidOf(guest)}`,
-      );
+    add(`# ${haDocumentMessages.unmanagedGuests()}`, 'unmanaged');
+    for (const guest of unmanaged) {
+      const label = `${sidOf(guest)} ${plainText(guest.name ?? '', 60)}`;
+      const line =
+        guest.node === null
+          ? haDocumentMessages.unmanagedGuestWithoutNode({ guest: label })
+          : haDocumentMessages.unmanagedGuest({ guest: label, node: plainText(guest.node, 60) });
+      add(`# ${line}`, `sid:${sidOf(guest)}`);
+    }
   }
   return {
     text: `${lines.join('\n')}\n`,
@@ -96,13 +100,11 @@ function writeCluster({ cluster, nodes }: ClusterPicture, block: Block, property
       .sort(byCodeUnit)
       .join(','),
   );
-  property('expected-votes', quorum.expectedVotes ?? 'not reported', 'votes');
-  property('quorum-device', quorum.device.state === 'unknown' ? 'not reported' : quorum.device.state);
+  property('expected-votes', quorum.expectedVotes ?? notReported, 'votes');
+  property('quorum-device', quorum.device.state === 'unknown' ? notReported : quorum.device.state);
   property(
     'ha-stack',
-    [fencing.state === 'unknown' ? 'not reported' : fencing.state, fencing.resourceMode ?? '']
-      .join(' ')
-      .trim(),
+    [fencing.state === 'unknown' ? notReported : fencing.state, fencing.resourceMode ?? ''].join(' ').trim(),
     'stack',
   );
 }
@@ -110,8 +112,8 @@ function writeCluster({ cluster, nodes }: ClusterPicture, block: Block, property
 function writeGroup(group: HaGroup, block: Block, property: Property): void {
   block('group', group.name, `group:${group.name}`);
   property('nodes', nodesText(group.nodes));
-  property('restricted', group.restricted ?? 'not reported');
-  property('nofailback', group.nofailback ?? 'not reported');
+  property('restricted', group.restricted ?? notReported);
+  property('nofailback', group.nofailback ?? notReported);
   property('comment', group.comment);
 }
 
@@ -123,8 +125,8 @@ function writeRule(rule: HaRule, block: Block, property: Property): void {
   property('resources', rule.resources.join(','));
   if (rule.kind !== 'resourceAffinity') property('nodes', nodesText(rule.nodes));
   if (rule.kind !== 'nodeAffinity' || rule.affinity !== 'positive') property('affinity', rule.affinity);
-  if (rule.kind === 'nodeAffinity') property('strict', rule.strict ?? 'not reported');
-  if (rule.disabled !== false) property('disable', rule.disabled ?? 'not reported');
+  if (rule.kind === 'nodeAffinity') property('strict', rule.strict ?? notReported);
+  if (rule.disabled !== false) property('disable', rule.disabled ?? notReported);
   property('comment', rule.comment);
 }
 
@@ -137,17 +139,19 @@ function writeResource(
   const colon = resource.sid.indexOf(':');
   block(resource.sid.slice(0, colon), resource.sid.slice(colon + 1), `sid:${resource.sid}`);
   property('name', resource.name);
-  property('state', resource.requestState ?? 'not reported');
+  property('state', resource.requestState ?? notReported);
   property('group', resource.group);
-  property('failback', reportedFailback(resource, groups) ?? 'not reported');
-  property('max_restart', resource.maxRestart ?? 'not reported');
-  property('max_relocate', resource.maxRelocate ?? 'not reported');
-  property('node', resource.node ?? 'not reported');
+  property('failback', reportedFailback(resource, groups) ?? notReported);
+  property('max_restart', resource.maxRestart ?? notReported);
+  property('max_relocate', resource.maxRelocate ?? notReported);
+  property('node', resource.node ?? notReported);
   property('comment', resource.comment);
 }
 
 function nodesText(nodes: HaRule['nodes']): string {
-  return nodes.map(({ name, priority }) => `${name}:${priority ?? 'not a number'}`).join(',');
+  return nodes
+    .map(({ name, priority }) => `${name}:${priority ?? haDocumentMessages.invalidPriority()}`)
+    .join(',');
 }
 
 function byName<Named extends { readonly name: string }>(records: readonly Named[]): Named[] {

@@ -2,29 +2,30 @@ import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { steadyNews } from '../../domain/alarms/alarmText.ts';
 import type { Finding, FindingCode, FindingSeverity } from '../../ha/checks/finding.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import type { Anchor, HaDocument } from './haDocument.ts';
 
-/** A place on one line, counted from 0. */
+/** A range within one line. All positions are zero-based. */
 export interface ProblemRange {
   readonly line: number;
   readonly start: number;
   readonly end: number;
 }
 
-/** A finding as the editor's list of problems shows it. */
+/** A finding or an alarm as an entry in the editor's Problems view. */
 export interface Problem {
   readonly code: FindingCode | AlarmKind;
   readonly severity: FindingSeverity;
   readonly message: string;
   readonly range: ProblemRange;
-  /** Other lines that it is about. */
+  /** Other lines that the problem refers to. */
   readonly related: readonly { readonly range: ProblemRange; readonly message: string }[];
 }
 
-/** Alarms that findings tell already, at the lines of the rules they are about. */
+/** Alarms that are already reported as findings, on the lines of the affected rules. */
 const reportedByFindings: ReadonlySet<AlarmKind> = new Set(['finding', 'ruleBroken']);
 
-/** What is wrong now, at the line of the cluster. */
+/** Converts active alarms to problems on the cluster's line of the HA document. */
 export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): Problem[] {
   const range = rangeOf(document.lines.get('cluster') ?? 0, document);
   return alarms
@@ -34,17 +35,16 @@ export function alarmProblems(alarms: readonly Alarm[], document: HaDocument): P
       return {
         code: kind,
         severity: isStanding(alarm) ? 'information' : tone === 'fail' ? 'error' : 'warning',
-        message: `${steadyNews(alarm)}. ${meaning}${nextStep === '' ? '' : ` Next: ${nextStep}`}`,
+        message: `${steadyNews(alarm)}. ${meaning}${nextStep === '' ? '' : ` ${commonMessages.nextStep({ step: nextStep })}`}`,
         range,
         related: [],
       };
     });
 }
 
-/** Most lines that one problem points to. */
 const relatedShown = 10;
 
-/** Findings at the lines of what they are about. */
+/** Converts findings to problems on the lines of the objects that they refer to. */
 export function problemsOf(findings: readonly Finding[], document: HaDocument): Problem[] {
   return findings.map((finding) => {
     const { code, severity, title, explanation, nextStep } = finding;
@@ -52,7 +52,7 @@ export function problemsOf(findings: readonly Finding[], document: HaDocument): 
     return {
       code,
       severity,
-      message: `${title}. ${explanation} Next: ${nextStep}`,
+      message: `${title}. ${explanation} ${commonMessages.nextStep({ step: nextStep })}`,
       range: rangeOf(first, document),
       related: others
         .slice(0, relatedShown)
@@ -61,7 +61,7 @@ export function problemsOf(findings: readonly Finding[], document: HaDocument): 
   });
 }
 
-/** Findings that stand at a resource although a rule is involved: there is one for each of them. */
+/** Findings that are reported once per resource, and therefore point to the resource instead of the rule. */
 const aboutOneResource: ReadonlySet<FindingCode> = new Set([
   'outside-strict-nodes',
   'not-on-best-node',

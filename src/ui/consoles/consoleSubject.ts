@@ -5,27 +5,28 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import type { DeskPicture } from '../changes/changesPoller.ts';
 import { type OperateRefusal, operateRefusal } from '../operations/operateGate.ts';
+import { consoleTargetMessages } from './consoleTargetMessages.ts';
 
 /** A guest or node whose console can be opened. */
 export interface ConsoleSubject {
-  /** Console id of the guest or node. */
+  /** The id of the guest or node in the fleet model. */
   readonly id: string;
   readonly connectionId: string;
   readonly connectionName: string;
-  /** Key of its cluster. */
+  /** The cluster key. */
   readonly cluster: string;
-  /** For the tab: "web-1 · lab". */
+  /** The tab title: "web-1 · lab". */
   readonly title: string;
   readonly request: ConsoleRequest;
 }
 
-/** Why no console can be opened, and what helps. */
+/** The reason why a console cannot be opened, and the action that would fix it. */
 export interface ConsoleRefusal {
   readonly sentence: string;
   readonly remedy: OperateRefusal['remedy'] | 'start';
 }
 
-/** The guest or node behind a record: a node, a guest, or an HA resource. `null` for anything else. */
+/** Returns the console target for a node, a guest or an HA resource, or `null` for any other record. */
 export function consoleSubject(model: FleetModel, recordId: string): ConsoleSubject | null {
   const entry = model.entryOf(recordId);
   if (entry === undefined) return null;
@@ -46,17 +47,22 @@ export function consoleSubject(model: FleetModel, recordId: string): ConsoleSubj
     : of(model.guestId(entry.id, guest.vmid), guestLabel(guest), { vmid: guest.vmid, name: guest.name });
 }
 
-/** Why there is no console, as far as that is known here; the server looks again. */
+/** Checks on the client whether a console can be opened. The server checks again. */
 export function consoleRefusal(
   model: FleetModel,
   { id, cluster }: ConsoleSubject,
   picture: Pick<DeskPicture, 'me' | 'isOffered' | 'connectionName' | 'nameCluster'> | undefined,
 ): ConsoleRefusal | null {
   const guest = model.guest(id);
-  if (guest?.template === true) return { sentence: 'A template never runs.', remedy: null };
+  if (guest?.template === true) return { sentence: consoleTargetMessages.template(), remedy: null };
   if (picture?.isOffered === true && picture.me?.consoles_available === false)
-    return { sentence: `${picture.connectionName} opens no consoles. Update that server.`, remedy: null };
+    return {
+      sentence: consoleTargetMessages.unsupported({ connection: picture.connectionName }),
+      remedy: null,
+    };
   const refusal = operateRefusal(picture, cluster, 'open_console');
   if (refusal !== null) return refusal;
-  return guest?.status === 'stopped' ? { sentence: 'It does not run.', remedy: 'start' } : null;
+  return guest?.status === 'stopped'
+    ? { sentence: consoleTargetMessages.guestNotRunning(), remedy: 'start' }
+    : null;
 }

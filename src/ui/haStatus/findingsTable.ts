@@ -2,19 +2,22 @@ import type { PageAction, TableModel, TablePatch, TableRow } from '../../contrac
 import { toneRank } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
 import { saidAll } from '../../ha/checks/findingText.ts';
 import { findingState } from '../checks/findingWords.ts';
 import { stateCell } from '../table/tableCells.ts';
 import { compareTableRows, sameTableRow } from '../table/tableRowOrder.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { haTableMessages } from './haTableMessages.ts';
 import { clusterColumn } from './haTables.ts';
 
-/** The table of findings on the HA status page: built once, then only what differs. */
+/** The findings table of the HA status page. It is built once and then updated with patches. */
 export class FindingsTable {
   readonly #model: FleetModel;
   readonly #rows = new Map<string, TableRow>();
-  /** What was shown of each cluster; findings that did not change are not built again. */
+  /** The findings last rendered for each cluster, so that unchanged ones are not rebuilt. */
   readonly #shown = new Map<string, readonly Finding[] | undefined>();
   #empty = '';
 
@@ -22,7 +25,7 @@ export class FindingsTable {
     this.#model = model;
   }
 
-  /** The whole table. Patches from now on compare with what this returned. */
+  /** Returns the full table, which becomes the baseline for later patches. */
   whole(clusters: readonly ClusterEntry[], all: boolean): TableModel {
     this.#rows.clear();
     this.#shown.clear();
@@ -33,26 +36,26 @@ export class FindingsTable {
     this.#empty = this.#emptySentence(clusters);
     return {
       id: 'findings',
-      title: 'Findings',
+      title: haTableMessages.findings(),
       columns: [
-        { id: 'finding', title: 'Finding', priority: 1 },
+        { id: 'finding', title: haTableMessages.finding(), priority: 1 },
         ...(all ? [clusterColumn] : []),
-        { id: 'severity', title: 'Severity', priority: 1 },
-        { id: 'next', title: 'Next step', priority: 2 },
-        { id: 'why', title: 'Why', priority: 2 },
-        { id: 'about', title: 'About', priority: 3 },
+        { id: 'severity', title: haTableMessages.severity(), priority: 1 },
+        { id: 'next', title: haTableMessages.nextStep(), priority: 2 },
+        { id: 'why', title: haTableMessages.explanation(), priority: 2 },
+        { id: 'about', title: haTableMessages.affects(), priority: 3 },
       ],
       rows: [...this.#rows.values()].sort(compareTableRows),
       empty: this.#empty,
       notice: null,
       groupings: [
-        ...(all ? [{ key: 'cluster', label: 'Cluster' }] : []),
-        { key: 'severity', label: 'Severity' },
+        ...(all ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
+        { key: 'severity', label: haTableMessages.severity() },
       ],
     };
   }
 
-  /** What differs since; `null` when the table would look the same. */
+  /** Returns the changes since the last call, or `null` if there are none. */
   patch(clusters: readonly ClusterEntry[]): TablePatch | null {
     const upserted: TableRow[] = [];
     const removed: string[] = [];
@@ -114,7 +117,10 @@ export class FindingsTable {
     };
   }
 
-  /** The first subject that this console knows: the guest behind a resource, a rule, a group, a node, or the cluster. */
+  /**
+   * Links to the first subject of a finding that exists in the model: a guest, a resource, a rule, a group or a node.
+   * Falls back to the cluster.
+   */
   #link({ subjects }: Finding, { id: clusterId }: ClusterEntry): PageAction {
     const model = this.#model;
     for (const sid of subjects.sids) {
@@ -133,12 +139,12 @@ export class FindingsTable {
     return { kind: 'reveal', id: known ?? clusterId };
   }
 
-  /** What was not looked for is never called faultless. */
+  /** Reports "no findings" only after every cluster has been checked. */
   #emptySentence(clusters: readonly ClusterEntry[]): string {
-    if (clusters.length === 0) return 'Nothing has been read here yet.';
+    if (clusters.length === 0) return stateMessages.notLoadedExplanation();
     return clusters.every(({ id }) => this.#model.findings(id) !== undefined)
-      ? 'No findings.'
-      : 'Not checked yet.';
+      ? haTableMessages.noFindings()
+      : haTableMessages.notChecked();
   }
 }
 

@@ -1,4 +1,3 @@
-import { plural } from '../../base/format.ts';
 import type { Card, Fact } from '../../contract/panels.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
 import { newsText } from '../../domain/alarms/alarmText.ts';
@@ -8,31 +7,33 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { MemberKind, Tally } from '../../domain/model/judgement.ts';
 import { tlsState } from '../../domain/states/freshnessStates.ts';
-import { schedulerText } from '../../domain/states/haStackStates.ts';
 import { modeBadge, voteFigures } from '../../domain/states/quorumStates.ts';
-import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { type Survival, unknownSurvivalBadge } from '../../domain/states/survival.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
+import type { Survival } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons } from '../text/rowWords.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
 
-/** A card with a headline. */
+/** A summary card on the HA status page, with a state as its headline. */
 export interface ClusterCard extends Card {
   readonly state: StateView;
 }
 
-/** Cards of one cluster. */
+/** The cards of one cluster. */
 export interface CardGroup {
   readonly clusterId: string;
   readonly name: string;
-  /** Mode badge: Cluster, Standalone, Undefined. */
+  /** The mode badge: Cluster, Standalone or Undefined. */
   readonly mode: { readonly label: string; readonly tone: Tone };
   readonly cards: readonly ClusterCard[];
 }
 
-/** The cards of one cluster, what an operator asks first before the rest. */
+/** Builds the cards of one cluster, most important first. */
 export function cardGroup(
   model: FleetModel,
   entry: ClusterEntry,
@@ -56,7 +57,7 @@ export function cardGroup(
 
 const rowCards: readonly string[] = ['quorum', 'attention', 'survival', 'stack'];
 
-/** The cards of one cluster among others: one row of headlines, and what needs attention. */
+/** Reduces a cluster's cards to one row of headlines and its alarms, for a page that shows several clusters. */
 export function cardRow(group: CardGroup): CardGroup {
   return {
     ...group,
@@ -80,24 +81,29 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
   const transport = connection.tls ?? answering?.tls ?? null;
   return {
     id: 'cluster',
-    title: 'Cluster',
+    title: commonMessages.cluster(),
     state: versionState(record.pveVersion),
     facts: [
       {
-        label: 'Mode',
+        label: haStatusMessages.mode(),
         value: mode.label,
-        state: stateView(mode.label, mode.tone, 'server', 'As its nodes report it.'),
+        state: stateView(
+          { code: `mode.${record.mode}`, params: {}, text: mode.label },
+          mode.tone,
+          'server',
+          haStatusMessages.modeExplanation(),
+        ),
       },
-      { label: 'Nodes', value: nodesText(model, entry.id, context) },
-      fact('CPU', cpuText(cpu)),
-      fact('Memory', roomText(memory)),
-      fact('Storage for guests', roomText(storage)),
-      fact('Connection', nameText(connection.name)),
+      { label: commonMessages.nodes(), value: nodesText(model, entry.id, context) },
+      fact(commonMessages.cpu(), cpuText(cpu)),
+      fact(commonMessages.memory(), roomText(memory)),
+      fact(haStatusMessages.guestStorage(), roomText(storage)),
+      fact(haStatusMessages.connection(), nameText(connection.name)),
       transport === null || transport === 'unknown'
-        ? fact('Transport', null)
-        : { label: 'Transport', value: tlsState(transport).label, state: tlsState(transport) },
-      // The node that tells of quorum stands on the card of quorum.
-      ...(by === null || by === record.quorum.answeringNode ? [] : [fact('Answered by', by)]),
+        ? fact(haStatusMessages.tls(), null)
+        : { label: haStatusMessages.tls(), value: tlsState(transport).label, state: tlsState(transport) },
+      // The node that reports quorum is already named on the quorum card.
+      ...(by === null || by === record.quorum.answeringNode ? [] : [fact(haStatusMessages.dataSource(), by)]),
       ...netboxFacts(model, entry.id),
     ],
   };
@@ -105,76 +111,89 @@ function clusterCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
 
 function versionState(version: string | null): StateView {
   return version === null
-    ? notReportedState('Which version of Proxmox VE it runs is not reported.')
-    : stateView(`Proxmox VE ${nameText(version)}`, 'calm', 'server', 'What its nodes run.');
+    ? notReportedState(haStatusMessages.versionNotReported())
+    : stateView(
+        haStatusMessages.version.message({ version: nameText(version) }),
+        'calm',
+        'server',
+        haStatusMessages.versionExplanation(),
+      );
 }
 
 function quorumCard(context: ClusterContext): ClusterCard {
   const { quorum } = context.cluster;
   if (quorum.state === 'standalone')
-    return { id: 'quorum', title: 'Quorum', state: context.quorum, facts: [] };
+    return { id: 'quorum', title: haStatusMessages.quorum(), state: context.quorum, facts: [] };
   return {
     id: 'quorum',
-    title: 'Quorum',
-    // Where quorum is not reported to be there, a banner says how many votes there are and what to do.
+    title: haStatusMessages.quorum(),
+    // Unless the cluster is quorate, a banner already shows the votes and the next step.
     state:
       quorum.state === 'quorate'
         ? context.quorum
-        : { ...context.quorum, label: context.quorum.label.replace(/ \d.*/, ''), nextStep: null },
+        : { ...withLabel(context.quorum, context.quorum.shortLabel), nextStep: null },
     facts: [
       {
-        label: 'Votes',
+        label: haStatusMessages.votes(),
         value: voteFigures(quorum),
-        ...(quorum.approximate && quorum.votes !== null
-          ? { hint: 'Calculated from configuration and membership; Proxmox reports no votes.' }
-          : {}),
+        ...(quorum.approximate && quorum.votes !== null ? { hint: haStatusMessages.votesCalculated() } : {}),
       },
-      { label: 'Quorum device', value: context.device.label, state: context.device },
+      { label: haStatusMessages.quorumDevice(), value: context.device.label, state: context.device },
       {
-        label: 'Seen by',
-        value: quorum.answeringNode === null ? 'not reported' : nameText(quorum.answeringNode),
+        label: haStatusMessages.reportedBy(),
+        value: quorum.answeringNode === null ? commonMessages.notReported() : nameText(quorum.answeringNode),
       },
       ...quorum.views
         .filter(() => quorum.state === 'split')
         .map(({ node, endpoint, quorate }) => ({
-          label: `View of ${nameText(node ?? endpoint)}`,
-          value: quorate === null ? 'not reported' : quorate ? 'quorate' : 'no quorum',
+          label: haStatusMessages.reportedByNode({ node: nameText(node ?? endpoint) }),
+          value:
+            quorate === null
+              ? commonMessages.notReported()
+              : quorate
+                ? haStatusMessages.quorate()
+                : haStatusMessages.noQuorum(),
         })),
     ],
   };
 }
 
-/** Whether any one node may fail, and what would stay down if the worst one did. */
+/** Shows whether the cluster tolerates a node failure, and which guests would stay down in the worst case. */
 function survivalCard({ lastKnown }: ClusterContext, clusterId: string, survival?: Survival): ClusterCard {
   const unforeseen =
     lastKnown === null
-      ? stateView('checking', 'busy', 'sync', 'Being calculated.')
-      : stateView(unknownSurvivalBadge, 'unknown', 'question', 'Nothing can be predicted from old data.');
+      ? stateView(haStatusMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
+      : stateView(
+          haStatusMessages.toleranceUnknown,
+          'unknown',
+          'question',
+          haStatusMessages.toleranceStale(),
+        );
   return {
     id: 'survival',
-    title: 'If a node fails',
-    // The button says what to do next.
-    state: survival === undefined ? unforeseen : { ...survival, label: survival.badge, nextStep: null },
+    title: haStatusMessages.failureTolerance(),
+    // The What If button replaces the next step.
+    state: survival === undefined ? unforeseen : { ...withLabel(survival, survival.badge), nextStep: null },
     facts: (lastKnown === null ? whySurvival(survival) : [unforeseen.explanation]).map((value) => ({
       label: '',
       value,
     })),
-    buttons: [{ label: 'What If…', action: { kind: 'whatIf', id: clusterId } }],
+    buttons: [{ label: haStatusMessages.whatIf(), action: { kind: 'whatIf', id: clusterId } }],
   };
 }
 
-/** What would stay down, or what is not known; a sentence each. */
+/** Returns the guests that would stay down, or the reason why no prediction is possible. */
 function whySurvival(survival: Survival | undefined): readonly string[] {
   if (survival === undefined) return [];
   return survival.tone === 'unknown' ? [survival.explanation] : survival.stranded;
 }
 
-/** How HA compares nodes, in words. */
+/** Descriptions of how each HA scheduler compares nodes. */
 export const schedulerWords = {
-  basic: 'by count of HA resources',
-  static: 'by static load',
-  dynamic: 'by dynamic load',
-  unknown: 'not reported',
+  basic: haStatusMessages.schedulerBasic(),
+  static: haStatusMessages.schedulerStatic(),
+  dynamic: haStatusMessages.schedulerDynamic(),
+  unknown: commonMessages.notReported(),
 } as const;
 
 function managerCard(context: ClusterContext): ClusterCard {
@@ -182,9 +201,9 @@ function managerCard(context: ClusterContext): ClusterCard {
   const used = master.state === 'active' || master.state === 'silent' || master.state === 'clockDrift';
   return {
     id: 'manager',
-    title: 'Manager',
-    state: { ...context.master, label: context.master.label.replace(schedulerText(master), '') },
-    facts: used ? [{ label: 'Placement', value: schedulerWords[master.scheduler] }] : [],
+    title: haStatusMessages.manager(),
+    state: withLabel(context.master, context.master.shortLabel),
+    facts: used ? [{ label: haStatusMessages.scheduling(), value: schedulerWords[master.scheduler] }] : [],
   };
 }
 
@@ -194,50 +213,57 @@ function stackCard(model: FleetModel, entry: ClusterEntry, context: ClusterConte
   const count = (kind: MemberKind, section: keyof typeof sections): string => {
     const { state, droppedRows } = sections[section];
     const { total } = tallies[kind];
-    if (total === 0 && state !== 'read') return state === 'notOffered' ? 'not offered' : 'not reported';
-    if (total === 0 && droppedRows > 0) return 'not reported';
-    if (state === 'failed') return `${total}, last known`;
-    return `${tallyText(tallies[kind], context)}${droppedRows > 0 ? ` · ${droppedRows} not understood` : ''}`;
+    if (total === 0 && state === 'notOffered') return haStatusMessages.notSupported();
+    if (total === 0 && (state !== 'read' || droppedRows > 0)) return commonMessages.notReported();
+    if (state === 'failed') return haStatusMessages.lastKnownCount({ count: total });
+    const tally = tallyText(tallies[kind], context);
+    return droppedRows > 0 ? `${tally} · ${haStatusMessages.droppedCount({ count: droppedRows })}` : tally;
   };
-  const facts: Fact[] = [{ label: 'HA resources', value: count('ha', 'haResources') }];
+  const facts: Fact[] = [{ label: haStatusMessages.haResources(), value: count('ha', 'haResources') }];
   const { placementModel } = entry.record;
   if (placementModel !== 'rules') {
     if (placementModel === 'groups' || placementModel === 'both')
-      facts.push({ label: 'Groups', value: count('group', 'haGroups') });
+      facts.push({ label: haStatusMessages.groups(), value: count('group', 'haGroups') });
   }
-  if (placementModel !== 'groups') facts.push({ label: 'Rules', value: count('rule', 'haRules') });
+  if (placementModel !== 'groups')
+    facts.push({ label: haStatusMessages.rules(), value: count('rule', 'haRules') });
   const hasAlarm = model.alarms.of(entry.id).some(({ kind }) => kind === 'haOff');
   const state = hasAlarm ? { ...context.fencing, sinceMs: null, nextStep: null } : context.fencing;
-  return { id: 'stack', title: 'HA stack', state, facts };
+  return { id: 'stack', title: haStatusMessages.haStack(), state, facts };
 }
 
-/** What is wrong with a cluster among others, the loudest first. */
+/** Lists a cluster's alarms, most severe first. */
 function attentionCard(
   model: FleetModel,
   entry: ClusterEntry,
   context: ClusterContext,
   nowMs: number,
 ): ClusterCard {
-  const title = 'Needs attention';
+  const title = haStatusMessages.alarms();
   const alarms = model.alarms.of(entry.id);
   const [worst] = alarms;
   const own = clusterState(model, context, entry.id);
   if (worst === undefined) {
     const state =
       own.tone === 'unknown'
-        ? stateView('not known', 'unknown', 'question', own.explanation, own.nextStep)
-        : stateView('nothing', 'ok', 'pass', 'No node, HA resource, rule or guest needs attention.');
+        ? stateView(haStatusMessages.alarmsUnknown, 'unknown', 'question', own.explanation, own.nextStep)
+        : stateView(haStatusMessages.noAlarms, 'ok', 'pass', haStatusMessages.noAlarmsExplanation());
     return { id: 'attention', title, state, facts: [] };
   }
   return {
     id: 'attention',
     title,
-    state: stateView(plural(alarms.length, 'alarm'), worst.tone, toneIcons[worst.tone], own.explanation),
+    state: stateView(
+      haStatusMessages.alarmCount.message({ count: alarms.length }),
+      worst.tone,
+      toneIcons[worst.tone],
+      own.explanation,
+    ),
     facts: alarms.slice(0, 4).map((alarm) => ({ label: '', value: newsText(alarm, nowMs) })),
   };
 }
 
-/** "5 · 1 lost"; without quorum, as the answering node sees them. */
+/** Formats the node count: "5 · 1 offline". Without quorum, it reflects what the connected node can reach. */
 export function nodesText(model: FleetModel, clusterId: string, context: ClusterContext): string {
   const minority = minorityNodes(model, clusterId);
   return minority === null
@@ -245,9 +271,9 @@ export function nodesText(model: FleetModel, clusterId: string, context: Cluster
     : tallyText(minority, { lastKnown: null });
 }
 
-/** "48 · 1 error · 2 moving"; only the total while the rows are memories. */
+/** Formats a total with its notable states: "48 · 1 in error state · 2 migrating". Stale data shows only the total. */
 export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown'>): string {
-  if (context.lastKnown !== null) return `${tally.total}, last known`;
+  if (context.lastKnown !== null) return haStatusMessages.lastKnownCount({ count: tally.total });
   const mentioned = tally.buckets
     .filter(({ tone }) => toneRank[tone] >= toneRank.busy)
     .slice(0, 3)
@@ -256,14 +282,19 @@ export function tallyText(tally: Tally, context: Pick<ClusterContext, 'lastKnown
 }
 
 function fact(label: string, value: string | null): Fact {
-  return { label, value: value === null ? 'not reported' : nameText(value) };
+  return { label, value: value === null ? commonMessages.notReported() : nameText(value) };
 }
 
-/** The worst of several freshness states, for the chip of a page over all clusters. */
+/** Returns the worst of several freshness states, or the oldest of those with the same tone. */
 export function worstFreshness(states: readonly StateView[]): StateView {
   const [first, ...rest] = states;
   if (first === undefined)
-    return stateView('never read', 'unknown', 'circle-large-outline', 'Nothing has been read here yet.');
+    return stateView(
+      stateMessages.notLoaded,
+      'unknown',
+      'circle-large-outline',
+      stateMessages.notLoadedExplanation(),
+    );
   return rest.reduce((worst, state) => {
     const byTone = toneRank[state.tone] - toneRank[worst.tone];
     if (byTone !== 0) return byTone > 0 ? state : worst;

@@ -8,17 +8,20 @@ import type { HaRecordTableId } from './haTableIds.ts';
 import { emptySentence, tableNotice } from './haTableNotices.ts';
 import { tableColumns, tableGroupings, tableKinds, tableRow, tableTitles } from './haTables.ts';
 
-/** Rows of the first message: more than any screen holds, so that the others may follow while these are read. */
+/** The number of rows in the first message: more than fit on a screen, so that the rest can follow later. */
 const firstRows = 200;
-/** Records that are looked at for each later message: what keeps neither side from its other work. */
+/** The number of records processed per patch, small enough to keep the extension and the webview responsive. */
 const laterRows = 1_000;
 
-/** A table of fleet records on the HA status page: its first rows, then the others and what differs, in parts. */
+/**
+ * A table of fleet records on the HA status page. It sends its first rows at once, and the remaining rows and all
+ * changes in batches.
+ */
 export class HaRecordTable {
   readonly #model: FleetModel;
   readonly id: HaRecordTableId;
   readonly #rows = new Map<string, TableRow>();
-  /** Records whose rows are not built yet, or are to be looked at again, in that order. */
+  /** The queue of records whose rows still have to be built or rebuilt. */
   readonly #due = new Set<string>();
   #frame = '';
 
@@ -27,12 +30,12 @@ export class HaRecordTable {
     this.id = table;
   }
 
-  /** Whether {@link patch} has more to look at. */
+  /** Whether {@link patch} has more records to process. */
   get hasMore(): boolean {
     return this.#due.size > 0;
   }
 
-  /** The table with its first rows, the worst. Patches from now on compare with what this returned. */
+  /** Returns the table with its first rows, most severe first. This becomes the baseline for later patches. */
   whole(clusters: readonly ClusterEntry[], all: boolean): TableModel {
     const table = this.id;
     this.#rows.clear();
@@ -51,13 +54,13 @@ export class HaRecordTable {
     };
   }
 
-  /** Has the row of a record looked at with the next patches. */
+  /** Queues a record so that a later patch rebuilds its row. */
   touch(id: string, isShown: boolean): void {
     if (isShown || this.#rows.has(id)) this.#due.add(id);
     else this.#due.delete(id);
   }
 
-  /** The next rows that differ from what was sent; `null` when the table would look the same. */
+  /** Returns the next batch of changed rows, or `null` if nothing changed. */
   patch(clusters: ReadonlyMap<string, ClusterEntry>): TablePatch | null {
     const { upserted, removed } = this.#build(clusters, laterRows);
     const frame = this.#frameOf([...clusters.values()]);
@@ -93,7 +96,7 @@ export class HaRecordTable {
     return { upserted, removed };
   }
 
-  /** Records of the table as a reader needs them: problems first, then in the order in which the page shows them. */
+  /** Returns the table's record ids with problems first, and otherwise in display order. */
   #worstFirst(clusters: readonly ClusterEntry[]): string[] {
     const model = this.#model;
     const rankOf = (state: StateView | undefined): number => toneRank[state?.tone ?? 'unknown'];

@@ -5,18 +5,20 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
 import { pageBanners, silentBanners } from '../banners/pageBanners.ts';
 import { type CardGroup, cardGroup, cardRow, worstFreshness } from './haCards.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
 
+/** The content of the HA status page above its tables. */
 export interface HaStatusHeader {
   readonly tab: string;
   readonly title: string;
   readonly freshness: StateView;
   readonly banners: readonly Banner[];
   readonly cardGroups: readonly CardGroup[];
-  /** Summary for those who do not see the page; empty when nothing is wrong. */
+  /** A summary for screen readers; empty if there are no alarms. */
   readonly announcement: string;
 }
 
-/** Everything of the page but its tables. */
+/** Builds the title, banners and cards of the HA status page. */
 export function haStatusHeader(model: FleetModel, selected: string, nowMs: number): HaStatusHeader {
   const clusters = shownClusters(model, selected);
   const [first] = clusters;
@@ -28,15 +30,17 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
   });
   const title =
     selected === everyCluster
-      ? 'HA status of all clusters'
-      : `HA status of ${name ?? 'a cluster not known (yet)'}`;
+      ? haStatusMessages.titleAllClusters()
+      : name === undefined
+        ? haStatusMessages.titleUnknownCluster()
+        : haStatusMessages.title({ cluster: name });
   const groups = contexts.map(({ entry, context }) => cardGroup(model, entry, context, nowMs));
   return {
-    tab: name === undefined ? 'HA status' : `HA status: ${name}`,
+    tab: name === undefined ? haStatusMessages.tab() : haStatusMessages.clusterTab({ cluster: name }),
     title,
     freshness: worstFreshness(
       contexts.map(({ entry, context: { freshness } }) =>
-        // The alarm of a cluster that does not answer has the stopwatch.
+        // The alarm of an unreachable cluster already shows the elapsed time.
         model.alarms.of(entry.id).some(({ kind }) => kind === 'unreachable')
           ? { ...freshness, sinceMs: null }
           : freshness,
@@ -48,7 +52,10 @@ export function haStatusHeader(model: FleetModel, selected: string, nowMs: numbe
   };
 }
 
-/** What is wrong, or that nothing is, stands on top of the page of one cluster already; what is not known does not. */
+/**
+ * Removes the alarms card from a single-cluster page, whose banners already show the alarms or the all-clear. The
+ * card stays if the state is unknown.
+ */
 function withoutRepeats(model: FleetModel, group: CardGroup): CardGroup {
   const isReported = model.alarms.of(group.clusterId).length > 0;
   return {
@@ -66,6 +73,6 @@ function bannersOf(
   nowMs: number,
 ): readonly Banner[] {
   if (selected !== everyCluster) return pageBanners(model, clusters, nowMs);
-  // Servers that have reported no cluster would otherwise be missing from the page that shows everything.
+  // Include servers that have not reported any cluster, which would otherwise not appear on this page.
   return [...pageBanners(model, clusters, nowMs, null, true), ...silentBanners(model)];
 }

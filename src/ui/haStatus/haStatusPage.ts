@@ -8,17 +8,19 @@ import { BasePage } from '../pages/basePage.ts';
 import { liveTable } from '../pages/blocks.ts';
 import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { ConsolePage, LiveTable, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { FindingsTable } from './findingsTable.ts';
 import type { CardGroup } from './haCards.ts';
 import { HaRecordTable } from './haRecordTable.ts';
 import { haStatusHeader } from './haStatusHeader.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
 import { haRecordTableIds } from './haTableIds.ts';
 import { tableKinds } from './haTables.ts';
 
-/** What says whether somebody may change HA. */
+/** Provides the permissions that determine whether the user may change HA. */
 type HaDesk = Pick<ChangesPoller, 'picture' | 'onDidChange'>;
 
-/** Opens the HA status of a cluster or, for {@link everyCluster}, of all. */
+/** Opens the HA status page for one cluster or for {@link everyCluster}. */
 export function openHaStatusPage(
   about: string,
   { model }: PageSurroundings,
@@ -27,7 +29,7 @@ export function openHaStatusPage(
   return new HaStatusPage(model, about === '' ? everyCluster : about, desk);
 }
 
-/** There is one page of HA status, on which another cluster can be chosen. */
+/** The HA status page. Only one instance is open at a time, and the user switches clusters within it. */
 class HaStatusPage extends BasePage implements ConsolePage {
   readonly #model: FleetModel;
   readonly #records: readonly HaRecordTable[];
@@ -36,7 +38,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
   #isVisible = true;
   #desk: HaDesk | null = null;
 
-  /** @param desk the page does not wait for it: only its buttons need it. */
+  /** @param permissions only the buttons need these, so the page renders without waiting for them. */
   constructor(model: FleetModel, selected: string, desk: Promise<HaDesk> | null) {
     super();
     this.#model = model;
@@ -54,7 +56,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
     );
     this.owned.add(
       model.onDidChange((change) => {
-        // A page that is shown again gets everything anew.
+        // A hidden page is rebuilt in full when it becomes visible again.
         if (!this.#isVisible) return;
         this.#touch(change);
         this.changed.fire();
@@ -80,10 +82,10 @@ class HaStatusPage extends BasePage implements ConsolePage {
       title: header.title,
       subtitle: '',
       state: [{ state: freshness }],
-      choices: [clusterChoice(this.#model, this.#selected, 'Show')],
+      choices: [clusterChoice(this.#model, this.#selected, haStatusMessages.show())],
       buttons: [
-        { label: 'Timeline', action: { kind: 'timeline', id: this.#selected } },
-        { label: 'Refresh', action: { kind: 'refresh' } },
+        { label: haStatusMessages.timeline(), action: { kind: 'timeline', id: this.#selected } },
+        { label: commonMessages.refresh(), action: { kind: 'refresh' } },
       ],
       banners: header.banners,
       summary: header.announcement,
@@ -105,7 +107,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
     this.#isVisible = isVisible;
   }
 
-  /** The card of the stack of a cluster alone can arm and disarm it. */
+  /** Adds the arm and disarm buttons to the HA stack card of a single-cluster page. */
   #withButtons(group: CardGroup, isOnly: boolean): CardGroup {
     const entry = this.#model.clusterEntry(group.clusterId);
     if (!isOnly || entry === undefined || this.#desk === null) return group;
@@ -135,12 +137,12 @@ class HaStatusPage extends BasePage implements ConsolePage {
     ];
   }
 
-  /** Has rows looked at again: those of changed records, and all of clusters whose context changed. */
+  /** Invalidates the rows of changed records, and all rows of clusters whose context changed. */
   #touch(change: ModelChange): void {
     const shown = new Set(shownClusters(this.#model, this.#selected).map(({ id }) => id));
     for (const id of [...change.changed, ...change.removed]) {
       if (id.startsWith('cluster:')) {
-        // The master's mark stands on its node.
+        // The master is marked in the nodes table.
         if (shown.has(id)) this.#touchAll('nodes', id);
         continue;
       }
@@ -150,7 +152,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
     for (const clusterId of change.contexts) if (shown.has(clusterId)) this.#touchAll(null, clusterId);
   }
 
-  /** @param only the one table that is concerned; `null` for all. */
+  /** @param only the table to invalidate, or `null` for all tables. */
   #touchAll(only: HaRecordTable['id'] | null, clusterId: string): void {
     for (const table of this.#records)
       if (only === null || table.id === only)
@@ -158,7 +160,7 @@ class HaStatusPage extends BasePage implements ConsolePage {
   }
 }
 
-/** Cards of a cluster. Among others it has its name above them, which leads to its page. */
+/** Returns the block with a cluster's cards. If the page shows several clusters, its title links to the cluster. */
 function cardsBlock({ clusterId, name, mode, cards }: CardGroup, isOnly: boolean): PageBlock & SectionBlock {
   return {
     id: `cards ${clusterId}`,

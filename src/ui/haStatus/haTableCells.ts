@@ -8,18 +8,20 @@ import { newestReportS } from '../../domain/model/verdicts.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';
 import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
 import { nodeOrder, ruleWords } from '../../domain/states/placementStates.ts';
-import { lastKnownState } from '../../domain/states/states.ts';
+import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { flagCell, listText, ratioCell, stateCell, unknownCell } from '../table/tableCells.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { guestCountCell } from './guestCountCell.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
+import { haTableMessages } from './haTableMessages.ts';
 import { resourceWords } from './resourceWords.ts';
 
-/** Cells of a row by column. */
+/** The cells of a row in an HA status table, by column id. */
 export type Cells = Record<string, Cell>;
 
-/** Cells of one record; `undefined` when it is gone. */
+/** Builds the cells of one record. Returns `undefined` if the record no longer exists. */
 export function cellsOf(
   model: FleetModel,
   table: HaRecordTableId,
@@ -56,17 +58,17 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
     haUsed: entry.record.master.state !== 'never',
   });
   const isLost = isNodeLost(node) === true;
-  // A good word of an LRM that went with its node is a memory, until its silence is reported.
+  // The LRM of an offline node still looks healthy until Proxmox reports it as dead, so show it as last known.
   const isLrmPast = isLrmMemory || (isLost && toneRank[lrm.tone] === 0);
-  // A watchdog of a node that cannot be reached is a memory whatever the row last said.
+  // The watchdog state of an offline node is unknown, whatever was last reported.
   const watchdog = isLost ? null : watchdogState(node.lrm?.watchdog);
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
+  const label = bareNodeWord(node, state);
   return {
     node: { text: nameText(node.name), action: { kind: 'reveal', id } },
     state: {
       ...stateCell({
-        ...state,
-        label: `${bareNodeWord(node, state)}${isMaster && !isMemory ? ' · master' : ''}`,
+        ...withLabel(state, isMaster && !isMemory ? haTableMessages.masterState({ state: label }) : label),
         sinceMs: null,
       }),
       ...(failover === null ? {} : { marks: failoverMarks(failover) }),
@@ -78,14 +80,16 @@ function nodeCells(model: FleetModel, id: string, entry: ClusterEntry, state: St
       node.memoryBytes === null || node.maxMemoryBytes === null || node.maxMemoryBytes === 0
         ? null
         : node.memoryBytes / node.maxMemoryBytes,
-      node.maxMemoryBytes === null ? null : `of ${formatBytes(node.maxMemoryBytes)}`,
+      node.maxMemoryBytes === null
+        ? null
+        : haTableMessages.totalMemory({ size: formatBytes(node.maxMemoryBytes) }),
     ),
     watchdog:
       watchdog === null
-        ? unknownCell('The node does not answer.')
+        ? unknownCell(haTableMessages.nodeOffline())
         : stateCell(isLrmMemory ? lastKnownState(watchdog) : watchdog),
     guests: isLost
-      ? { ...unknownCell('The node does not answer.'), sort: index.guestsOn(node.name).size }
+      ? { ...unknownCell(haTableMessages.nodeOffline()), sort: index.guestsOn(node.name).size }
       : guestCountCell(model, entry.id, node.name),
   };
 }
@@ -114,7 +118,7 @@ function resourceCells(
     state: stateCell(state),
     node:
       resource.node === null
-        ? unknownCell('The manager names no node.')
+        ? unknownCell(haTableMessages.nodeNotReported())
         : {
             text: nameText(resource.node),
             action: { kind: 'reveal', id: model.nodeId(entry.id, resource.node) },
@@ -139,7 +143,8 @@ function ruleCells(model: FleetModel, id: string, state: StateView): Cells | und
     members: { text: listText(rule.resources), sort: rule.resources.length },
     strict: rule.kind === 'resourceAffinity' ? { text: '–' } : flagCell(rule.strict),
     conflict: {
-      text: rule.conflictsTold === false ? 'not reported' : plainText(conflicts.join('; '), 300),
+      text:
+        rule.conflictsTold === false ? commonMessages.notReported() : plainText(conflicts.join('; '), 300),
     },
     comment: { text: rule.comment === null ? '' : plainText(rule.comment, 120) },
   };

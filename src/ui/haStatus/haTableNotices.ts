@@ -1,12 +1,14 @@
-import { plural } from '../../base/format.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { sectionStateView } from '../../domain/states/freshnessStates.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
+import { haTableMessages } from './haTableMessages.ts';
 import { tableTitles } from './haTables.ts';
 
+/** The sections of a cluster's data from which each HA status table is built. */
 const tableSections: Readonly<Record<HaRecordTableId, readonly SectionName[]>> = {
   nodes: ['status'],
   resources: ['haResources', 'haStatus'],
@@ -14,40 +16,41 @@ const tableSections: Readonly<Record<HaRecordTableId, readonly SectionName[]>> =
   groups: ['haGroups'],
 };
 
-/** Sentence for a table without rows. What could not be read is never called empty. */
+/** Returns the text for an HA status table without rows. A list that failed to load is never described as empty. */
 export function emptySentence(table: HaRecordTableId, clusters: readonly ClusterEntry[]): string {
   const [only] = clusters;
-  if (only === undefined) return 'Nothing has been read here yet.';
-  const where = clusters.length === 1 ? ` on ${nameText(only.record.name)}` : '';
+  if (only === undefined) return stateMessages.notLoadedExplanation();
+  const cluster = clusters.length === 1 ? nameText(only.record.name) : null;
   const states = new Set(clusters.map(({ record }) => sectionOf(record, table).state));
-  const dropped = clusters.reduce((sum, { record }) => sum + droppedRows(record, table), 0);
-  if (states.has('failed')) return `${tableTitles[table]} could not be read${where}.`;
-  if (states.has('never') || states.has('unknown')) return 'Nothing has been read here yet.';
-  if (dropped > 0)
-    return `${plural(dropped, 'row')} could not be understood${where}, so whether there are ${tableTitles[table].replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase())} is not known.`;
+  const count = clusters.reduce((sum, { record }) => sum + droppedRows(record, table), 0);
+  if (states.has('failed'))
+    return cluster === null ? haTableMessages.loadFailed() : haTableMessages.loadFailedOn({ cluster });
+  if (states.has('never') || states.has('unknown')) return stateMessages.notLoadedExplanation();
+  if (count > 0)
+    return cluster === null
+      ? haTableMessages.onlyDroppedRows({ count })
+      : haTableMessages.onlyDroppedRowsOn({ count, cluster });
   if (table === 'groups' && states.has('movedToRules'))
-    return clusters.length === 1
-      ? 'Groups were moved to rules on this cluster.'
-      : 'Groups were moved to rules on these clusters.';
+    return haTableMessages.groupsMigrated({ count: clusters.length });
   if (states.size === 1 && states.has('notOffered'))
-    return `HA ${tableTitles[table].replace(/^HA /, '').toLowerCase()}: not offered by this server.`;
+    return haTableMessages.notSupported({ table: tableTitles[table] });
   switch (table) {
     case 'nodes':
-      return `No nodes${where}.`;
+      return cluster === null ? haTableMessages.noNodes() : haTableMessages.noNodesOn({ cluster });
     case 'resources':
-      return `No HA resources${where}. If a node dies, its guests stay stopped until somebody starts them.`;
+      return cluster === null ? haTableMessages.noResources() : haTableMessages.noResourcesOn({ cluster });
     case 'rules':
-      return 'No HA rules.';
+      return haTableMessages.noRules();
     case 'groups':
-      return 'No HA groups.';
+      return haTableMessages.noGroups();
   }
 }
 
-/** The section that decides about a table: the first of its sections that is not simply read. */
 function droppedRows({ sections }: Cluster, table: HaRecordTableId): number {
   return tableSections[table].reduce((sum, name) => sum + sections[name].droppedRows, 0);
 }
 
+/** Returns the first of a table's sections that was not read successfully, or else its first section. */
 function sectionOf(cluster: Cluster, table: HaRecordTableId): Cluster['sections'][SectionName] {
   const sections = tableSections[table].map((name) => cluster.sections[name]);
   return (
@@ -58,13 +61,13 @@ function sectionOf(cluster: Cluster, table: HaRecordTableId): Cluster['sections'
 }
 
 const memoryWords = {
-  noQuorum: 'no quorum, so these rows are last known and cannot be judged',
-  quorumUnknown: 'quorum unknown, so these rows are last known and cannot be judged',
-  stale: 'old data, so these rows are last known',
-  neverRead: 'nothing read yet',
+  noQuorum: haTableMessages.staleNoQuorum,
+  quorumUnknown: haTableMessages.staleQuorumUnknown,
+  stale: haTableMessages.staleData,
+  neverRead: haTableMessages.notLoaded,
 } as const;
 
-/** Why the rows of a table may be old or incomplete; `null` when they are current and whole. */
+/** Explains why a table's rows may be stale or incomplete. Returns `null` if they are current and complete. */
 export function tableNotice(
   model: FleetModel,
   table: HaRecordTableId,
@@ -73,7 +76,7 @@ export function tableNotice(
   const notices = clusters.flatMap(({ id, record, connection }) => {
     const name = nameText(record.name);
     const reason = model.lastKnown(id);
-    const lines = reason === null ? [] : [`${name}: ${memoryWords[reason]}.`];
+    const lines = reason === null ? [] : [memoryWords[reason]({ cluster: name })];
     for (const sectionName of tableSections[table]) {
       const section = record.sections[sectionName];
       if (section.state === 'failed') {
@@ -84,15 +87,15 @@ export function tableNotice(
                 connectionName: connection.name,
                 clusterName: record.name,
               }).what;
-        lines.push(`${name}: ${why} Showing what was last known.`);
+        lines.push(haTableMessages.sectionFailed({ cluster: name, error: why }));
       }
       if (section.droppedRows > 0)
-        lines.push(`${name}: ${section.droppedRows} rows could not be understood and are left out.`);
+        lines.push(haTableMessages.droppedRows({ cluster: name, count: section.droppedRows }));
     }
     return lines;
   });
   if (notices.length === 0) return null;
   return notices.length <= 3
     ? notices.join(' ')
-    : `${notices.slice(0, 3).join(' ')} And ${notices.length - 3} more.`;
+    : `${notices.slice(0, 3).join(' ')} ${haTableMessages.moreNotices({ count: notices.length - 3 })}`;
 }

@@ -4,9 +4,15 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import type { MemberKind } from '../../domain/model/judgement.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
+import { haTableMessages } from './haTableMessages.ts';
 
+/** Titles, columns and rows of the record tables on the HA status page. */
+
+/** The kind of record that each table lists. */
 export const tableKinds: Readonly<Record<HaRecordTableId, MemberKind>> = {
   nodes: 'node',
   resources: 'ha',
@@ -15,72 +21,72 @@ export const tableKinds: Readonly<Record<HaRecordTableId, MemberKind>> = {
 };
 
 export const tableTitles: Readonly<Record<HaRecordTableId, string>> = {
-  nodes: 'Nodes',
-  resources: 'HA resources',
-  rules: 'Rules',
-  groups: 'Groups',
+  nodes: commonMessages.nodes(),
+  resources: haStatusMessages.haResources(),
+  rules: haStatusMessages.rules(),
+  groups: haStatusMessages.groups(),
 };
 
-/** Names the cluster of a row where several are shown. */
-export const clusterColumn: Column = { id: 'cluster', title: 'Cluster', priority: 1 };
+/** The column that is added when a table shows several clusters. */
+export const clusterColumn: Column = { id: 'cluster', title: commonMessages.cluster(), priority: 1 };
 
 const columns: Readonly<Record<HaRecordTableId, readonly Column[]>> = {
   nodes: [
-    { id: 'node', title: 'Node', priority: 1 },
-    { id: 'state', title: 'State', priority: 1 },
-    { id: 'lrm', title: 'LRM', priority: 1 },
-    { id: 'ha', title: 'HA', priority: 2, align: 'end' },
-    { id: 'cpu', title: 'CPU', priority: 2, align: 'end' },
-    { id: 'memory', title: 'Memory', priority: 2, align: 'end' },
-    { id: 'watchdog', title: 'Watchdog', priority: 3 },
-    { id: 'guests', title: 'Guests', priority: 3, align: 'end' },
+    { id: 'node', title: commonMessages.node(), priority: 1 },
+    { id: 'state', title: commonMessages.state(), priority: 1 },
+    { id: 'lrm', title: haTableMessages.lrm(), priority: 1 },
+    { id: 'ha', title: haTableMessages.ha(), priority: 2, align: 'end' },
+    { id: 'cpu', title: commonMessages.cpu(), priority: 2, align: 'end' },
+    { id: 'memory', title: commonMessages.memory(), priority: 2, align: 'end' },
+    { id: 'watchdog', title: haTableMessages.watchdog(), priority: 3 },
+    { id: 'guests', title: commonMessages.guests(), priority: 3, align: 'end' },
   ],
   resources: [
-    { id: 'resource', title: 'Resource', priority: 1 },
-    { id: 'state', title: 'State', priority: 1 },
-    { id: 'node', title: 'Node', priority: 1 },
-    { id: 'wanted', title: 'Request state', priority: 2 },
-    { id: 'limits', title: 'Rules and group', priority: 2 },
-    { id: 'restarts', title: 'Max restart', priority: 3, align: 'end' },
-    { id: 'moves', title: 'Max relocate', priority: 3, align: 'end' },
-    { id: 'failback', title: 'Failback', priority: 3 },
-    { id: 'comment', title: 'Comment', priority: 3 },
+    { id: 'resource', title: haTableMessages.resource(), priority: 1 },
+    { id: 'state', title: commonMessages.state(), priority: 1 },
+    { id: 'node', title: commonMessages.node(), priority: 1 },
+    { id: 'wanted', title: haTableMessages.requestState(), priority: 2 },
+    { id: 'limits', title: haTableMessages.rulesAndGroup(), priority: 2 },
+    { id: 'restarts', title: haTableMessages.maxRestart(), priority: 3, align: 'end' },
+    { id: 'moves', title: haTableMessages.maxRelocate(), priority: 3, align: 'end' },
+    { id: 'failback', title: haTableMessages.failback(), priority: 3 },
+    { id: 'comment', title: commonMessages.comment(), priority: 3 },
   ],
   rules: [
-    { id: 'name', title: 'Rule', priority: 1 },
-    { id: 'state', title: 'State', priority: 1 },
-    { id: 'asks', title: 'Rule asks for', priority: 1 },
-    { id: 'members', title: 'Members', priority: 2 },
-    { id: 'strict', title: 'Strict', priority: 2 },
-    { id: 'conflict', title: 'Conflict', priority: 3 },
-    { id: 'comment', title: 'Comment', priority: 3 },
+    { id: 'name', title: haTableMessages.rule(), priority: 1 },
+    { id: 'state', title: commonMessages.state(), priority: 1 },
+    { id: 'asks', title: haTableMessages.constraint(), priority: 1 },
+    { id: 'members', title: haTableMessages.members(), priority: 2 },
+    { id: 'strict', title: haTableMessages.strict(), priority: 2 },
+    { id: 'conflict', title: haTableMessages.conflict(), priority: 3 },
+    { id: 'comment', title: commonMessages.comment(), priority: 3 },
   ],
   groups: [
-    { id: 'name', title: 'Group', priority: 1 },
-    { id: 'state', title: 'State', priority: 1 },
-    { id: 'nodes', title: 'Nodes', priority: 1 },
-    { id: 'restricted', title: 'Restricted', priority: 2 },
-    { id: 'nofailback', title: 'No failback', priority: 2 },
-    { id: 'comment', title: 'Comment', priority: 3 },
+    { id: 'name', title: haTableMessages.group(), priority: 1 },
+    { id: 'state', title: commonMessages.state(), priority: 1 },
+    { id: 'nodes', title: commonMessages.nodes(), priority: 1 },
+    { id: 'restricted', title: haTableMessages.restricted(), priority: 2 },
+    { id: 'nofailback', title: haTableMessages.noFailback(), priority: 2 },
+    { id: 'comment', title: commonMessages.comment(), priority: 3 },
   ],
 };
 
-/** Columns of a table; over all clusters the second one names the cluster. */
+/** Returns the columns of a table. For all clusters, the cluster is the second column. */
 export function tableColumns(table: HaRecordTableId, all: boolean): readonly Column[] {
   const [first, ...rest] = columns[table];
   return all && first !== undefined ? [first, clusterColumn, ...rest] : columns[table];
 }
 
-/** Groupings a reader may choose. */
+/** Returns the groupings that the user can choose from. */
 export function tableGroupings(table: HaRecordTableId, all: boolean): { key: string; label: string }[] {
   return [
-    ...(all ? [{ key: 'cluster', label: 'Cluster' }] : []),
-    ...(table === 'resources' ? [{ key: 'node', label: 'Node' }] : []),
-    { key: 'state', label: 'State' },
+    ...(all ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
+    ...(table === 'resources' ? [{ key: 'node', label: commonMessages.node() }] : []),
+    { key: 'state', label: commonMessages.state() },
   ];
 }
 
-/** One row of a table; `undefined` when the record is gone. */
+/** Builds one row of a table. Returns `undefined` if the record no longer exists. */
 export function tableRow(
   model: FleetModel,
   table: HaRecordTableId,
@@ -93,14 +99,14 @@ export function tableRow(
   if (state === undefined || base === undefined) return undefined;
   const cells = cellsOf(model, table, id, entry, state);
   if (cells === undefined) return undefined;
-  const node = table === 'resources' ? (model.resource(id)?.node ?? 'not reported') : '';
+  const node = table === 'resources' ? (model.resource(id)?.node ?? commonMessages.notReported()) : '';
   return {
     id,
     tone: state.tone,
     problem: toneRank[base.tone] >= toneRank.warn,
     groups: {
       cluster: clusterName,
-      state: state.label.split(' · ')[0] ?? '',
+      state: state.shortLabel,
       ...(node === '' ? {} : { node: nameText(node) }),
     },
     cells: { ...cells, cluster: { text: clusterName } },

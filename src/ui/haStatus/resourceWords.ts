@@ -5,8 +5,10 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';
 import { countCell, flagCell } from '../table/tableCells.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { haTableMessages } from './haTableMessages.ts';
 
-/** What is configured of an HA resource, in the words that its row, its page and its hover share. */
+/** The configuration of an HA resource, formatted for its table row, its guest page and its tooltip. */
 export interface ResourceWords {
   readonly wanted: Cell;
   readonly restarts: Cell;
@@ -14,7 +16,11 @@ export interface ResourceWords {
   readonly failback: Cell;
 }
 
-/** @param clusterId `null` while its cluster is not known. */
+/**
+ * Formats the configuration of an HA resource.
+ *
+ * @param clusterId `null` if its cluster is unknown.
+ */
 export function resourceWords(
   model: FleetModel,
   clusterId: string | null,
@@ -30,19 +36,20 @@ export function resourceWords(
 
 function wantedCell(resource: HaResource): Cell {
   const wanted = wantedWord(resource);
-  const hint = 'What somebody configured, not what is happening.';
-  if (wanted === null) return { text: 'not reported', hint, sort: -1 };
+  const hint = haTableMessages.requestStateHint();
+  if (wanted === null) return { text: commonMessages.notReported(), hint, sort: -1 };
+  const state = plainText(wanted, 40);
   return {
-    text: `${plainText(wanted, 40)}${differsFromWanted(resource) === true ? ' · differs' : ''}`,
+    text: differsFromWanted(resource) === true ? haTableMessages.requestStateDiffers({ state }) : state,
     hint,
   };
 }
 
-/** Whether it goes back to a better node by itself. On Proxmox VE 8 its group says so, which is asked for it here. */
+/** Returns the failback setting. On Proxmox VE 8, it comes from the resource's group. */
 function failbackCell(model: FleetModel, clusterId: string | null, resource: HaResource): Cell {
   if (clusterId === null) return flagCell(resource.failback);
   if (resource.group === null && model.cluster(clusterId)?.placementModel === 'groups')
-    return { text: '–', hint: 'It has no group, so no node is better than another.' };
+    return { text: '–', hint: haTableMessages.failbackWithoutGroup() };
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
   return flagCell(reportedFailback(resource, groups));
 }

@@ -1,7 +1,7 @@
 import { Emitter } from '../../base/event.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 
-/** What pages have in common: they say when they read differently, and let go of what is theirs when they close. */
+/** Base class for pages. Provides the change event, and disposes the page's resources when it closes. */
 export abstract class BasePage {
   protected readonly owned = new DisposableStore();
   protected readonly changed = this.owned.add(new Emitter<void>());

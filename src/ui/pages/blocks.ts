@@ -11,28 +11,32 @@ import type {
 } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import type { LiveTable, TableSource } from './consolePage.ts';
 
-/* Short forms for the blocks that every page has. */
+/** Factory functions for common page blocks. */
 
+/** Creates a paragraph. */
 export function text(line: Line): TextBlock {
   return { kind: 'text', line };
 }
 
-/** A state with what it means. */
+/** Creates a paragraph with a state and its explanation. */
 export function explained(state: StateView): TextBlock {
   return text(state.explanation === '' ? [{ state }] : [{ state }, ' · ', { quiet: state.explanation }]);
 }
 
+/** Creates a bulleted or numbered list. */
 export function lines(list: readonly Line[], isNumbered = false): LinesBlock {
   return { kind: 'lines', lines: list, isNumbered };
 }
 
+/** Creates a row of buttons, skipping `null` entries. */
 export function buttons(...list: readonly (ActionButton | null)[]): ButtonsBlock {
   return { kind: 'buttons', buttons: list.filter((button) => button !== null) };
 }
 
-/** One thing of several, in a list that opens. @param chosen its value. */
+/** Creates a dropdown in which the option with the value `selected` is selected. */
 export function listChoice(
   name: string,
   legend: string,
@@ -48,18 +52,26 @@ export function listChoice(
   };
 }
 
-/** One of the times over which Proxmox keeps figures. */
+const timeframeLabels: Readonly<Record<LoadTimeframe, string>> = {
+  hour: commonMessages.lastHour(),
+  day: commonMessages.lastDay(),
+  week: commonMessages.lastWeek(),
+  month: commonMessages.lastMonth(),
+  year: commonMessages.lastYear(),
+};
+
+/** Creates a dropdown of the time ranges for which Proxmox stores metrics. */
 export function timeframeChoice(chosen: LoadTimeframe): ChoicesBlock {
-  const options = loadTimeframes.map((value) => ({ value, label: `last ${value}` }));
-  return listChoice('timeframe', 'Range', chosen, options);
+  const options = loadTimeframes.map((value) => ({ value, label: timeframeLabels[value] }));
+  return listChoice('timeframe', commonMessages.timeRange(), chosen, options);
 }
 
-/** A long table. @param about what its rows are about: when that is something else, the table begins anew. */
+/** Creates a table that is updated with patches. It is rebuilt in full when `about` changes. */
 export function liveTable(id: string, about: string, source: TableSource): LiveTable {
   return { kind: 'liveTable', id, about, source };
 }
 
-/** A part of the page under its own title. */
+/** Creates a titled section, skipping `null` blocks. */
 export function section(
   id: string,
   title: string,
@@ -68,7 +80,7 @@ export function section(
   return { kind: 'section', id, title, blocks: blocks.filter((block) => block !== null) };
 }
 
-/** A button for the page itself; with a reason why it is off, it cannot be pressed. */
+/** Creates a button that the page handles itself. It is disabled if a reason is given. */
 export function ownButton(name: string, label: string, off: string | null = null): ActionButton {
   return { label, off, action: { kind: 'input', name, value: '' } };
 }

@@ -1,12 +1,24 @@
 import type { ChoicesBlock } from '../../contract/page.ts';
 import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { listChoice } from './blocks.ts';
 
-/** Lets somebody choose one cluster or all of them. @param chosen console id of the cluster, or {@link everyCluster}. */
-export function clusterChoice(model: FleetModel, chosen: string, legend = 'Cluster'): ChoicesBlock {
+/**
+ * Creates a dropdown for selecting one cluster or all clusters.
+ *
+ * @param selected the id of the cluster, or {@link everyCluster}.
+ */
+export function clusterChoice(
+  model: FleetModel,
+  chosen: string,
+  legend = commonMessages.cluster(),
+): ChoicesBlock {
   const clusters = model
     .clusters()
     .map((entry) => ({ value: entry.id, label: clusterDisplayName(model, entry) }));
-  return listChoice('cluster', legend, chosen, [{ value: everyCluster, label: 'All clusters' }, ...clusters]);
+  return listChoice('cluster', legend, chosen, [
+    { value: everyCluster, label: commonMessages.allClusters() },
+    ...clusters,
+  ]);
 }

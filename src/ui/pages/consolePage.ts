@@ -6,62 +6,65 @@ import type { Banner, TableModel, TablePatch } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
-/** A table that knows what the page has of it, so that a change costs as much as it changes. */
+/** The interfaces between a page's logic and the host that displays it in a webview. */
+
+/** A table that tracks what the webview has received, so that an update only sends the changes. */
 export interface TableSource {
-  /** Whether {@link patch} has more rows to give. */
+  /** Whether {@link patch} has more rows to return. */
   hasMore(): boolean;
-  /** The table with its first rows. Patches from then on compare with it. */
+  /** Returns the table with its first rows. This becomes the baseline for later patches. */
   whole(): TableModel;
-  /** What differs; `null` when the table would look the same. */
+  /** Returns the changes since the last call, or `null` if there are none. */
   patch(): TablePatch | null;
 }
 
+/** A page block for a table that is updated with patches. */
 export interface LiveTable {
   readonly kind: 'liveTable';
   readonly id: string;
-  /** What its rows are about: when that is something else, the table begins anew. */
+  /** Identifies the table's subject. The table is rebuilt in full when it changes. */
   readonly about: string;
   readonly source: TableSource;
 }
 
 export type ContentBlock = PageBlock | LiveTable;
 
-/** How something stands, for the head of its page. */
+/** The status shown in a page's header. */
 export interface Standing {
   readonly title: string;
   readonly freshness: StateView;
   readonly banners: readonly Banner[];
 }
 
-/** All of a page, in finished words. */
+/** The complete, formatted content of a page. */
 export interface PageContent extends PageHead {
   readonly blocks: readonly ContentBlock[];
 }
 
-/** A page that is open. Its host asks it for its content when something changed, and sends the difference. */
+/** An open page. After each change, the host calls `build` and sends the differences to the webview. */
 export interface ConsolePage extends Disposable {
-  /** What it is about, as text: kept by the editor over a reload, and the same for pages that show the same. */
+  /** Identifies what the page shows. The editor stores it across reloads, and equal pages have equal values. */
   readonly about: string;
-  /** Fired when the page may read differently. */
+  /** Fires when the page's content may have changed. */
   readonly onDidChange: Event<void>;
-  /** Shows something else, for a page of which there is only one. */
+  /** Switches to another subject. Implemented by pages that have only one instance. */
   turnTo?(about: string): void;
   build(nowMs: number): PageContent;
-  /** Does what a control of this page asks for; what it rejects with is shown to the operator. */
+  /** Handles input from one of the page's controls. If it rejects, the error is shown to the user. */
   handle(input: PageInput): void | Promise<void>;
-  /** Told when the page is seen and when it is hidden; a hidden page need not read anything. */
+  /** Called when the page is shown or hidden. A hidden page does not need to poll. */
   setVisible?(isVisible: boolean): void;
 }
 
-/** What pages may use of the console around them. */
+/** The services of the extension that pages can use. */
 export interface PageSurroundings {
   readonly model: FleetModel;
   readonly clock: Clock;
-  /** Runs a command of the console, which shows its failures itself. */
+  /** Runs an extension command. The command reports its own errors. */
   readonly run: (command: string, argument?: unknown) => Promise<void>;
-  /** Puts a text on the clipboard. */
+  /** Copies text to the clipboard. */
   readonly copy: (text: string) => Promise<void>;
 }
 
-/** Opens a page about something; `null` when the text cannot be understood. */
+/** Opens the page that `about` identifies. Returns `null` if `about` is invalid. */
 export type OpenPage = (about: string, surroundings: PageSurroundings) => ConsolePage | null;

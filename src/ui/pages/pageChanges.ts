@@ -3,19 +3,19 @@ import type { ContentBlock, PageContent } from './consolePage.ts';
 
 type BlockChange = ToPage['blocks'][number];
 
-/** Knows what a page was sent, and says what it lacks. */
+/** Tracks what a page's webview has received and computes incremental updates. */
 export class PageChanges {
   #head = '';
-  /** Each block as text; of a table, what its rows are about. */
+  /** The JSON of each block by id; for a live table, its subject instead. */
   #blocks = new Map<string, string>();
 
-  /** Has the whole page sent the next time: a page that is shown again knows nothing. */
+  /** Makes the next update a full one. A webview loses its content while it is hidden. */
   forget(): void {
     this.#head = '';
     this.#blocks.clear();
   }
 
-  /** What to send so that the page shows this content; `null` when it does already. */
+  /** Returns the update that makes the webview show this content, or `null` if it already does. */
   next(about: string, { blocks, ...head }: PageContent, nowMs: number): ToPage | null {
     const headText = JSON.stringify([about, head]);
     const isHeadSame = headText === this.#head;

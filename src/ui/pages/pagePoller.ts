@@ -5,13 +5,13 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 
 export interface PagePollerOptions<T> {
   readonly read: () => Promise<T>;
-  /** Pause from one reading to the next while the page is seen, milliseconds; asked after each. */
+  /** Returns the delay until the next read while the page is visible. Called after each read. */
   readonly everyMs: (value: T | null) => number;
   readonly changed: () => void;
   readonly clock: Clock;
 }
 
-/** How soon something is asked again of which nothing is known yet, milliseconds. */
+/** The retry delay until the first read succeeds. */
 const retryMs = 5_000;
 
 /** Polls data for one page while it is visible. The last result is kept when a read fails. */
@@ -21,19 +21,19 @@ export class PagePoller<T> implements Disposable {
   #error: FleetError | null = null;
   #isVisible = false;
   #next: Disposable | null = null;
-  /** Names the newest reading; an older one that ends later is dropped. */
+  /** Incremented for each read, so that the result of a superseded read is discarded. */
   #turn = 0;
 
   constructor(options: PagePollerOptions<T>) {
     this.#options = options;
   }
 
-  /** As it was read last; `null` before that. */
+  /** The result of the last successful read, or `null` before the first one. */
   get value(): T | null {
     return this.#value;
   }
 
-  /** Why the last reading failed; `null` when it did not, and before the first. */
+  /** The error of the last read, or `null` if it succeeded or none has finished. */
   get error(): FleetError | null {
     return this.#error;
   }
@@ -45,12 +45,12 @@ export class PagePoller<T> implements Disposable {
     if (isVisible) void this.readNow();
   }
 
-  /** Reads at once what somebody looks at; a page that nobody sees reads when it is shown again. */
+  /** Reads immediately if the page is visible. A hidden page reads when it is shown again. */
   renew(): void {
     if (this.#isVisible) void this.readNow();
   }
 
-  /** @param isOther whether something else is read from now on, so that what was read says nothing of it. */
+  /** @param discardValue clears the previous result, because the query has changed. */
   async readNow(isOther = false): Promise<void> {
     const turn = ++this.#turn;
     this.#next?.dispose();

@@ -1,9 +1,10 @@
 import { formatPercent } from '../../base/format.ts';
 import type { Block, Line, Word } from '../../contract/page.ts';
 import type { Fact } from '../../contract/panels.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import type { ContentBlock, PageContent } from './consolePage.ts';
 
-/** A page as plain text, for a ticket or a chat. */
+/** Renders a page as plain text, for pasting into a ticket or a chat. */
 export function pageText({ title, subtitle, state, banners, blocks }: PageContent): string {
   return [
     `${title}: ${subtitle} (${lineText(state)})`,
@@ -25,10 +26,13 @@ function wordText(word: Word): string {
   if ('state' in word) return word.state.label;
   if ('badge' in word) return word.badge;
   if ('note' in word) return ` ${word.note}`;
-  if ('marks' in word) return word.marks.map(({ what, atMs }) => `${what} at ${timeOf(atMs)}`).join(', ');
+  if ('marks' in word)
+    return word.marks
+      .map(({ what, atMs }) => commonMessages.eventAt({ event: what, time: timeOf(atMs) }))
+      .join(', ');
   if ('ratio' in word) return formatPercent(word.ratio);
   if ('link' in word) return word.link;
-  if ('sinceMs' in word) return `since ${timeOf(word.sinceMs)}`;
+  if ('sinceMs' in word) return commonMessages.since({ time: timeOf(word.sinceMs) });
   return timeOf('atMs' in word ? word.atMs : word.untilMs);
 }
 

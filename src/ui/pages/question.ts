@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 
-/** The question of a page whose text is JSON; `null` when it cannot be understood. */
+/** Parses the JSON parameters that identify a page. Returns `null` if they are invalid. */
 export function parseQuestion<T>(about: string, schema: z.ZodType<T>): T | null {
   try {
     return schema.safeParse(JSON.parse(about)).data ?? null;

@@ -3,9 +3,9 @@ import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 
 export interface PollerOptions {
   readonly clock: Clock;
-  /** Reads once; never rejects. */
+  /** Performs one read. Must not reject. */
   readonly read: () => Promise<void>;
-  /** Pause until the next reading, milliseconds. */
+  /** Returns the delay until the next read. */
   readonly pauseMs: (isWatched: boolean) => number;
 }
 
@@ -30,12 +30,12 @@ export class Poller implements Disposable {
     return this.#isDisposed;
   }
 
-  /** The reading that goes on now. */
+  /** The read that is in progress, if any. */
   get underWay(): Promise<void> | null {
     return this.#reading;
   }
 
-  /** Held while something of it is on screen. */
+  /** Marks the data as visible until the result is disposed. */
   watch(): Disposable {
     this.#watchers += 1;
     if (this.#watchers === 1) void this.#read();
@@ -45,8 +45,8 @@ export class Poller implements Disposable {
   }
 
   /**
-   * Reads now. A reading under way may have asked before the change that somebody wants to see, so another follows it, shared
-   * by all who ask meanwhile.
+   * Reads immediately. A read in progress may have started before the change that the caller wants to see, so a
+   * second read is queued after it and shared by all callers in the meantime.
    */
   refresh(): Promise<void> {
     if (this.#reading === null) return this.#read();
@@ -66,7 +66,7 @@ export class Poller implements Disposable {
     return this.#reading;
   }
 
-  /** Sets the pause anew, after something that changes it. */
+  /** Restarts the timer. Call this when the interval may have changed. */
   schedule(): void {
     if (this.#isDisposed) return;
     const { clock, pauseMs } = this.#options;

@@ -2,12 +2,13 @@ import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from './poller.ts';
+import { pollingMessages } from './pollingMessages.ts';
 
-/** A connection whose server may keep what a desk reads. */
+/** A connection to a server that can be polled. */
 export interface DeskServer {
   readonly id: string;
   readonly name: string;
-  /** Whether the server answers now; one that does not is not asked. */
+  /** Whether the server is reachable. Unreachable servers are not polled. */
   readonly isLive: boolean;
 }
 
@@ -23,11 +24,11 @@ export abstract class ServerPoller<
 > implements Disposable
 {
   protected readonly clock: Clock;
-  /** By id of the connection. */
+  /** The last snapshot of each server, by connection id. */
   protected readonly known = new Map<string, Picture>();
   protected readonly reading: Poller;
   readonly #connections: DeskOptions<Server>['connections'];
-  /** Ids of the servers that the last reading asked. */
+  /** The ids of the servers that were included in the last poll. */
   #asked: ReadonlySet<string> = new Set();
   readonly #changed = new Emitter<void>();
   readonly onDidChange: Event<void> = this.#changed.event;
@@ -50,22 +51,22 @@ export abstract class ServerPoller<
     return this.known.get(connectionId);
   }
 
-  /** The connection of this id, as long as it is switched on. */
+  /** Returns the connection with this id, if it is enabled. */
   connection(connectionId: string): Server | undefined {
     return this.#connections().find(({ id }) => id === connectionId);
   }
 
-  /** Reads more often while something of it is on screen. */
+  /** Polls more often until the result is disposed. Used while the data is visible. */
   watch(): Disposable {
     return this.reading.watch();
   }
 
-  /** Reads now. Never rejects; failures are in the pictures. */
+  /** Polls immediately. Never rejects; failures are recorded in the snapshots. */
   refresh(): Promise<void> {
     return this.reading.refresh();
   }
 
-  /** Reads at once when a server answers that did not at the last reading, instead of after the pause. */
+  /** Polls immediately if a server has become reachable since the last poll. */
   connectionsChanged(): void {
     if (this.#connections().some(({ id, isLive }) => isLive && !this.#asked.has(id))) void this.refresh();
   }
@@ -75,10 +76,10 @@ export abstract class ServerPoller<
     this.#changed.dispose();
   }
 
-  /** Takes what one server reports into {@link known}. Never rejects. */
+  /** Reads one server and stores the result in {@link known}. Must not reject. */
   protected abstract read(server: Server): Promise<void>;
 
-  /** Pause until the next reading, milliseconds. */
+  /** Returns the delay until the next poll. */
   protected abstract pauseMs(isWatched: boolean): number;
 
   protected announce(): void {
@@ -89,13 +90,13 @@ export abstract class ServerPoller<
     const connections = this.#connections();
     for (const id of [...this.known.keys()])
       if (!connections.some((connection) => connection.id === id)) this.known.delete(id);
-    // What a server said before it fell silent stays, and says that it is old.
+    // Keep the last data of an unreachable server, and mark it as stale.
     for (const { id, name, isLive } of connections) {
       const known = this.known.get(id);
       if (!isLive && known !== undefined)
         this.known.set(id, {
           ...known,
-          failure: `${name} cannot be read now; this is the last known state.`,
+          failure: pollingMessages.serverUnreachable({ connection: name }),
         });
     }
     const live = connections.filter(({ isLive }) => isLive);

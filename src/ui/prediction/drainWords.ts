@@ -1,37 +1,37 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
+import { drainStatusMessages } from './drainStatusMessages.ts';
 
-/** How far a drain has got; `null` for a node that is in use. */
+/** Describes the progress of a drain. Returns `null` for a node that is in service. */
 export function drainSentence(drain: DrainProgress, node: string): string | null {
   const name = plainText(node, 60);
   switch (drain.state) {
     case 'inUse':
       return null;
     case 'draining':
-      return `${name} is being drained: ${drainFigures(drain)}.`;
+      return drainStatusMessages.draining({ node: name, counts: drainFigures(drain) });
     case 'drained':
-      return `${name} is drained: no running HA resource is left on it.`;
+      return drainStatusMessages.drained({ node: name });
     case 'poweredOff':
-      return `${name} was drained and is switched off.`;
+      return drainStatusMessages.poweredOff({ node: name });
     case 'lost':
-      return `${name} went away before it was drained, with ${plural(drain.left ?? 0, 'HA resource')} on it.`;
+      return drainStatusMessages.lost({ node: name, count: drain.left ?? 0 });
     case 'unknown':
-      return `How far the maintenance of ${name} has progressed is not known.`;
+      return drainStatusMessages.unknown({ node: name });
   }
 }
 
-/** "2 of 7 moved, 1 moving, 1 stuck", or without the share where nobody reported it. */
+/** Formats the counts of a drain: "2 of 7 moved, 1 moving, 1 stuck". Counts that were not reported are omitted. */
 export function drainFigures({ left, moved, underway, stuck }: DrainProgress): string {
   const first =
     left === null
-      ? 'how many are still on it is not known'
+      ? drainStatusMessages.remainingUnknown()
       : moved === null
-        ? `${left} still on it`
-        : `${moved} of ${moved + left} moved`;
+        ? drainStatusMessages.remaining({ count: left })
+        : drainStatusMessages.moved({ moved, total: moved + left });
   return [
     first,
-    ...(underway !== null && underway > 0 ? [`${underway} moving`] : []),
-    ...(stuck !== null && stuck > 0 ? [`${stuck} stuck`] : []),
+    ...(underway !== null && underway > 0 ? [drainStatusMessages.moving({ count: underway })] : []),
+    ...(stuck !== null && stuck > 0 ? [drainStatusMessages.stuck({ count: stuck })] : []),
   ].join(', ');
 }

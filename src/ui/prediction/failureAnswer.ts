@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../base/format.ts';
+import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import { stateView } from '../../domain/states/states.ts';
@@ -6,6 +6,7 @@ import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { fateCounts } from './fateCounts.ts';
 import type { ForesightAnswer, GuestFate, NodeColumn } from './foresightAnswer.ts';
 import {
@@ -16,11 +17,12 @@ import {
   targetState,
   worstFirst,
 } from './placementPicture.ts';
+import { predictionPageMessages } from './predictionPageMessages.ts';
 
 /**
- * What the loss of these nodes means.
+ * Predicts the failure of the given nodes and formats the result for the What If page.
  *
- * @param name Name of the cluster as the console shows it.
+ * @param name the display name of the cluster.
  */
 export function failureAnswer(
   picture: ClusterPicture,
@@ -32,55 +34,51 @@ export function failureAnswer(
   const cells = cellsByNode(picture, new Map(foreseen.resources.map((fated) => [fated.sid, fated])), down);
   const nodes = [...picture.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
-    subtitle: `${listText(lost)} ${lost.length === 1 ? 'fails' : 'fail'} on ${plainText(name, 60)}`,
+    subtitle: subtitleText(lost, plainText(name, 60)),
     verdict: verdictText(foreseen),
     reasons: foreseen.targets.filter(isShortOfMemory).map(({ node }) => shortOfMemory(plainText(node, 60))),
     columns: nodes.map(({ name: node }) => columnOf(node, picture, foreseen, cells.get(node))),
     fates: worstFirst([...foreseen.resources.map(fatedRow), ...down]),
-    timeline: foreseen.timeline.map(
-      ({ atS, text }) => `${atS === 0 ? '' : `After ${formatDuration(atS * 1000)}: `}${plainText(text, 200)}`,
+    timeline: foreseen.timeline.map(({ atS, text }) =>
+      atS === 0
+        ? plainText(text, 200)
+        : predictionPageMessages.timelineStep({
+            duration: formatDuration(atS * 1000),
+            event: plainText(text, 200),
+          }),
     ),
     notes: [...foreseen.unknowns, ...foreseen.brokenRules].map((text) => plainText(text, 200)),
   };
 }
 
-/** "Quorum holds with 2 of 3 votes. 2 resources recover, 1 is stuck; 1 guest stays down." */
-function verdictText(foreseen: WhatIf): string {
-  const { quorum, resources, unmanaged, isExact } = foreseen;
-  const votes =
-    quorum.votesAfter === null
-      ? ''
-      : ` with ${plural(quorum.votesAfter, 'vote')}, ${quorum.neededVotes ?? '?'} needed`;
-  const first =
-    quorum.holds === null
-      ? 'Whether quorum holds is not known.'
-      : quorum.holds
-        ? `Quorum holds${votes}.`
-        : `Quorum is lost${votes}.`;
-  const words = fateCounts(resources, 'resource', [
-    ['recovers', 'recovers', 'recover'],
-    [
-      'takenOver',
-      'is assigned to another node without being started',
-      'are assigned to other nodes without being started',
-    ],
-    ['moves', 'moves by rule', 'move by rule'],
-    ['stuck', 'finds no node', 'find no node'],
-    ['fails', 'cannot start where HA places it', 'cannot start where HA places them'],
-    ['down', 'stays down', 'stay down'],
-    ['waits', 'waits', 'wait'],
-    ['unknown', 'is not known', 'are not known'],
+/** Summarizes a prediction: quorum first, then the outcomes of the guests, then how reliable it is. */
+function verdictText({ quorum, resources, unmanaged, isExact }: WhatIf): string {
+  const outcomes = fateCounts(resources, [
+    ['recovers', predictionPageMessages.resourcesRecover],
+    ['takenOver', predictionPageMessages.resourcesReassigned],
+    ['moves', predictionPageMessages.resourcesMoveByRule],
+    ['stuck', predictionPageMessages.resourcesStuck],
+    ['fails', predictionPageMessages.resourcesFail],
+    ['down', predictionPageMessages.resourcesDown],
+    ['waits', predictionPageMessages.resourcesWait],
+    ['unknown', predictionPageMessages.resourcesUnknown],
   ]);
-  const down =
-    unmanaged.length === 0
-      ? []
-      : [`${plural(unmanaged.length, 'guest')} without HA ${unmanaged.length === 1 ? 'stays' : 'stay'} down`];
-  const rest = [...words, ...down].join(', ');
+  if (unmanaged.length > 0) outcomes.push(predictionPageMessages.unmanagedDown({ count: unmanaged.length }));
   return [
-    first,
-    rest === '' ? 'No HA resource is affected.' : `${rest.charAt(0).toUpperCase()}${rest.slice(1)}.`,
-    isExact ? 'Exact, given what was reported.' : 'Approximate: the unknowns are listed below.',
+    quorumText(quorum),
+    ...(outcomes.length === 0 ? [predictionPageMessages.noResourcesAffected()] : outcomes),
+    isExact ? predictionPageMessages.exact() : predictionPageMessages.approximate(),
   ].join(' ');
+}
+
+function quorumText({ holds, votesAfter, neededVotes }: WhatIf['quorum']): string {
+  if (holds === null) return predictionPageMessages.quorumUnknown();
+  if (votesAfter === null)
+    return holds ? predictionPageMessages.quorumHolds() : predictionPageMessages.quorumLost();
+  const params = { votes: votesAfter, needed: neededVotes ?? '?' };
+  return holds
+    ? predictionPageMessages.quorumHoldsWithVotes(params)
+    : predictionPageMessages.quorumLostWithVotes(params);
 }
 
 function columnOf(
@@ -96,9 +94,19 @@ function columnOf(
     node,
     isLost,
     state: isLost
-      ? stateView('lost', 'fail', 'debug-disconnect', 'This node is assumed to fail.')
+      ? stateView(
+          predictionPageMessages.nodeFailed,
+          'fail',
+          'debug-disconnect',
+          predictionPageMessages.nodeFailedExplanation(),
+        )
       : isReset
-        ? stateView('resets itself', 'fail', 'error', 'Without quorum its watchdog resets it.')
+        ? stateView(
+            predictionPageMessages.nodeSelfFences,
+            'fail',
+            'error',
+            predictionPageMessages.nodeSelfFencesExplanation(),
+          )
         : targetState(node, picture, target),
     before: cells?.before ?? [],
     after: cells?.after ?? [],
@@ -106,19 +114,23 @@ function columnOf(
   };
 }
 
-/** Guests that HA does not manage, on nodes that go down. */
+/** Returns the rows for guests on failed nodes that HA does not manage. */
 function downRows({ unmanaged }: WhatIf, { resources }: ClusterPicture): GuestFate[] {
-  // Of the HA resources, only ignored ones are among these.
+  // The only HA resources in this list are those in the `ignored` state.
   const configured = new Set(resources.map(({ sid }) => sid));
   return unmanaged.map(({ vmid, name, node, kind }) => {
     const id = sidOf({ vmid, kind });
     const label = `${id} ${plainText(name ?? '', 60)}`.trim();
-    const why = `${configured.has(id) ? 'HA is set to ignore it' : 'HA does not manage it'}, so nobody starts it.`;
-    const state = stateView('stays down', 'warn', 'circle-slash', why);
-    return { id, label, from: node ?? 'not reported', to: 'none', state, why };
+    const why = configured.has(id)
+      ? predictionPageMessages.guestIgnored()
+      : predictionPageMessages.guestUnmanaged();
+    const state = stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', why);
+    return { id, label, from: node ?? commonMessages.notReported(), to: commonMessages.none(), state, why };
   });
 }
 
-function listText(names: readonly string[]): string {
-  return names.length === 0 ? 'nothing' : names.map((name) => plainText(name, 60)).join(', ');
+function subtitleText(failedNodes: readonly string[], cluster: string): string {
+  if (failedNodes.length === 0) return predictionPageMessages.noFailureSubtitle({ cluster });
+  const nodes = failedNodes.map((name) => plainText(name, 60)).join(', ');
+  return predictionPageMessages.failureSubtitle({ nodes, count: failedNodes.length, cluster });
 }

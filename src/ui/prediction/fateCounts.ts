@@ -1,18 +1,17 @@
-import { plural } from '../../base/format.ts';
+import type { MessageFormat } from '../../base/messageCatalog.ts';
 import type { FatedResource } from '../../contract/model/whatIf.ts';
 
 /**
- * "3 resources move", "1 resource finds no node": how many of them each fate meets, a phrase for each that occurs.
+ * Counts resources by predicted outcome and returns one sentence for each outcome that occurs.
  *
- * @param words the verb of each fate for one of them and for many, in the order in which they are said.
+ * @param formats the message for each outcome, in the order of the result.
  */
 export function fateCounts(
   resources: readonly FatedResource[],
-  noun: string,
-  words: readonly (readonly [fate: FatedResource['fate'], one: string, many: string])[],
+  formats: readonly (readonly [outcome: FatedResource['fate'], format: MessageFormat<'count'>])[],
 ): string[] {
-  return words.flatMap(([fate, one, many]) => {
-    const count = resources.filter((fated) => fated.fate === fate).length;
-    return count === 0 ? [] : [`${plural(count, noun)} ${count === 1 ? one : many}`];
+  return formats.flatMap(([outcome, format]) => {
+    const count = resources.filter(({ fate }) => fate === outcome).length;
+    return count === 0 ? [] : [format({ count })];
   });
 }

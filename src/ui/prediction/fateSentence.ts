@@ -1,33 +1,56 @@
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { pictureNow } from '../../domain/prediction/pictureOf.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
+import { placementViewMessages } from './placementViewMessages.ts';
+
+const onlineNodeFormats = {
+  restart: placementViewMessages.ifNodeFailsRestart,
+  probableRestart: placementViewMessages.ifNodeFailsProbablyRestart,
+  stuck: placementViewMessages.ifNodeFailsStuck,
+  down: placementViewMessages.ifNodeFailsDown,
+  unknown: placementViewMessages.ifNodeFailsUnknown,
+};
+
+const offlineNodeFormats: typeof onlineNodeFormats = {
+  restart: placementViewMessages.nodeOfflineRestart,
+  probableRestart: placementViewMessages.nodeOfflineProbablyRestart,
+  stuck: placementViewMessages.nodeOfflineStuck,
+  down: placementViewMessages.nodeOfflineDown,
+  unknown: placementViewMessages.nodeOfflineUnknown,
+};
 
 /**
- * What becomes of a started resource when its node dies, or now that it is lost, as foreseen now. Nothing is promised that
- * is not known.
+ * Describes what HA will do with a started resource if its node fails, or now that the node is offline. Uncertain
+ * predictions are marked as such.
  */
 export function fateSentence(model: FleetModel, clusterId: string | null, resource: HaResource): string {
   const picture = clusterId === null ? null : pictureNow(model, clusterId);
   const { node } = resource;
-  if (picture === null || node === null) return 'What HA does with it if its node dies is not known.';
+  if (picture === null || node === null) return placementViewMessages.failoverUnknown();
   const foreseen = whatIf(picture, [node]);
   const fated = foreseen.resources.find(({ sid }) => sid === resource.sid);
   const name = plainText(node, 60);
   const why = plainText(fated?.why ?? '', 200);
   const isLost = clusterId !== null && model.lossOf(model.nodeId(clusterId, node)) !== undefined;
-  const then = isLost ? `${name} is lost:` : `If ${name} dies,`;
+  const formats = isLost ? offlineNodeFormats : onlineNodeFormats;
   switch (fated?.fate) {
-    case 'recovers':
-      return `${then} HA restarts it on ${plainText(fated.to ?? 'another node', 60)}${foreseen.isExact ? '' : ', as far as known'}.${why === '' ? '' : ` ${why}`}`;
+    case 'recovers': {
+      const format = foreseen.isExact ? formats.restart : formats.probableRestart;
+      const target = plainText(fated.to ?? placementViewMessages.anotherNode(), 60);
+      return joinSentences(format({ node: name, target }), why);
+    }
     case 'stuck':
-      return `${then} HA finds no node for it. ${why}`;
+      return joinSentences(formats.stuck({ node: name }), why);
     case 'fails':
     case 'down':
     case 'waits':
-      return `${then} it stays down. ${why}`;
+      return joinSentences(formats.down({ node: name }), why);
     default:
-      return `What HA does with it ${isLost ? `now that ${name} is lost` : `if ${name} dies`} is not known. ${why === '' ? plainText(foreseen.unknowns[0] ?? '', 200) : why}`.trim();
+      return joinSentences(
+        formats.unknown({ node: name }),
+        why || plainText(foreseen.unknowns[0] ?? '', 200),
+      );
   }
 }

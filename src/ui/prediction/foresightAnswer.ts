@@ -1,27 +1,29 @@
 import type { StateView } from '../../contract/stateView.ts';
 
-/** A guest in the picture of a node. */
+/** The view model of the What If and Maintenance pages. */
+
+/** A guest in the before-and-after diagram. */
 export interface GuestCell {
   /** `vm:105` or `ct:201`. */
   readonly id: string;
   /** "105 db-01". */
   readonly label: string;
-  /** What becomes of it, in words with sign and tone. */
+  /** The predicted outcome. */
   readonly state: StateView;
 }
 
-/** One node before and after. */
+/** One node in the before-and-after diagram. */
 export interface NodeColumn {
   readonly node: string;
   readonly isLost: boolean;
   readonly state: StateView;
   readonly before: readonly GuestCell[];
   readonly after: readonly GuestCell[];
-  /** "memory 8 GiB → 12 GiB of 16 GiB · cpu 5 % → 9 %". */
+  /** Memory and CPU usage before and after, as text. */
   readonly load: string;
 }
 
-/** What becomes of a guest. */
+/** The predicted outcome for one guest. */
 export interface GuestFate {
   readonly id: string;
   readonly label: string;
@@ -31,18 +33,18 @@ export interface GuestFate {
   readonly why: string;
 }
 
-/** What the loss of nodes means, or what taking one out of service does. */
+/** The predicted effects of a node failure or of taking a node out of service. */
 export interface ForesightAnswer {
-  /** "pve3 fails on prod". */
+  /** "pve3 fails in prod". */
   readonly subtitle: string;
-  /** The answer in one sentence. */
+  /** A summary of the prediction. */
   readonly verdict: string;
-  /** Concerns, worst first, a sentence each. */
+  /** Concerns, most severe first, one sentence each. */
   readonly reasons: readonly string[];
-  /** Nodes of the cluster, in order. */
+  /** The cluster's nodes, sorted by name. */
   readonly columns: readonly NodeColumn[];
   readonly fates: readonly GuestFate[];
   readonly timeline: readonly string[];
-  /** What could not be known, and rules that do not hold, a sentence each. */
+  /** Unknowns and violated rules, one sentence each. */
   readonly notes: readonly string[];
 }

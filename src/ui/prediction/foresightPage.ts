@@ -11,14 +11,16 @@ import { lines, ownButton, section, text } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { pageText } from '../pages/pageText.ts';
 import { parseQuestion } from '../pages/question.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { failureAnswer } from './failureAnswer.ts';
 import type { ForesightAnswer } from './foresightAnswer.ts';
 import { maintenanceAnswer } from './maintenanceAnswer.ts';
+import { predictionPageMessages } from './predictionPageMessages.ts';
 
-/** How long news are gathered before a page is answered anew, milliseconds. */
+/** How long changes are collected before the prediction is recalculated. */
 const renewMs = 1_000;
 
-/** What the loss of nodes of a cluster means, or what taking one out of service does. */
+/** The scenario that a prediction page shows: the failure of some nodes, or maintenance on one. */
 export interface ForesightQuestion {
   readonly clusterId: string;
   readonly nodes: readonly string[];
@@ -30,12 +32,12 @@ const questionSchema = z.union([
   z.tuple([z.string(), z.array(z.string())]),
 ]);
 
-/** What a page with this question is about, as text. */
+/** Returns the key that identifies the page for a scenario. */
 export function aboutForesight({ clusterId, nodes, mode }: ForesightQuestion): string {
   return JSON.stringify([clusterId, nodes, mode]);
 }
 
-/** Opens the page that answers such a question, anew whenever the cluster reads differently. */
+/** Opens the What If or Maintenance page. It recalculates its prediction whenever the cluster changes. */
 export function openForesightPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
   const question = parseQuestion(about, questionSchema);
   if (question === null) return null;
@@ -75,7 +77,7 @@ class ForesightPage extends BasePage implements ConsolePage {
         ? maintenanceAnswer(picture, name, nodes[0] ?? '')
         : failureAnswer(picture, name, nodes);
     const freshness =
-      model.context(clusterId)?.freshness ?? notReportedState('The age of this data was not reported.');
+      model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
     return foresightContent(this.#question, answer, freshness);
   }
 
@@ -99,13 +101,13 @@ class ForesightPage extends BasePage implements ConsolePage {
     return (
       contexts.has(clusterId) ||
       connections.size > 0 ||
-      // What is gone no longer says which cluster it was of.
+      // The cluster of a removed record can no longer be determined.
       removed.size > 0 ||
       [...changed].some((id) => this.#surroundings.model.clusterIdOf(id) === clusterId)
     );
   }
 
-  /** A large cluster reports something new all the time; each answer is worked out anew, so they keep a distance. */
+  /** Throttles recalculation, because a large cluster changes constantly and each prediction is computed from scratch. */
   #renewSoon(): void {
     this.#due ??= this.#surroundings.clock.setTimeout(() => {
       this.#due = null;
@@ -114,15 +116,18 @@ class ForesightPage extends BasePage implements ConsolePage {
   }
 }
 
-const titles = { failure: 'What if', maintenance: 'Maintenance' } as const;
+const titles = {
+  failure: predictionPageMessages.whatIfTitle(),
+  maintenance: predictionPageMessages.maintenanceTitle(),
+} as const;
 
 function unknownCluster(mode: ForesightQuestion['mode']): PageContent {
-  const verdict = 'This cluster is not connected, so nothing can be predicted.';
+  const verdict = predictionPageMessages.clusterNotConnected();
   return {
     tab: titles[mode],
     title: titles[mode],
     subtitle: '',
-    state: [{ state: notReportedState('This cluster is not known now.') }],
+    state: [{ state: notReportedState(predictionPageMessages.clusterUnknown()) }],
     buttons: [],
     banners: [],
     summary: verdict,
@@ -130,7 +135,7 @@ function unknownCluster(mode: ForesightQuestion['mode']): PageContent {
   };
 }
 
-/** The answer first, then every guest with its reason, last the picture. */
+/** Lays out a prediction: the summary, then each guest's outcome, then the diagram. */
 export function foresightContent(
   { nodes, mode }: Pick<ForesightQuestion, 'nodes' | 'mode'>,
   { subtitle, verdict, reasons, columns, fates, timeline, notes }: ForesightAnswer,
@@ -139,49 +144,52 @@ export function foresightContent(
   const list = (id: string, title: string, sentences: readonly string[], isNumbered = false) =>
     sentences.length === 0 ? [] : [section(id, title, lines(sentences, isNumbered))];
   return {
-    tab: `${titles[mode]} ${subtitle}`,
+    tab: `${titles[mode]}: ${subtitle}`,
     title: titles[mode],
     subtitle,
     state: [{ state: freshness }],
-    buttons: [ownButton('copy', 'Copy as Text')],
+    buttons: [ownButton('copy', predictionPageMessages.copyAsText())],
     banners: [],
     summary: verdict,
     blocks: [
       { id: 'verdict', ...text([{ strong: verdict }]) },
-      ...list('reasons', 'Concerns', reasons),
+      ...list('reasons', predictionPageMessages.concerns(), reasons),
       {
         id: 'question',
         kind: 'choices',
         name: 'node',
-        legend: mode === 'maintenance' ? 'Node to take out of service' : 'Nodes that fail',
+        legend:
+          mode === 'maintenance'
+            ? predictionPageMessages.selectMaintenanceNode()
+            : predictionPageMessages.selectFailedNodes(),
         form: mode === 'maintenance' ? 'one' : 'several',
         options: columns.map(({ node }) => ({ value: node, label: node, isChosen: nodes.includes(node) })),
       },
-      ...list('notes', 'Unknowns and warnings', notes),
+      ...list('notes', predictionPageMessages.notes(), notes),
       section(
         'fates',
-        'What changes',
+        predictionPageMessages.affectedGuests(),
         fates.length === 0
-          ? text('Nothing that runs is affected.')
+          ? text(predictionPageMessages.noGuestsAffected())
           : {
               kind: 'list',
-              caption: 'Guests',
+              caption: commonMessages.guests(),
               columns: [
-                { title: 'Guest' },
-                { title: 'From', isNeeded: true },
-                { title: 'To', isNeeded: true },
-                { title: 'What' },
-                { title: 'Why' },
+                { title: commonMessages.guest() },
+                { title: predictionPageMessages.from(), isNeeded: true },
+                { title: predictionPageMessages.to(), isNeeded: true },
+                { title: predictionPageMessages.outcome() },
+                { title: commonMessages.reason() },
               ],
               rows: fates.map(({ label, from, to, state, why }) => ({
                 cells: [label, from, to, [{ state }], why],
               })),
             },
       ),
-      ...list('timeline', 'Timeline', timeline, true),
-      section('picture', 'Before and after', {
+      ...list('timeline', predictionPageMessages.timeline(), timeline, true),
+      section('picture', predictionPageMessages.beforeAndAfter(), {
         kind: 'picture',
-        caption: 'Nodes',
+        caption: commonMessages.nodes(),
         columns: columns.map(({ node, isLost, state, before, after, load }) => ({
           title: node,
           state,

@@ -1,11 +1,10 @@
-import { plural } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { marginText } from '../../domain/states/quorumStates.ts';
-import { stateView } from '../../domain/states/states.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { drainSentence } from './drainWords.ts';
 import { fateCounts } from './fateCounts.ts';
 import type { ForesightAnswer, GuestFate, NodeColumn } from './foresightAnswer.ts';
@@ -17,11 +16,13 @@ import {
   targetState,
   worstFirst,
 } from './placementPicture.ts';
+import { predictionPageMessages } from './predictionPageMessages.ts';
 
 /**
- * What taking one node out of service would move, stop and cost; while it is being drained, how far that has got.
+ * Predicts the effects of taking a node out of service, including the progress of an ongoing drain, and formats the
+ * result for the Maintenance page.
  *
- * @param name Name of the cluster as the console shows it.
+ * @param name the display name of the cluster.
  */
 export function maintenanceAnswer(picture: ClusterPicture, name: string, node: string): ForesightAnswer {
   const foreseen = maintenanceReadiness(picture, node);
@@ -29,7 +30,10 @@ export function maintenanceAnswer(picture: ClusterPicture, name: string, node: s
   const cells = cellsByNode(picture, new Map(foreseen.resources.map((fated) => [fated.sid, fated])), staying);
   const names = picture.nodes.map((member) => member.name).sort(compareNatural);
   return {
-    subtitle: `${plainText(node, 60)} on ${plainText(name, 60)}`,
+    subtitle: predictionPageMessages.maintenanceSubtitle({
+      node: plainText(node, 60),
+      cluster: plainText(name, 60),
+    }),
     verdict: maintenanceVerdict(foreseen),
     reasons: foreseen.reasons.map((reason) => plainText(reason, 300)),
     columns: names.map((member) => columnOf(member, picture, foreseen, cells.get(member))),
@@ -39,7 +43,7 @@ export function maintenanceAnswer(picture: ClusterPicture, name: string, node: s
   };
 }
 
-/** "pve3 can be taken out of service. 3 HA resources move, nothing stops. 4 votes are left, 3 needed: can lose 1." */
+/** Summarizes the drain progress, the readiness of the node, the affected guests and the remaining votes. */
 function maintenanceVerdict(foreseen: MaintenanceReadiness): string {
   const { drain, isExact, answer } = foreseen;
   const progress = drainSentence(foreseen.drain, foreseen.node);
@@ -49,54 +53,55 @@ function maintenanceVerdict(foreseen: MaintenanceReadiness): string {
       ? []
       : [answerSentence(foreseen), movesSentence(foreseen)]),
     votesSentence(foreseen),
-    ...(answer === 'unknown' || isExact ? [] : ['Where resources land is approximate.']),
+    ...(answer === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
     ...(drain.state === 'inUse' && (answer === 'ready' || answer === 'attention')
-      ? ['Start it from the menu of the node, with Enter Maintenance in Terminal.']
+      ? [predictionPageMessages.howToStart()]
       : []),
   ].join(' ');
 }
 
 function answerSentence({ answer, node, drain }: MaintenanceReadiness): string {
-  const name = plainText(node, 60);
-  const what =
-    drain.state === 'inUse'
-      ? `${name} can be taken out of service`
-      : `${name} can be switched off once it is drained`;
+  const params = { node: plainText(node, 60) };
+  const isInUse = drain.state === 'inUse';
   switch (answer) {
     case 'ready':
-      return `${what}.`;
+      return isInUse ? predictionPageMessages.ready(params) : predictionPageMessages.readyOnceDrained(params);
     case 'attention':
-      return `${what}, with care.`;
+      return isInUse
+        ? predictionPageMessages.readyWithConcerns(params)
+        : predictionPageMessages.readyOnceDrainedWithConcerns(params);
     case 'blocked':
-      return `${name} cannot be taken out of service now.`;
+      return predictionPageMessages.blocked(params);
     case 'unknown':
-      return `Whether ${name} can be taken out of service is not known.`;
+      return predictionPageMessages.readinessUnknown(params);
   }
 }
 
 function movesSentence({ resources, staying }: MaintenanceReadiness): string {
-  const words = fateCounts(resources, 'HA resource', [
-    ['moves', 'moves', 'move'],
-    ['stuck', 'finds no node', 'find no node'],
-    ['waits', 'cannot leave', 'cannot leave'],
-    ['unknown', 'is not known', 'are not known'],
+  const outcomes = fateCounts(resources, [
+    ['moves', predictionPageMessages.resourcesMove],
+    ['stuck', predictionPageMessages.resourcesStuck],
+    ['waits', predictionPageMessages.resourcesCannotMove],
+    ['unknown', predictionPageMessages.resourcesUnknown],
   ]);
-  const stops =
+  return [
+    ...(outcomes.length === 0 ? [predictionPageMessages.noResourcesMove()] : outcomes),
     staying.length === 0
-      ? 'nothing stops'
-      : `${plural(staying.length, 'running guest')} ${staying.length === 1 ? 'stays and stops' : 'stay and stop'}`;
-  return `${words.length === 0 ? 'No HA resource moves' : words.join(', ')}, ${stops}.`;
+      ? predictionPageMessages.noGuestsShutDown()
+      : predictionPageMessages.guestsShutDown({ count: staying.length }),
+  ].join(' ');
 }
 
 function votesSentence({
   quorum: { votesAfter, neededVotes, marginAfter, holds },
 }: MaintenanceReadiness): string {
   if (holds === null || votesAfter === null || neededVotes === null)
-    return holds === false
-      ? 'The cluster has no quorum.'
-      : 'How many votes are left without it is not known.';
-  const spare = holds ? marginText(marginAfter) : 'quorum is lost';
-  return `Without it ${plural(votesAfter, 'vote')} ${votesAfter === 1 ? 'is' : 'are'} left, ${neededVotes} needed: ${spare}.`;
+    return holds === false ? predictionPageMessages.noQuorum() : predictionPageMessages.votesUnknown();
+  const params = { votes: votesAfter, needed: neededVotes };
+  if (!holds) return predictionPageMessages.quorumLostWithVotes(params);
+  const quorum = predictionPageMessages.quorumHoldsWithVotes(params);
+  if (marginAfter === null) return quorum;
+  return `${quorum} ${marginAfter > 0 ? predictionPageMessages.votesToSpare({ count: marginAfter }) : predictionPageMessages.noVotesToSpare()}`;
 }
 
 function columnOf(
@@ -119,26 +124,46 @@ function columnOf(
 function leavingState({ state }: DrainProgress): StateView {
   switch (state) {
     case 'inUse':
-      return stateView('leaves', 'held', 'tools', 'This node is assumed to be out of service.');
-    case 'draining':
-      return stateView('maintenance, draining', 'held', 'tools', 'HA resources are moving off this node.');
-    case 'drained':
-      return stateView('maintenance, drained', 'held', 'tools', 'No running HA resource is left on it.');
-    case 'poweredOff':
-      return stateView('maintenance, powered off', 'held', 'debug-disconnect', 'It was drained and is off.');
-    case 'lost':
-      return stateView('lost', 'fail', 'debug-disconnect', 'It went away before it was drained.');
-    case 'unknown':
       return stateView(
-        'not reported',
-        'unknown',
-        'question',
-        'How far its maintenance has progressed is not known.',
+        predictionPageMessages.nodeOutOfService,
+        'held',
+        'tools',
+        predictionPageMessages.nodeOutOfServiceExplanation(),
       );
+    case 'draining':
+      return stateView(
+        predictionPageMessages.nodeDraining,
+        'held',
+        'tools',
+        predictionPageMessages.nodeDrainingExplanation(),
+      );
+    case 'drained':
+      return stateView(
+        predictionPageMessages.nodeDrained,
+        'held',
+        'tools',
+        predictionPageMessages.nodeDrainedExplanation(),
+      );
+    case 'poweredOff':
+      return stateView(
+        predictionPageMessages.nodePoweredOff,
+        'held',
+        'debug-disconnect',
+        predictionPageMessages.nodePoweredOffExplanation(),
+      );
+    case 'lost':
+      return stateView(
+        predictionPageMessages.nodeOffline,
+        'fail',
+        'debug-disconnect',
+        predictionPageMessages.nodeLostExplanation(),
+      );
+    case 'unknown':
+      return notReportedState(predictionPageMessages.drainUnknownExplanation());
   }
 }
 
-/** Running guests that HA does not move away, so that they stop when the node is switched off. */
+/** Returns the rows for running guests that HA will not move, and that will stop when the node is powered off. */
 function stayingRows({ staying, node }: MaintenanceReadiness): GuestFate[] {
   return staying.map(({ sid, name, why }) => {
     const reason = plainText(why ?? '', 200);
@@ -146,8 +171,8 @@ function stayingRows({ staying, node }: MaintenanceReadiness): GuestFate[] {
       id: sid,
       label: `${sid} ${plainText(name ?? '', 60)}`.trim(),
       from: node,
-      to: 'none',
-      state: stateView('stays and stops', 'warn', 'circle-slash', reason),
+      to: commonMessages.none(),
+      state: stateView(predictionPageMessages.guestShutDown, 'warn', 'circle-slash', reason),
       why: reason,
     };
   });

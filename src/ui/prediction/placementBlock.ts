@@ -1,41 +1,50 @@
 import type { PageBlock } from '../../contract/page.ts';
 import { lines, section, text } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { placementViewMessages } from './placementViewMessages.ts';
 import type { PlacementPart } from './placementWords.ts';
 
-/** Why an HA resource is where it is: the answer first, then what would move it, rules, and every node. */
+/**
+ * Lays out the placement section of a guest page: the summary, expected moves, rules, and the eligibility of each
+ * node.
+ */
 export function placementBlock(part: PlacementPart): PageBlock {
   const { answer, movement, outlook, facts, rules, nodes, notes } = part;
   return section(
     'placement',
-    'Placement',
+    placementViewMessages.title(),
     text([{ strong: answer }]),
     text([{ state: movement }]),
     ...outlook.map(text),
     facts.length === 0 ? null : { kind: 'facts', facts },
     rules.length === 0
-      ? text('No rule or group names it.')
-      : section('rules', 'Rules and groups', {
+      ? text(placementViewMessages.noRules())
+      : section('rules', placementViewMessages.rulesAndGroups(), {
           kind: 'list',
-          caption: 'Rules and groups',
-          columns: [{ title: 'Name' }, { title: 'Effect' }, { title: 'Asks' }],
+          caption: placementViewMessages.rulesAndGroups(),
+          columns: [
+            { title: placementViewMessages.name() },
+            { title: placementViewMessages.effect() },
+            { title: placementViewMessages.constraint() },
+          ],
           rows: rules.map(({ name, state, text: asks }) => ({ cells: [name, [{ state }], asks] })),
         }),
     nodes.length === 0
       ? null
-      : section('nodes', 'Nodes', {
+      : section('nodes', commonMessages.nodes(), {
           kind: 'list',
-          caption: 'Nodes',
+          caption: commonMessages.nodes(),
           columns: [
-            { title: 'Node' },
-            { title: 'Verdict' },
-            { title: 'Priority', isNeeded: true },
-            { title: 'HA resources', isNeeded: true },
-            { title: 'Why' },
+            { title: commonMessages.node() },
+            { title: placementViewMessages.eligibility() },
+            { title: placementViewMessages.priority(), isNeeded: true },
+            { title: placementViewMessages.haResources(), isNeeded: true },
+            { title: commonMessages.reason() },
           ],
           rows: nodes.map(({ node, state, priority, resources, why }) => ({
             cells: [node, [{ state }], priority, resources, why],
           })),
         }),
-    notes.length === 0 ? null : section('notes', 'Not known', lines(notes)),
+    notes.length === 0 ? null : section('notes', placementViewMessages.unknowns(), lines(notes)),
   );
 }

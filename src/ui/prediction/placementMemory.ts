@@ -4,7 +4,7 @@ import { pictureNow } from '../../domain/prediction/pictureOf.ts';
 import { placementPart } from './placementPart.ts';
 import type { PlacementPart } from './placementWords.ts';
 
-/** The explanation of one resource's place, kept while nothing changes that decides about it. */
+/** Caches the placement explanation of one HA resource until one of its inputs changes. */
 export class PlacementMemory {
   readonly #model: FleetModel;
   #known: {
@@ -18,7 +18,7 @@ export class PlacementMemory {
     this.#model = model;
   }
 
-  /** `null` when the console does not know the cluster. */
+  /** Returns the placement explanation of a resource, or `null` if the cluster is unknown. */
   explain(clusterId: string, sid: string): PlacementPart | null {
     if (this.#known?.sid === sid && this.#known.clusterId === clusterId) return this.#known.part;
     const picture = pictureNow(this.#model, clusterId);
@@ -29,10 +29,10 @@ export class PlacementMemory {
   }
 
   /**
-   * Forgets what a change may have made wrong: any node, rule or resource of the cluster may decide where a guest belongs;
-   * load of guests does not.
+   * Clears the cache if a change may affect the placement. Any node, rule, group or resource of the cluster can
+   * affect it; the load of guests cannot.
    *
-   * @returns whether something was forgotten.
+   * @returns whether the cache was cleared.
    */
   forget({ changed, removed, contexts }: ModelChange): boolean {
     if (this.#known === null) return false;
@@ -43,7 +43,7 @@ export class PlacementMemory {
       [...changed].some(
         (id) => /^(node|ha|group|rule):/.test(id) && this.#model.clusterIdOf(id) === clusterId,
       ) ||
-      // What is gone has no cluster any more.
+      // The cluster of a removed record can no longer be determined.
       [...removed].some((id) => /^(node|ha|group|rule):/.test(id));
     if (isTouched) this.#known = null;
     return isTouched;
@@ -51,8 +51,8 @@ export class PlacementMemory {
 }
 
 /**
- * What of the cluster itself and of the guest decides about placement; the cluster's record changes with every guest. Sizes
- * of the other guests decide where HA compares nodes by load.
+ * Serializes the fields of the cluster and the guest that affect placement; the cluster record as a whole changes too
+ * often to compare. The sizes of other guests only matter if HA compares nodes by load.
  */
 function basisOf(model: FleetModel, clusterId: string, sid: string): string {
   const cluster = model.cluster(clusterId);

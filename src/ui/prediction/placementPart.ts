@@ -6,13 +6,15 @@ import type {
 } from '../../contract/model/placementExplanation.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { schedulerWords } from '../haStatus/haCards.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { placementViewMessages } from './placementViewMessages.ts';
 import type { PlacementPart } from './placementWords.ts';
 
-/** Why an HA resource is where it is, in words. */
+/** Explains why an HA resource is on its current node, formatted for the guest page. */
 export function placementPart(picture: ClusterPicture, sid: string): PlacementPart {
   const foreseen = explainPlacement(picture, sid);
   return {
@@ -21,7 +23,9 @@ export function placementPart(picture: ClusterPicture, sid: string): PlacementPa
     outlook: foreseen.outlook.map(sentence),
     facts: factsOf(foreseen),
     rules: foreseen.rules.map((rule) => ({
-      name: `${rule.kind === 'group' ? 'group' : 'rule'} ${plainText(rule.name, 60)}`,
+      name: (rule.kind === 'group' ? placementViewMessages.groupName : placementViewMessages.ruleName)({
+        name: plainText(rule.name, 60),
+      }),
       state: effectState(rule),
       text: sentence(rule.text),
     })),
@@ -40,42 +44,57 @@ function movementState({ movement, isExact }: PlacementExplanation): StateView {
   switch (movement) {
     case 'stays':
       return stateView(
-        isExact ? 'stays' : 'stays, as far as known',
+        isExact ? placementViewMessages.stays : placementViewMessages.probablyStays,
         'calm',
         'circle-outline',
-        'HA leaves it where it is.',
+        placementViewMessages.staysExplanation(),
       );
     case 'moves':
-      return stateView('moves', 'busy', 'arrow-swap', 'HA moves it now or in its next round.');
+      return stateView(
+        placementViewMessages.moves,
+        'busy',
+        'arrow-swap',
+        placementViewMessages.movesExplanation(),
+      );
     case 'later':
-      return stateView('moves later', 'busy', 'history', 'HA moves it once the stated condition is met.');
+      return stateView(
+        placementViewMessages.movesLater,
+        'busy',
+        'history',
+        placementViewMessages.movesLaterExplanation(),
+      );
     case 'unknown':
-      return notReportedState('Whether HA would move it is not known.');
+      return notReportedState(placementViewMessages.movementUnknown());
   }
 }
 
 function factsOf({ node, best, scheduler, failback, movement, isExact }: PlacementExplanation): Fact[] {
-  const now = node === null ? 'not reported' : plainText(node, 60);
+  const now = node === null ? commonMessages.notReported() : plainText(node, 60);
   const anew =
     best === null
       ? movement === 'unknown' || !isExact
-        ? 'not known'
-        : 'no node fits'
+        ? commonMessages.unknown()
+        : placementViewMessages.noEligibleNode()
       : best === node
-        ? `${plainText(best, 60)}, where it is`
+        ? placementViewMessages.bestNodeIsCurrent({ node: plainText(best, 60) })
         : plainText(best, 60);
   return [
-    { label: 'Node now', value: now },
+    { label: placementViewMessages.currentNode(), value: now },
     {
-      label: 'If placed now',
+      label: placementViewMessages.bestNode(),
       value: anew,
-      hint: 'Where HA would place it if it were not running yet. A running resource is not moved for that alone.',
+      hint: placementViewMessages.bestNodeHint(),
     },
-    { label: 'Nodes compared', value: schedulerWords[scheduler] },
+    { label: placementViewMessages.scheduling(), value: schedulerWords[scheduler] },
     {
-      label: 'Failback',
-      value: failback === null ? 'not reported' : failback ? 'on' : 'off',
-      hint: 'Whether it goes back by itself when a node of higher priority is back.',
+      label: placementViewMessages.failback(),
+      value:
+        failback === null
+          ? commonMessages.notReported()
+          : failback
+            ? placementViewMessages.failbackOn()
+            : placementViewMessages.failbackOff(),
+      hint: placementViewMessages.failbackHint(),
     },
   ];
 }
@@ -83,38 +102,70 @@ function factsOf({ node, best, scheduler, failback, movement, isExact }: Placeme
 function effectState({ effect }: ConsideredRule): StateView {
   switch (effect) {
     case 'decides':
-      return stateView('decides', 'calm', 'law', 'Without it other nodes would be possible.');
+      return stateView(
+        placementViewMessages.ruleDecides,
+        'calm',
+        'law',
+        placementViewMessages.ruleDecidesExplanation(),
+      );
     case 'holds':
-      return stateView('no effect now', 'off', 'law', 'In force, but it makes no difference now.');
+      return stateView(
+        placementViewMessages.ruleNoEffect,
+        'off',
+        'law',
+        placementViewMessages.ruleNoEffectExplanation(),
+      );
     case 'ignored':
-      return stateView('left out', 'warn', 'circle-slash', 'HA ignores it.');
+      return stateView(
+        placementViewMessages.ruleIgnored,
+        'warn',
+        'circle-slash',
+        placementViewMessages.ruleIgnoredExplanation(),
+      );
     case 'unknown':
-      return notReportedState('What it does is not known.');
+      return notReportedState(placementViewMessages.ruleEffectUnknown());
   }
 }
 
 function nodeVerdict({ verdict, isCurrent }: JudgedNode): StateView {
-  const here = isCurrent ? ' · here now' : '';
+  const markCurrent = (state: StateView): StateView =>
+    isCurrent ? withLabel(state, placementViewMessages.onCurrentNode({ eligibility: state.label })) : state;
   switch (verdict) {
     case 'candidate':
-      return stateView(`possible${here}`, 'calm', 'pass', 'HA may run it there.');
+      return markCurrent(
+        stateView(
+          placementViewMessages.eligible,
+          'calm',
+          'pass',
+          placementViewMessages.eligibleExplanation(),
+        ),
+      );
     case 'lower':
-      return stateView(
-        `second choice${here}`,
-        'off',
-        'arrow-down',
-        'Allowed, but another is better by rule.',
+      return markCurrent(
+        stateView(
+          placementViewMessages.lowerPriority,
+          'off',
+          'arrow-down',
+          placementViewMessages.lowerPriorityExplanation(),
+        ),
       );
     case 'excluded':
-      return stateView(`excluded${here}`, 'off', 'circle-slash', 'HA does not run it there now.');
+      return markCurrent(
+        stateView(
+          placementViewMessages.excluded,
+          'off',
+          'circle-slash',
+          placementViewMessages.excludedExplanation(),
+        ),
+      );
     case 'unknown':
-      return notReportedState('Whether it is possible is not known.');
+      return notReportedState(placementViewMessages.eligibilityUnknown());
   }
 }
 
-/** Below zero stands for a node that a rule does not name. */
+/** A negative priority means that the rule does not list the node. */
 function priorityText({ priority }: JudgedNode): string {
-  return priority === null ? '' : priority < 0 ? 'not named' : String(priority);
+  return priority === null ? '' : priority < 0 ? placementViewMessages.notListed() : String(priority);
 }
 
 function sentence(text: string): string {

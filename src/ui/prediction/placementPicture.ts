@@ -5,53 +5,67 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
 import { isShortOfMemory, shortOfMemory } from '../../ha/prediction/loadAfter.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestCell, GuestFate, NodeColumn } from './foresightAnswer.ts';
+import { predictionPageMessages } from './predictionPageMessages.ts';
 
-/** Cells drawn per node, those first of which something becomes; the rest is counted. */
+/** Builds the before-and-after diagram and the guest rows of the What If and Maintenance pages. */
+
+/** The number of guests drawn per node, affected guests first. The rest are only counted. */
 const mostCells = 80;
 
-/** What becomes of an HA resource, in words with sign and tone. */
+/** Returns the predicted outcome for an HA resource as a state. */
 function fateState(fated: FatedResource | undefined): StateView {
-  if (fated === undefined) return stateView('stays', 'calm', 'circle-outline', 'It stays where it is.');
+  if (fated === undefined)
+    return stateView(
+      predictionPageMessages.guestUnchanged,
+      'calm',
+      'circle-outline',
+      predictionPageMessages.guestUnchangedExplanation(),
+    );
   const why = plainText(fated.why ?? '', 200);
+  const node = plainText(fated.to ?? '?', 60);
   switch (fated.fate) {
     case 'recovers':
       return stateView(
-        `to ${plainText(fated.to ?? '?', 60)}`,
+        predictionPageMessages.guestRecovers.message({ node }),
         'busy',
         'arrow-right',
-        why === '' ? 'It is started there.' : why,
+        why === '' ? predictionPageMessages.guestRecoversExplanation() : why,
       );
     case 'takenOver':
-      return stateView(`given to ${plainText(fated.to ?? '?', 60)}`, 'calm', 'arrow-right', why);
+      return stateView(predictionPageMessages.guestReassigned.message({ node }), 'calm', 'arrow-right', why);
     case 'moves':
       return stateView(
-        fated.to === null ? 'moving now' : `moves to ${plainText(fated.to, 60)}`,
+        fated.to === null
+          ? predictionPageMessages.guestMovingNow
+          : predictionPageMessages.guestMoves.message({ node }),
         'busy',
         'arrow-swap',
         why,
       );
     case 'stuck':
-      return stateView('stuck', 'fail', 'error', why);
+      return stateView(predictionPageMessages.guestStuck, 'fail', 'error', why);
     case 'fails':
-      return stateView('cannot start', 'fail', 'error', why);
+      return stateView(predictionPageMessages.guestFails, 'fail', 'error', why);
     case 'down':
-      return stateView('stays down', 'warn', 'circle-slash', why);
+      return stateView(predictionPageMessages.guestDown, 'warn', 'circle-slash', why);
     case 'waits':
-      return stateView('waits', 'warn', 'watch', why);
+      return stateView(predictionPageMessages.guestWaits, 'warn', 'watch', why);
     case 'stays':
-      return stateView('stays', 'calm', 'circle-outline', why);
+      return stateView(predictionPageMessages.guestUnchanged, 'calm', 'circle-outline', why);
     case 'unknown':
-      return notReportedState(why === '' ? 'Its state was not reported.' : why);
+      return notReportedState(why === '' ? predictionPageMessages.guestStateNotReported() : why);
   }
 }
 
 export type NodeCells = Pick<NodeColumn, 'before' | 'after'>;
 
 /**
- * Guests of every node before and after, as cells. What finds no other node stays drawn where it was.
+ * Returns the guests on each node before and after the event. A guest without a target node stays on its original
+ * node.
  *
- * @param down guests that stop with their node because HA does not start them elsewhere, HA resources it ignores among them.
+ * @param down guests that stop with their node because HA does not recover them, including ignored HA resources.
  */
 export function cellsByNode(
   { resources }: ClusterPicture,
@@ -97,40 +111,51 @@ interface Drawn {
 function fitting(cells: readonly Drawn[]): GuestCell[] {
   if (cells.length <= mostCells) return cells.map(({ cell }) => cell());
   const shown = [...cells].sort((a, b) => Number(b.isAffected) - Number(a.isAffected)).slice(0, mostCells);
-  const state = stateView('not drawn', 'calm', 'ellipsis', 'The table lists them.');
+  const state = stateView(
+    predictionPageMessages.guestsHidden,
+    'calm',
+    'ellipsis',
+    predictionPageMessages.guestsHiddenExplanation(),
+  );
   return [
     ...shown.map(({ cell }) => cell()),
-    { id: 'more', label: `and ${cells.length - mostCells} more`, state },
+    { id: 'more', label: commonMessages.andMore({ count: cells.length - mostCells }), state },
   ];
 }
 
-/** A row of the table below the picture. */
+/** Returns the table row for a resource's predicted outcome. */
 export function fatedRow(fated: FatedResource): GuestFate {
   const state = fateState(fated);
   return {
     id: fated.sid,
     label: `${fated.sid} ${plainText(fated.name ?? '', 60)}`.trim(),
-    from: fated.from ?? 'not reported',
-    to: fated.to ?? 'none',
+    from: fated.from ?? commonMessages.notReported(),
+    to: fated.to ?? commonMessages.none(),
     state,
     why: state.explanation,
   };
 }
 
-/** What needs somebody first, then by id. */
+/** Sorts rows so that those that need attention come first, then by id. */
 export function worstFirst(rows: readonly GuestFate[]): GuestFate[] {
   const rank = ({ state }: GuestFate): number => (state.tone === 'busy' ? 0 : toneRank[state.tone]);
   return [...rows].sort((a, b) => rank(b) - rank(a) || compareNatural(a.id, b.id));
 }
 
-/** "memory 8 GiB → 12 GiB of 16 GiB · cpu 5 % → 9 %"; empty for a node that takes nothing because it is gone. */
+/** Formats a node's memory and CPU usage before and after. Returns an empty string for a node that is not a target. */
 export function loadText(target: TargetNode | undefined): string {
   if (target === undefined) return '';
   const { beforeBytes, afterBytes, maxBytes, cpuBefore, cpuAfter } = target;
-  return `memory ${bytes(beforeBytes)} → ${bytes(afterBytes)} of ${bytes(maxBytes)} · cpu ${percent(cpuBefore)} → ${percent(cpuAfter)}`;
+  return predictionPageMessages.load({
+    memoryBefore: bytes(beforeBytes),
+    memoryAfter: bytes(afterBytes),
+    memoryTotal: bytes(maxBytes),
+    cpuBefore: percent(cpuBefore),
+    cpuAfter: percent(cpuAfter),
+  });
 }
 
-/** A node that is not what the question takes away: whether it goes on, and whether all that comes to it fits. */
+/** Returns the state of a remaining node: whether it is available, and whether the guests that it receives fit. */
 export function targetState(
   name: string,
   { nodes }: ClusterPicture,
@@ -139,29 +164,33 @@ export function targetState(
   const node = nodes.find((candidate) => candidate.name === name);
   if (node?.online === false)
     return stateView(
-      'not online',
+      predictionPageMessages.nodeOffline,
       'off',
       'debug-disconnect',
-      'It takes no guests, because it is not online.',
+      predictionPageMessages.nodeOfflineExplanation(),
     );
   if (node?.haState === 'maintenance')
     return stateView(
-      'maintenance',
+      predictionPageMessages.nodeInMaintenance,
       'held',
       'tools',
-      'It takes no guests, because it is in maintenance itself.',
+      predictionPageMessages.nodeInMaintenanceExplanation(),
     );
-  if (node?.online !== true)
-    return stateView('not reported', 'unknown', 'question', 'Whether it is online was not reported.');
+  if (node?.online !== true) return notReportedState(predictionPageMessages.nodeStateNotReported());
   return target !== undefined && isShortOfMemory(target)
-    ? stateView('short of memory', 'warn', 'warning', shortOfMemory(plainText(name, 60)))
-    : stateView('stays', 'calm', 'server', 'This node keeps running.');
+    ? stateView(predictionPageMessages.nodeLowMemory, 'warn', 'warning', shortOfMemory(plainText(name, 60)))
+    : stateView(
+        predictionPageMessages.nodeOnline,
+        'calm',
+        'server',
+        predictionPageMessages.nodeOnlineExplanation(),
+      );
 }
 
 function percent(ratio: number | null): string {
-  return ratio === null ? 'unknown' : formatPercent(ratio);
+  return ratio === null ? predictionPageMessages.unknownValue() : formatPercent(ratio);
 }
 
 function bytes(value: number | null): string {
-  return value === null ? 'unknown' : formatBytes(value);
+  return value === null ? predictionPageMessages.unknownValue() : formatBytes(value);
 }

@@ -1,13 +1,13 @@
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
 
-/** Why an HA resource is where it is, in finished words, as the page of its guest unfolds it. */
+/** The formatted explanation of an HA resource's placement, as shown on the guest page. */
 export interface PlacementPart {
-  /** The reason in one sentence. */
+  /** A one-sentence summary. */
   readonly answer: string;
-  /** Whether it would move. */
+  /** Whether HA will move the resource. */
   readonly movement: StateView;
-  /** What would make it move and when, a sentence each. */
+  /** The conditions under which HA will move it, one sentence each. */
   readonly outlook: readonly string[];
   readonly facts: readonly Fact[];
   readonly rules: readonly { readonly name: string; readonly state: StateView; readonly text: string }[];
@@ -18,6 +18,6 @@ export interface PlacementPart {
     readonly resources: string;
     readonly why: string;
   }[];
-  /** What could not be known, a sentence each. */
+  /** Unknowns, one sentence each. */
   readonly notes: readonly string[];
 }

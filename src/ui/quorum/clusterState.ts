@@ -6,8 +6,12 @@ import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { unreadParts } from '../../domain/model/unreadParts.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
 import { rollUpIcon } from '../text/rowWords.ts';
+import { statusBarMessages } from './statusBarMessages.ts';
 
-/** One tone and icon for the whole cluster: that of its loudest alarm, else how it is by itself. */
+/**
+ * Returns the overall state of a cluster: the tone and icon of its most severe alarm, or else its freshness and
+ * quorum.
+ */
 export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
   const own = worstState(freshnessIfNoteworthy(context), context.quorum);
   const [alarm] = model.alarms.of(clusterId);
@@ -26,7 +30,7 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
     tone: 'unknown',
     icon: 'question',
     explanation: `${own.explanation} ${unread}`,
-    nextStep: 'Refresh; read the reason on the page.',
+    nextStep: statusBarMessages.incompleteDataNextStep(),
   };
 }
 

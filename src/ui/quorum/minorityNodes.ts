@@ -1,9 +1,11 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { Tally } from '../../domain/model/judgement.ts';
+import { rollUpCategory } from '../../domain/states/rollUpCategory.ts';
+import { rollUpMessages } from '../../domain/states/rollUpMessages.ts';
 
 /**
- * The nodes of a cluster that answers without quorum, counted as the answering one sees them now: unlike its other rows they are no
- * memories. `null` for any other cluster.
+ * Counts the nodes of a cluster without quorum as the connected node sees them. Unlike the cluster's other data, this
+ * is current. Returns `null` for any other cluster.
  */
 export function minorityNodes(model: FleetModel, clusterId: string): Tally | null {
   if (model.lastKnown(clusterId) !== 'noQuorum') return null;
@@ -14,7 +16,7 @@ export function minorityNodes(model: FleetModel, clusterId: string): Tally | nul
     if (state === undefined) continue;
     tally.add({
       state,
-      bucket: online === true ? null : online === false ? state.label : 'unknown',
+      bucket: online === true ? null : online === false ? rollUpCategory(state) : rollUpMessages.unknown(),
       timed: false,
     });
   }

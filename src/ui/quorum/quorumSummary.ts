@@ -1,39 +1,53 @@
-import { formatAge, plural } from '../../base/format.ts';
+import { formatAge } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import { type Alarm, isStanding } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { joinedNews, newsText, steadyNews, tickOf } from '../../domain/alarms/alarmText.ts';
-import { nameIn } from '../../domain/alarms/guestNames.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { placedNews } from '../../domain/notifications/placedNews.ts';
+import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import { marginText, voteFigures } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { type CommandLink, editorCommandLink, iconFreeText, markdownText } from '../text/markdown.ts';
+import { statusBarMessages } from './statusBarMessages.ts';
 
-/** What the status bar item shows. */
+/** The content of the status bar item. */
 export interface QuorumSummary {
-  /** Label with its icon as `$(icon)`; names in it cannot form icons. */
+  /** The label, with its icon as `$(icon)`. Icon syntax in names is escaped. */
   readonly text: string;
   readonly background: 'none' | 'warning' | 'error';
-  /** Whole sentence without ticking numbers. */
+  /** The label for screen readers, without elapsed times. */
   readonly accessibleLabel: string;
   /** The alarms, then a table of the first twelve clusters with command links. */
   readonly tooltipMarkdown: string;
-  /** What a click does. */
+  /** The command that a click runs. */
   readonly target: { readonly command: string; readonly argument: string | undefined };
   /** False until there is a connection. */
   readonly visible: boolean;
-  /** Delay after which the text is due again, milliseconds; `null` when it waits for the next change. */
+  /** The delay until the text must be updated, or `null` if it only changes with the model. */
   readonly nextTickMs: number | null;
 }
 
 const tooltipRows = 12;
 const tooltipAlarms = 8;
+const tooltipColumns = [
+  commonMessages.cluster(),
+  haStatusMessages.quorum(),
+  haStatusMessages.votes(),
+  statusBarMessages.spareVotes(),
+  statusBarMessages.nodeFailure(),
+  statusBarMessages.ha(),
+  haStatusMessages.reportedBy(),
+  statusBarMessages.age(),
+];
 
-/** The loudest alarm over all connections in one line, or how well everything is. */
+/** Summarizes all connections for the status bar: the most severe alarm, or else the quorum status. */
 export function summarizeQuorum(
   model: FleetModel,
   nowMs: number,
@@ -52,7 +66,7 @@ export function summarizeQuorum(
 
 type Label = Omit<QuorumSummary, 'tooltipMarkdown' | 'visible'>;
 
-/** The editor cuts an item at two fifths of the window, so the news stand first and nothing long follows them. */
+/** The editor truncates an item at two fifths of the window width, so the headline comes first and the rest is short. */
 function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm, nowMs: number): Label {
   const { alarm: first, count } = joinedNews(alarms) ?? { alarm: loudest, count: 1 };
   const isAlone = leadingClusters(model).length === 1;
@@ -60,17 +74,26 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm,
   const rest = alarms.filter(({ acknowledged }) => acknowledged === null).length - count;
   const place = isAlone && first.subject !== null ? news : placedNews(model, first, news);
   const isSeen = first.acknowledged !== null;
-  // A lost node that a colleague has acknowledged must not vanish behind a trifle.
+  // Count acknowledged alarms, so that an acknowledged node failure is not hidden by a minor alarm.
   const seen = isSeen ? 0 : alarms.filter(({ acknowledged }) => acknowledged !== null).length;
   const text = [
     `${place}${isAlone ? firstGuests(first) : ''}`,
-    ...(rest > 0 ? [plural(rest, 'more alarm')] : []),
-    ...(seen > 0 ? [`${seen} acknowledged`] : []),
+    ...(rest > 0 ? [statusBarMessages.moreAlarms({ count: rest })] : []),
+    ...(seen > 0 ? [statusBarMessages.acknowledgedCount({ count: seen })] : []),
   ].join(' · ');
+  const prefix = isSeen ? `$(bell-slash) ${statusBarMessages.acknowledged()} ·` : `$(${first.icon})`;
+  const headline = placedNews(model, first, steadyNews(first));
   return {
-    text: `${isSeen ? '$(bell-slash) acknowledged ·' : `$(${first.icon})`} ${iconFreeText(text)}${isAllSimulated(model) ? ' · demo' : ''}`,
+    text: `${prefix} ${iconFreeText(text)}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
     background: backgroundOf(first),
-    accessibleLabel: `Proxbox: ${isSeen ? 'acknowledged, ' : ''}${placedNews(model, first, steadyNews(first)).replaceAll(' · ', ', ')}. ${first.meaning}${rest > 0 ? ` ${plural(rest, 'other alarm')}.` : ''}${seen > 0 ? ` ${seen} acknowledged.` : ''}`,
+    accessibleLabel: joinSentences(
+      isSeen
+        ? statusBarMessages.accessibleAcknowledgedAlarm({ headline })
+        : statusBarMessages.accessibleAlarm({ headline }),
+      first.meaning,
+      rest > 0 ? statusBarMessages.accessibleMoreAlarms({ count: rest }) : null,
+      seen > 0 ? statusBarMessages.accessibleAcknowledgedCount({ count: seen }) : null,
+    ),
     target:
       first.clusterId === null
         ? { command: 'proxbox.connection.test', argument: first.connectionId }
@@ -79,25 +102,25 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], loudest: Alarm,
   };
 }
 
-/** ": db-01, web-1, …": who suffers, where the news have not named them and nothing else needs the room. */
-function firstGuests({ subject, cost, guests }: Alarm): string {
-  const names = guests.slice(0, 2).map(({ label }) => nameIn(label));
-  if (cost === null || names.some((name) => `${subject} ${cost}`.includes(name))) return '';
-  return names.length === 0 ? '' : `: ${names.join(', ')}${guests.length > names.length ? ', …' : ''}`;
+/** Lists the first affected guests, " (db-01, web-1, …)", unless the headline already names them. */
+function firstGuests({ cost, guests, namesGuestInHeadline }: Alarm): string {
+  const names = guests.slice(0, 2).map(({ name }) => name);
+  if (cost === null || names.length === 0 || namesGuestInHeadline === true) return '';
+  return ` (${names.join(', ')}${guests.length > names.length ? ', …' : ''})`;
 }
 
 function isAllSimulated({ connections }: FleetModel): boolean {
   return connections.every(({ kind }) => kind === 'demo');
 }
 
-/** Simulated clusters lead only where there are no others. */
+/** Returns the real clusters, or the simulated ones if there are no others. */
 function leadingClusters(model: FleetModel): readonly ClusterEntry[] {
   return isAllSimulated(model)
     ? model.clusters()
     : model.clusters().filter(({ connection }) => connection.kind !== 'demo');
 }
 
-/** Red for what is red in tree and pages, yellow for what is about to fail, nothing for what was acknowledged. */
+/** Returns red for critical alarms, yellow for urgent warnings, and no color for acknowledged alarms. */
 function backgroundOf({ tone, kind, acknowledged }: Alarm): QuorumSummary['background'] {
   if (acknowledged !== null) return 'none';
   if (tone === 'fail') return 'error';
@@ -120,51 +143,51 @@ function calmLabel(model: FleetModel, nowMs: number): Label {
     icon: string,
     text: string,
     argument?: string,
-    spoken = text,
+    accessibleStatus = text,
     nextTickMs: number | null = null,
   ): Label => ({
     text: `$(${icon}) ${iconFreeText(text)}`,
     background: 'none',
-    accessibleLabel: `Proxbox quorum: ${spoken.replaceAll(' · ', ', ')}`,
+    accessibleLabel: statusBarMessages.accessibleQuorum({ status: accessibleStatus }),
     target: open(argument),
     nextTickMs,
   });
   if (reading !== null)
     return label(
       'loading~spin',
-      `Reading ${reading}…`,
+      statusBarMessages.loading({ name: reading }),
       contexts[0]?.entry.id,
-      `${reading} is being read`,
+      undefined,
       1_000,
     );
   const [first] = [...contexts].sort((a, b) => marginRank(a.context) - marginRank(b.context));
-  if (first === undefined) return label('circle-large-outline', 'No clusters');
+  if (first === undefined) return label('circle-large-outline', statusBarMessages.noClusters());
   const { quorum } = first.context;
   const name = clusterDisplayName(model, first.entry);
   const isStandalone = first.context.cluster.quorum.state === 'standalone';
   const text =
     contexts.length === 1
       ? isStandalone
-        ? `${name} ${quorum.label}`
+        ? `${name}: ${quorum.label}`
         : quorum.label
       : isStandalone
-        ? `${plural(contexts.length, 'node')} standalone`
-        : `${plural(contexts.length, 'cluster')} · ${name} ${marginText(first.context.cluster.quorum.margin)}`;
+        ? statusBarMessages.standaloneNodes({ count: contexts.length })
+        : `${statusBarMessages.clusterCount({ count: contexts.length })} · ${name}: ${marginText(first.context.cluster.quorum.margin)}`;
   return label(
     isDemo ? 'beaker' : quorum.icon,
-    `${isDemo ? 'demo · ' : ''}${text}`,
+    isDemo ? `${statusBarMessages.demo()} · ${text}` : text,
     first.entry.id,
-    `${isDemo ? 'demo, ' : ''}${name}, ${quorum.label}`,
+    [...(isDemo ? [statusBarMessages.demo()] : []), name, quorum.label].join(', '),
   );
 }
 
-/** A margin that nobody reports is mentioned before a small one, lone nodes last. */
+/** Sorts clusters by spare votes. An unknown margin comes first, and standalone nodes come last. */
 function marginRank({ cluster }: ClusterContext): number {
   const { state, margin } = cluster.quorum;
   return state === 'standalone' ? Number.POSITIVE_INFINITY : (margin ?? -1);
 }
 
-/** What is still being read for the first time. */
+/** Returns the name of a cluster or server that is still loading for the first time. */
 function readingName(
   model: FleetModel,
   contexts: readonly {
@@ -183,50 +206,53 @@ function readingName(
 
 function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, link: CommandLink): string {
   const entries = model.clusters();
-  if (entries.length === 0 && alarms.length === 0) return 'No clusters are known.';
+  if (entries.length === 0 && alarms.length === 0) return statusBarMessages.tooltipNoClusters();
   const [first] = alarms;
   const rest = entries.slice(tooltipRows);
   const allWell = rest.every(({ id }) => model.lastKnown(id) === null && model.alarms.of(id).length === 0);
+  const moreClusters = allWell ? statusBarMessages.moreHealthyClusters : statusBarMessages.moreClusters;
   const shownId = first === undefined ? entries[0]?.id : first.clusterId;
   const links = [
     ...(shownId == null
-      ? [link('Test Connection', 'proxbox.connection.test', first?.connectionId)]
+      ? [link(statusBarMessages.testConnection(), 'proxbox.connection.test', first?.connectionId)]
       : [
-          link('HA Status', 'proxbox.cluster.openHaStatus', shownId),
-          link('What If', 'proxbox.cluster.whatIf', shownId),
+          link(statusBarMessages.haStatus(), 'proxbox.cluster.openHaStatus', shownId),
+          link(statusBarMessages.whatIf(), 'proxbox.cluster.whatIf', shownId),
         ]),
-    link('Refresh', 'proxbox.view.refresh'),
+    link(commonMessages.refresh(), 'proxbox.view.refresh'),
     ...(first !== undefined && first.acknowledged === null
-      ? [link('Acknowledge', 'proxbox.quorum.acknowledge')]
+      ? [link(commonMessages.acknowledge(), 'proxbox.quorum.acknowledge')]
       : []),
-    link('Open Log', 'proxbox.view.openLog'),
+    link(commonMessages.openLog(), 'proxbox.view.openLog'),
   ];
   return [
     ...alarmLines(model, alarms, nowMs),
     ...(entries.length === 0
       ? []
       : [
-          '| Cluster | Quorum | Votes | Margin | If a node fails | HA | Seen by | Age |',
+          `| ${tooltipColumns.join(' | ')} |`,
           '|:--|:--|:--|:--|:--|:--|:--|--:|',
           ...entries.slice(0, tooltipRows).map(({ id }) => tooltipRow(model, id, nowMs)),
-          ...(rest.length === 0 ? [] : ['', `and ${rest.length} more${allWell ? ', all well' : ''}.`]),
+          ...(rest.length === 0 ? [] : ['', moreClusters({ count: rest.length })]),
         ]),
     '',
     links.join(' · '),
   ].join('\n');
 }
 
-/** Each alarm with what it means; times in it are absolute, because the hover stands still. */
+/** Lists each alarm with its explanation. */
 function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number): string[] {
   if (alarms.length === 0) return [];
   const lines = alarms.slice(0, tooltipAlarms).map((alarm) => {
     const news = markdownText(placedNews(model, alarm, newsText(alarm, nowMs)), 200);
     const by =
-      alarm.acknowledged === null ? '' : ` *acknowledged by ${markdownText(alarm.acknowledged.by, 60)}*`;
+      alarm.acknowledged === null
+        ? ''
+        : ` *${statusBarMessages.acknowledgedBy({ user: markdownText(alarm.acknowledged.by, 60) })}*`;
     return `- **${news}**${by}: ${markdownText(alarm.meaning, 400)}`;
   });
   const more = alarms.length - tooltipAlarms;
-  return [...lines, ...(more > 0 ? [`- and ${plural(more, 'more alarm')}`] : []), ''];
+  return [...lines, ...(more > 0 ? [`- ${statusBarMessages.moreAlarms({ count: more })}`] : []), ''];
 }
 
 function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string {
@@ -236,39 +262,41 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
   const { quorum, readAtMs } = context;
   const record = context.cluster.quorum;
   const isStandalone = record.state === 'standalone';
-  const [head = ''] = quorum.label.split(' · ');
-  const word = head.replace(/ \d+(\/\d+| votes)?$/, '');
   const cells = [
     unbroken(markdownText(clusterDisplayName(model, entry), 60)),
-    // An icon lets go of the word behind it even at a space that does not break.
-    `$(${quorum.icon})\u2060${unbroken(` ${markdownText(word)}`)}`,
+    // Without a word joiner, the line can break after an icon even at a non-breaking space.
+    `$(${quorum.icon})\u2060${unbroken(` ${markdownText(quorum.shortLabel)}`)}`,
     isStandalone ? '–' : votesText(record),
-    isStandalone ? '–' : record.margin === null ? 'unknown' : String(record.margin).replace('-', '\\-'),
     isStandalone
       ? '–'
-      : markdownText(model.survival(clusterId)?.badge.replace(' any one node', '') ?? 'checking', 80),
+      : record.margin === null
+        ? commonMessages.unknown()
+        : String(record.margin).replace('-', '\\-'),
+    isStandalone
+      ? '–'
+      : markdownText(model.survival(clusterId)?.shortBadge ?? haStatusMessages.calculating(), 80),
     markdownText(stateText(context.fencing, nowMs)),
     seenBy(record),
-    readAtMs === null ? 'never' : formatAge(nowMs - readAtMs),
+    readAtMs === null ? statusBarMessages.never() : formatAge(nowMs - readAtMs),
   ];
   return `| ${cells.join(' | ')} |`;
 }
 
-/** "3 of 3, need 2", which may only be cut between the two. */
+/** Formats the votes so that the cell does not wrap within "3 of 3". */
 function votesText(quorum: Quorum): string {
-  return voteFigures(quorum)
-    .split(', ')
-    .map((part) => unbroken(markdownText(part)))
-    .join(', ');
+  const votes = unbroken(markdownText(voteFigures({ ...quorum, neededVotes: null })));
+  return quorum.votes === null || quorum.neededVotes === null
+    ? votes
+    : quorumStateMessages.figuresWithNeeded({ votes, needed: quorum.neededVotes });
 }
 
-/** Keeps a short text on one line: the hover is narrow, and a name cut at its hyphen reads like two. */
+/** Prevents a short text from wrapping. The tooltip is narrow, and a name that wraps at a hyphen looks like two names. */
 function unbroken(text: string): string {
   return text.length > 24 ? text : text.replaceAll(' ', '\u00a0').replaceAll('-', '-\u2060');
 }
 
 function seenBy({ answeringNode, state }: Quorum): string {
-  if (answeringNode === null) return 'not reported';
+  if (answeringNode === null) return commonMessages.notReported();
   const node = unbroken(markdownText(answeringNode, 60));
-  return state === 'notQuorate' ? `${node} (minority)` : node;
+  return state === 'notQuorate' ? statusBarMessages.minorityNode({ node }) : node;
 }

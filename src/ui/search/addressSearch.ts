@@ -5,24 +5,27 @@ import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { serverOf } from '../serverOf.ts';
 import { parseQuery } from './search.ts';
+import { searchMessages } from './searchMessages.ts';
 
-/** Pause after the last key, and from one question to the next while servers still read addresses, milliseconds. */
+/** Finds guests by IP or MAC address, which only the servers know. */
+
+/** The delay after the last keystroke, and the interval between queries while servers are still scanning guests. */
 const typingMs = 250;
 const againMs = 1_500;
-/** In a large fleet reading takes minutes, and every question costs the server more. */
+/** Scanning a large fleet takes minutes and each query is more expensive, so queries are repeated less often. */
 const manyGuests = 5_000;
 const seldomMs = 5_000;
 
-/** The beginning of an IPv4 address, or something with a colon between hexadecimal digits. */
+/** Matches the start of an IPv4 address, or hexadecimal digits with a colon (IPv6 or MAC). */
 const addressLike = /^(?:\d{1,3}\.(?:\d{1,3}(?:\.\d{0,3}){0,2})?|[0-9a-f]{0,4}:[0-9a-f:.]*)$/;
 
 interface Wanted {
   readonly address: string;
-  /** Beginning of the name of the cluster that is looked through. */
+  /** The name prefix of the cluster to search. */
   readonly cluster: string | null;
 }
 
-/** The address in a query; `null` without any. */
+/** Extracts the address from a search query. Returns `null` if there is none. */
 export function addressIn(query: string): Wanted | null {
   const terms = parseQuery(query).filter(({ negated }) => !negated);
   const address = terms.find(({ key, value }) => key === null && value.length > 2 && addressLike.test(value));
@@ -31,8 +34,8 @@ export function addressIn(query: string): Wanted | null {
 }
 
 /**
- * Asks the servers which guests have an address that somebody looks for. They know addresses only of guests that they have read,
- * so they are asked again until all are.
+ * Queries the servers for guests with an address. A server only knows the addresses of guests that it has scanned, so
+ * the query is repeated until the scan is complete.
  */
 export class AddressSearch implements Disposable {
   readonly #model: FleetModel;
@@ -49,7 +52,7 @@ export class AddressSearch implements Disposable {
     this.#changed = changed;
   }
 
-  /** Addresses that were found, by console id of the guest. */
+  /** The matching addresses, by guest id. */
   get found(): ReadonlyMap<string, string> {
     return new Map(
       [...this.#answers].flatMap(([connectionId, { hits }]) =>
@@ -58,19 +61,22 @@ export class AddressSearch implements Disposable {
     );
   }
 
-  /** "Addresses of 312 of 1,000 guests are known so far."; `null` when all are, and without any question. */
+  /** A progress message, or `null` if the scan is complete or no address is being searched for. */
   get hint(): string | null {
     const answers = [...this.#answers.values()];
     const sum = (part: 'guestsRead' | 'guestsAsked'): number =>
       answers.reduce((all, each) => all + each[part], 0);
     const [read, asked] = [sum('guestsRead'), sum('guestsAsked')];
     if (this.#wanted === null) return null;
-    if (!this.#isAsked) return 'Looking for this address…';
+    if (!this.#isAsked) return searchMessages.searchingAddress();
     if (read >= asked) return null;
-    return `Addresses of ${read.toLocaleString('en')} of ${asked.toLocaleString('en')} guests are known so far.`;
+    return searchMessages.addressProgress({
+      scanned: read.toLocaleString('en'),
+      total: asked.toLocaleString('en'),
+    });
   }
 
-  /** Takes what is looked for now. */
+  /** Starts a new search if the address in the query has changed. */
   look(query: string): void {
     const wanted = addressIn(query);
     if (wanted?.address === this.#wanted?.address && wanted?.cluster === this.#wanted?.cluster) return;
@@ -97,7 +103,7 @@ export class AddressSearch implements Disposable {
       this.#model.connections.map(async (connection) => {
         const query = this.#queryFor(connection, wanted);
         if (query === null) return;
-        // An older server has no such question, and one that is away says so by itself.
+        // Ignore errors: older servers lack this route, and unreachable ones are reported elsewhere.
         const answer = await serverOf(connection)
           .read(routes.guestSearch, {}, query)
           .catch(() => null);
@@ -112,7 +118,7 @@ export class AddressSearch implements Disposable {
     this.#askIn(isLarge ? seldomMs : againMs);
   }
 
-  /** `null` where no cluster of the connection is meant. */
+  /** Returns the query parameters for a connection, or `null` if none of its clusters match. */
   #queryFor(connection: ModelConnection, { address, cluster }: Wanted): Record<string, string> | null {
     if (cluster === null) return { address };
     const meant = this.#model

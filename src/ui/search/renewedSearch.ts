@@ -1,6 +1,8 @@
 import type { SearchHit } from './search.ts';
 
-/** Whether two lists of hits would be drawn alike. */
+/** Keeps the selection stable while the search results are refreshed. */
+
+/** Whether two lists of hits look the same. */
 export function sameHits(before: readonly SearchHit[], after: readonly SearchHit[]): boolean {
   return (
     before.length === after.length &&
@@ -18,8 +20,8 @@ export function sameHits(before: readonly SearchHit[], after: readonly SearchHit
 }
 
 /**
- * Which hit is active in a renewed list: the one that was, wherever it stands now; when it is gone, the next of the old
- * list that still is there, else the last one before it. `null` for an empty list.
+ * Returns the hit to activate after a refresh: the previously active one, or else the nearest remaining one after it,
+ * or else before it. Returns `null` for an empty list.
  */
 export function activeAfter(
   before: readonly SearchHit[],
@@ -34,14 +36,14 @@ export function activeAfter(
   return (nearest === undefined ? after[0] : present.get(subjectOf(nearest)))?.id ?? null;
 }
 
-/** A guest is listed by its own row or by that of its HA resource, whichever is worse off at the moment. */
+/** Identifies a hit by its guest, which can be listed either as itself or as its HA resource. */
 function subjectOf({ id, target }: SearchHit): string {
   return target.kind === 'guest' ? target.guestId : id;
 }
 
 /**
- * What was meant when somebody accepted: the selected item's hit. Without a selection the list was renewed while the key was
- * on its way, as for who types and presses Enter at once, and the first hit is meant.
+ * Returns the hit that the user accepted. There is no selection if the list was refreshed just before Enter, as when
+ * the user types and presses Enter at once; the first hit is used then.
  */
 export function chosenHit(
   selected: { readonly hit?: SearchHit } | undefined,

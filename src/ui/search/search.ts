@@ -7,21 +7,26 @@ import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperateRefusal } from '../operations/operateGate.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { iconFreeText } from '../text/markdown.ts';
 import { haystackOf } from '../tree/treeFilter.ts';
+import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
+import { searchMessages } from './searchMessages.ts';
 
-/** One object that was found. */
+/** Parses search queries and finds matching clusters, nodes, guests, storages and HA objects. */
+
+/** One search result. */
 export interface SearchHit {
-  /** Console id of the record, which is also its row in the tree. */
+  /** The id of the record, which is also the id of its tree row. */
   readonly id: string;
-  /** Safe where the editor draws `$(name)` as an icon; put `$(icon)` of {@link icon} in front. */
+  /** The label with icon syntax escaped. The caller prepends {@link icon}. */
   readonly label: string;
-  /** "prod · pve2 · error". */
+  /** "prod · pve2 · Error". */
   readonly description: string;
-  /** One sentence for problems, and for what is off; `null` otherwise. */
+  /** The explanation of a problem, or the reason why the hit is disabled; otherwise `null`. */
   readonly detail: string | null;
-  /** Whether it is only listed with the reason why it cannot be chosen. */
+  /** Whether the hit is listed but cannot be selected. */
   readonly isOff: boolean;
   readonly icon: string | null;
   readonly state: StateView;
@@ -30,17 +35,18 @@ export interface SearchHit {
 
 export interface SearchResult {
   readonly hits: readonly SearchHit[];
-  /** How many matched, hits beyond the limit included. */
+  /** The number of matches, including those beyond the limit. */
   readonly total: number;
-  /** "250 more: keep typing" beyond the limit, "Nothing matches." without hits; `null` otherwise. */
+  /** A message if the results are empty or truncated; otherwise `null`. */
   readonly hint: string | null;
 }
 
 const hitLimit = 200;
+const filterExamples = 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped';
 const knownKeys = ['state', 'cluster', 'node', 'is', 'tag', 'pool'] as const;
 type SearchKey = (typeof knownKeys)[number];
 
-/** One condition of a query. `key` is `null` for a plain word. */
+/** One condition of a query. `key` is `null` for free text. */
 export interface SearchTerm {
   readonly key: SearchKey | null;
   readonly value: string;
@@ -48,8 +54,9 @@ export interface SearchTerm {
 }
 
 /**
- * Takes a query apart: words, "quoted words", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `is:ha`,
- * `is:problem`, `is:down`, `is:running`, `is:stopped`, and `!` before any of them. A colon in other words is part of the word, so `vm:105` looks for that id.
+ * Parses a query: words, "quoted phrases", `state:error`, `cluster:lab`, `node:pve2`, `tag:`, `pool:`, `is:ha`,
+ * `is:problem`, `is:down`, `is:running` and `is:stopped`, each optionally negated with `!`. Any other colon is part
+ * of the word, so `vm:105` searches for that id.
  */
 export function parseQuery(query: string): readonly SearchTerm[] {
   const terms: SearchTerm[] = [];
@@ -64,11 +71,12 @@ export function parseQuery(query: string): readonly SearchTerm[] {
 }
 
 /**
- * Everything that fits a query; without one, every problem. Exact ids first, then prefixes, then problems, the worst first. A guest
- * and its HA resource are listed once, as the one that is worse off.
+ * Returns the objects that match a query, or all problems for an empty query. Exact matches come first, then prefix
+ * matches, then problems by severity. A guest and its HA resource are listed once, as whichever has the worse state.
  *
- * @param addresses those that were found for the query, by id of the guest.
- * @param whyOff what stands against choosing an object. Those that cannot be chosen stand last; where a button helps they can.
+ * @param addresses the addresses that match the query, by guest id.
+ * @param rejectionFor returns why an object cannot be selected. Such objects are disabled and listed last, unless the
+ * rejection has a remedy.
  */
 export function searchFleet(
   model: FleetModel,
@@ -129,12 +137,12 @@ interface Found {
   readonly severity: number;
 }
 
-/** Among equals what is simulated stands behind what is real, so that Enter does not take it. */
+/** Ranks simulated objects after equal real ones, so that Enter does not select them by accident. */
 function standingOf({ rank, entry }: Found): number {
   return rank + (entry.connection.kind === 'demo' ? 0.5 : 0);
 }
 
-/** Leaves out an HA resource where its guest was found too, or the guest where the resource is worse off. */
+/** Keeps only one of a guest and its HA resource: the resource if its state is worse, otherwise the guest. */
 function withoutTwins(model: FleetModel, found: readonly Found[]): Found[] {
   const byId = new Map(found.map((one) => [one.id, one]));
   for (const resource of found) {
@@ -145,32 +153,30 @@ function withoutTwins(model: FleetModel, found: readonly Found[]): Found[] {
   return [...byId.values()];
 }
 
-/** How bad a problem is; 0 for what is none. */
+/** Returns the severity of a problem, or 0 if the state is not a problem. */
 function severityOf({ tone }: StateView): number {
   return Math.max(0, toneRank[tone] - toneRank.warn + 1);
 }
 
-/** Guests of a cluster that should run and do not. */
+/** Returns the ids of a cluster's guests that should be running but are not. */
 function downIn(model: FleetModel, clusterId: string): ReadonlySet<string> {
   const alarms = model.alarms.of(clusterId).filter(({ kind }) => alarmKind(kind).hasGuestsDown === true);
   return new Set(alarms.flatMap(({ guests }) => guests.map(({ id }) => id)));
 }
 
-/** A last line in place of what is not listed; an empty list would not say whether it is still being searched. */
+/** Returns a final line for truncated or empty results. An empty list alone would look like a search in progress. */
 function hintFor(total: number, isEmptyQuery: boolean): string | null {
-  if (total > hitLimit) return `${total - hitLimit} more: keep typing`;
+  if (total > hitLimit) return searchMessages.moreResults({ count: total - hitLimit });
   if (total > 0) return null;
-  return isEmptyQuery
-    ? 'No problems. Type to search.'
-    : 'Nothing matches. Filters: state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped';
+  return isEmptyQuery ? searchMessages.noProblems() : searchMessages.noResults({ filters: filterExamples });
 }
 
 interface Candidate {
   readonly kind: MemberKind | 'cluster';
-  /** Identities, lower case: number, name, sid. */
+  /** Identifiers in lowercase: VMID, name and service id. */
   readonly names: readonly string[];
   readonly haystack: string;
-  /** Words of the state: shown label and Proxmox's own. */
+  /** The displayed state and Proxmox's own state values, in lowercase. */
   readonly states: readonly string[];
   readonly cluster: readonly string[];
   readonly node: string | null;
@@ -223,7 +229,7 @@ function candidateOf(
   if (kind === 'node' || guest?.template === false) flags.add('console');
   if (resource?.kind === 'vm' || guest?.kind === 'qemu') flags.add('vm');
   if (resource?.kind === 'ct' || guest?.kind === 'lxc') flags.add('ct');
-  // Proxmox calls a template stopped, and nobody looks for one by that.
+  // Proxmox reports templates as stopped, but they should not match `is:stopped`.
   const status = guest?.template === true ? null : guest?.status;
   if (status === 'running' || status === 'stopped') flags.add(status);
   const numbers = resource?.vmid ?? guest?.vmid ?? null;
@@ -286,7 +292,7 @@ function asOff(found: SearchHit, why: OperateRefusal | null): SearchHit {
   return { ...found, isOff, icon: isOff ? 'circle-slash' : found.icon, detail: iconFreeText(why.sentence) };
 }
 
-/** 0 exact identity, 1 prefix, 2 problem, 3 the rest. */
+/** Returns 0 for an exact match, 1 for a prefix match, 2 for a problem and 3 otherwise. */
 function rankOf({ names, severity }: Candidate, words: readonly string[]): number {
   if (words.some((word) => names.includes(word))) return 0;
   if (words.some((word) => names.some((name) => name.startsWith(word)))) return 1;
@@ -305,7 +311,10 @@ function toHit(
     const context = model.context(id, nowMs);
     if (context === undefined) return undefined;
     const state = clusterState(model, context, id);
-    return hit(id, cluster, ['cluster', context.quorum.label], state, { kind: 'haStatus', clusterId: id });
+    return hit(id, cluster, [commonMessages.cluster(), context.quorum.label], state, {
+      kind: 'haStatus',
+      clusterId: id,
+    });
   }
   const state = model.state(id);
   if (state === undefined) return undefined;
@@ -324,14 +333,18 @@ function toHit(
     });
   const storage = model.storage(id);
   if (storage !== undefined)
-    return hit(id, storageLabel(storage), [cluster, 'storage', state.label], state, {
+    return hit(id, storageLabel(storage), [cluster, commonMessages.storage(), state.label], state, {
       kind: 'command',
       command: 'proxbox.cluster.capacity',
       argument: id,
     });
   const named = model.node(id) ?? model.rule(id) ?? model.group(id);
   if (named === undefined) return undefined;
-  const kindWord = id.startsWith('node:') ? null : id.startsWith('rule:') ? 'HA rule' : 'HA group';
+  const kindWord = id.startsWith('node:')
+    ? null
+    : id.startsWith('rule:')
+      ? treeMessages.haRule()
+      : treeMessages.haGroup();
   return hit(id, nameText(named.name), [cluster, kindWord, state.label], state, haStatus);
 }
 

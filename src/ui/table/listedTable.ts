@@ -2,7 +2,7 @@ import type { TableModel, TablePatch, TableRow } from '../../contract/panels.ts'
 import type { TableSource } from '../pages/consolePage.ts';
 import { sameTableRow } from './tableRowOrder.ts';
 
-/** A table whose rows are all made anew each time; it finds out which of them differ. */
+/** A table source that rebuilds all rows on each update and compares them to compute a patch. */
 export class ListedTable implements TableSource {
   readonly #make: () => TableModel;
   #rows = new Map<string, TableRow>();
@@ -22,7 +22,7 @@ export class ListedTable implements TableSource {
     return table;
   }
 
-  /** Rows that are no longer there only left what is asked for, so they go quietly. */
+  /** Removed rows no longer match the query, so the patch marks them to be removed without notice. */
   patch(): TablePatch | null {
     const before = { rows: this.#rows, frame: this.#frame };
     const table = this.#make();

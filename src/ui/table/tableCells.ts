@@ -2,9 +2,14 @@ import { formatPercent } from '../../base/format.ts';
 import type { Cell } from '../../contract/panels.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { exhaustedRatio } from '../../domain/states/nodeStates.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { timedLabelOf } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 
-/** A state as a cell: words first, icon and tone beside them. Sorted by severity. */
+/** Factory functions for common table cells. */
+
+/** Creates a cell with a state's label, icon and tone, sorted by severity. */
 export function stateCell(state: StateView): Cell {
   return {
     text: state.label,
@@ -12,17 +17,18 @@ export function stateCell(state: StateView): Cell {
     icon: state.icon,
     hint: [state.explanation, state.nextStep].filter((part) => part !== null).join(' '),
     sort: -toneRank[state.tone],
-    ...(state.sinceMs === null ? {} : { sinceMs: state.sinceMs }),
+    ...(state.sinceMs === null ? {} : { sinceMs: state.sinceMs, timedText: timedLabelOf(state) }),
   };
 }
 
-/** What nobody reported, and why. */
+/** Creates a cell for an unknown value, with the reason as its tooltip. */
 export function unknownCell(hint: string): Cell {
-  return { text: 'unknown', hint, sort: -1 };
+  return { text: commonMessages.unknown(), hint, sort: -1 };
 }
 
+/** Creates a percentage cell, which gets the warning tone when the resource is nearly exhausted. */
 export function ratioCell(ratio: number | null, hint: string | null): Cell {
-  if (ratio === null) return unknownCell('Not reported.');
+  if (ratio === null) return unknownCell(stateMessages.notReportedExplanation());
   return {
     text: formatPercent(ratio),
     ratio,
@@ -32,17 +38,21 @@ export function ratioCell(ratio: number | null, hint: string | null): Cell {
   };
 }
 
-/** Zero is a figure; only an absent one reads "not reported". */
+/** Creates a numeric cell. Only `null` is shown as not reported; zero is a valid value. */
 export function countCell(count: number | null): Cell {
-  return count === null ? { text: 'not reported', sort: -1 } : { text: String(count), sort: count };
+  return count === null
+    ? { text: commonMessages.notReported(), sort: -1 }
+    : { text: String(count), sort: count };
 }
 
+/** Creates a yes or no cell. */
 export function flagCell(flag: boolean | null): Cell {
-  return { text: flag === null ? 'not reported' : flag ? 'yes' : 'no' };
+  if (flag === null) return { text: commonMessages.notReported() };
+  return { text: flag ? commonMessages.yes() : commonMessages.no() };
 }
 
-/** The first twenty names. */
+/** Lists the first twenty names and counts the rest. */
 export function listText(names: readonly string[]): string {
   const shown = names.slice(0, 20).map(nameText).join(', ');
-  return names.length > 20 ? `${shown} and ${names.length - 20} more` : shown;
+  return names.length > 20 ? commonMessages.listAndMore({ list: shown, count: names.length - 20 }) : shown;
 }

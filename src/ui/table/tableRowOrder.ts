@@ -2,7 +2,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { TableRow } from '../../contract/panels.ts';
 import { toneRank } from '../../contract/stateView.ts';
 
-/** Tone first, then id: the order a table opens in. */
+/** The default order of table rows: by tone, then by id. */
 export function compareTableRows(a: TableRow, b: TableRow): number {
   return toneRank[b.tone] - toneRank[a.tone] || compareIds(a, b);
 }

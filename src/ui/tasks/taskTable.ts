@@ -11,15 +11,17 @@ import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { taskState, taskWord } from '../guest/guestTasks.ts';
 import { stateCell } from '../table/tableCells.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { momentText } from '../timeline/timeText.ts';
+import { failedTaskMessages } from './failedTaskMessages.ts';
 
-/** What one server said, or why it did not. */
+/** The failed tasks that one server returned, or its error. */
 export interface ServerTasks {
   readonly connection: ModelConnection;
   readonly answer: FailedTasks | FleetError;
 }
 
-/** Tasks that did not end well, the newest first; a click opens their log. */
+/** Builds the table of failed tasks, newest first. Each row opens the task's log. */
 export function failedTaskTable(
   model: FleetModel,
   place: string,
@@ -37,29 +39,31 @@ export function failedTaskTable(
   const gaps = (answers ?? []).flatMap((server) => gapsOf(model, place, server));
   return {
     id: 'tasks',
-    title: 'Tasks',
+    title: failedTaskMessages.tasks(),
     columns: [
-      { id: 'time', title: 'Started', priority: 1 },
-      { id: 'task', title: 'Task', priority: 1 },
-      { id: 'result', title: 'Result', priority: 1 },
-      { id: 'node', title: 'Node', priority: 2 },
-      ...(place === everyCluster ? [{ id: 'cluster', title: 'Cluster', priority: 2 } as const] : []),
-      { id: 'took', title: 'Took', priority: 3, align: 'end' },
-      { id: 'user', title: 'User', priority: 3 },
+      { id: 'time', title: failedTaskMessages.started(), priority: 1 },
+      { id: 'task', title: failedTaskMessages.task(), priority: 1 },
+      { id: 'result', title: failedTaskMessages.result(), priority: 1 },
+      { id: 'node', title: commonMessages.node(), priority: 2 },
+      ...(place === everyCluster
+        ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 2 } as const]
+        : []),
+      { id: 'took', title: failedTaskMessages.duration(), priority: 3, align: 'end' },
+      { id: 'user', title: failedTaskMessages.user(), priority: 3 },
     ],
     rows,
     empty:
       answers === null
-        ? 'Asking the nodes…'
+        ? failedTaskMessages.loadingTasks()
         : gaps.length === 0
-          ? 'No task failed in this period.'
-          : 'No failed task is known, but not every node answered.',
+          ? failedTaskMessages.empty()
+          : failedTaskMessages.emptyIncomplete(),
     notice: gaps.length === 0 ? null : gaps.join(' '),
     sortedBy: 'time',
     groupings: [
-      { key: 'task', label: 'task' },
-      { key: 'node', label: 'node' },
-      ...(place === everyCluster ? [{ key: 'cluster', label: 'cluster' }] : []),
+      { key: 'task', label: failedTaskMessages.task() },
+      { key: 'node', label: commonMessages.node() },
+      ...(place === everyCluster ? [{ key: 'cluster', label: commonMessages.cluster() }] : []),
     ],
   };
 }
@@ -73,7 +77,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   const subject = guest === undefined ? (task.vmid === null ? '' : ` ${task.vmid}`) : ` ${guestLabel(guest)}`;
   const what = `${taskWord(task.type)}${subject}`;
   const cluster = clusterDisplayName(model, entry);
-  const node = nameText(task.node ?? 'not reported');
+  const node = nameText(task.node ?? commonMessages.notReported());
   const user = plainText(task.user ?? '', 80);
   return {
     id: `task:${entry.connection.id}.${task.upid}`,
@@ -95,7 +99,7 @@ function taskRow(model: FleetModel, entry: ClusterEntry, task: FailedTask, nowMs
   };
 }
 
-/** Why tasks may be missing, a sentence each. */
+/** Returns the reasons why the list may be incomplete, one sentence each. */
 function gapsOf(model: FleetModel, place: string, { connection, answer }: ServerTasks): string[] {
   const nameOf = (key: string): string => {
     const entry = model.clusterEntry(toConsoleId(connection.id, `cluster:${key}`));
@@ -103,18 +107,21 @@ function gapsOf(model: FleetModel, place: string, { connection, answer }: Server
   };
   const why = (error: FleetError): string =>
     explainFleetError(error, { connectionName: connection.name, clusterName: '' }).what;
-  if (!('tasks' in answer)) return [`Tasks of ${nameText(connection.name)} are missing: ${why(answer)}`];
+  if (!('tasks' in answer))
+    return [failedTaskMessages.loadFailed({ source: nameText(connection.name), error: why(answer) })];
   const hidden = model
     .clustersOf(connection.id)
     .filter(({ id }) => place === everyCluster || id === model.clusterIdOf(place))
     .flatMap(({ record }) => whyHidden(record, 'load') ?? []);
   return [
-    ...answer.unread.map(
-      ({ cluster, node, error }) =>
-        `Tasks of ${node === null ? '' : `${nameText(node)} in `}${nameOf(cluster)} are missing: ${plainText(error.message, 200).replace(/\.$/, '')}.`,
-    ),
-    ...answer.cut.map(
-      ({ cluster, node }) => `Only the newest tasks of ${nameText(node)} in ${nameOf(cluster)} are listed.`,
+    ...answer.unread.map(({ cluster, node, error: { message } }) => {
+      const error = `${plainText(message, 200).replace(/\.$/, '')}.`;
+      return node === null
+        ? failedTaskMessages.loadFailed({ source: nameOf(cluster), error })
+        : failedTaskMessages.nodeLoadFailed({ node: nameText(node), cluster: nameOf(cluster), error });
+    }),
+    ...answer.cut.map(({ cluster, node }) =>
+      failedTaskMessages.truncated({ node: nameText(node), cluster: nameOf(cluster) }),
     ),
     ...new Set(hidden),
   ];

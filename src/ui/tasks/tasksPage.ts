@@ -15,27 +15,35 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import { parseQuestion } from '../pages/question.ts';
 import { serverOf } from '../serverOf.ts';
 import { ListedTable } from '../table/listedTable.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { failedTaskMessages } from './failedTaskMessages.ts';
 import { rangeStartMs, type TaskRange, taskRanges } from './taskRange.ts';
 import { failedTaskTable, type ServerTasks } from './taskTable.ts';
 
-/** How often the nodes are asked while the page is seen, milliseconds. */
+/** The Failed Tasks page. */
+
+/** The polling interval while the page is visible. */
 const everyMs = 60_000;
 
 const rangeSchema = z.enum(['night', 'day', 'week']);
 const questionSchema = z.tuple([z.string().max(400), rangeSchema]);
 
-/** What a page of failed tasks is about. @param place console id of a cluster or node; `null` for every cluster. */
+/**
+ * Returns the key that identifies a Failed Tasks page.
+ *
+ * @param scope the id of a cluster or node, or `null` for all clusters.
+ */
 export function aboutFailedTasks(place: string | null, range: TaskRange = 'night'): string {
   return JSON.stringify([place ?? everyCluster, range]);
 }
 
-/** Opens the tasks that did not end well, of all clusters, of one, or of one node. */
+/** Opens the Failed Tasks page for all clusters, one cluster or one node. */
 export function openTasksPage(about: string, surroundings: PageSurroundings): ConsolePage | null {
   const question = parseQuestion(about, questionSchema);
   return question === null ? null : new TasksPage(question[0], question[1], surroundings);
 }
 
-/** There is one page of failed tasks, on which another cluster and time can be chosen. */
+/** Only one instance is open at a time, and the user switches the cluster and time range within it. */
 class TasksPage extends BasePage implements ConsolePage {
   readonly #surroundings: PageSurroundings;
   readonly #reading: PagePoller<readonly ServerTasks[]>;
@@ -67,7 +75,7 @@ class TasksPage extends BasePage implements ConsolePage {
     this.owned.add(
       model.onDidChange(() => {
         if (known === clusters()) return;
-        // Whoever arrives after the page, as after a reload of the window, was not asked yet.
+        // A cluster that appears after the page was opened, as after a window reload, has not been queried yet.
         known = clusters();
         this.#reading.renew();
         this.changed.fire();
@@ -105,24 +113,26 @@ class TasksPage extends BasePage implements ConsolePage {
     );
     const node = model.node(this.#place);
     const entry = model.entryOf(this.#place);
-    const where = node !== undefined ? ` on ${nameText(node.name)}` : '';
     return {
-      tab: 'Failed tasks',
-      title: `Failed tasks${where}`,
-      subtitle: entry === undefined ? 'all clusters' : clusterDisplayName(model, entry),
+      tab: failedTaskMessages.title(),
+      title:
+        node === undefined
+          ? failedTaskMessages.title()
+          : failedTaskMessages.nodeTitle({ node: nameText(node.name) }),
+      subtitle: entry === undefined ? commonMessages.allClusters() : clusterDisplayName(model, entry),
       state: count === undefined ? [{ state: reading }] : '',
       choices: [
         clusterChoice(model, entry?.id ?? everyCluster),
         listChoice(
           'range',
-          'Range',
+          commonMessages.timeRange(),
           this.#range,
           Object.entries(taskRanges).map(([value, label]) => ({ value, label })),
         ),
       ],
-      buttons: [ownButton('refresh', 'Refresh')],
+      buttons: [ownButton('refresh', commonMessages.refresh())],
       banners: this.#banners(),
-      summary: count === undefined ? '' : `${count} failed tasks`,
+      summary: count === undefined ? '' : failedTaskMessages.summary({ count }),
       blocks: [liveTable('tasks', this.about, this.#table)],
     };
   }
@@ -153,9 +163,9 @@ class TasksPage extends BasePage implements ConsolePage {
     const entry = model.entryOf(this.#place);
     const node = model.node(this.#place)?.name;
     const asked = entry === undefined ? model.connections : [entry.connection];
-    // Nobody was asked, which is no good news.
+    // Without a server to query, an empty result would wrongly suggest that no task failed.
     if (asked.length === 0 || (this.#place !== everyCluster && entry === undefined))
-      throw new Error('Its cluster is not known yet.');
+      throw new Error(failedTaskMessages.clusterNotLoaded());
     return Promise.all(
       asked.map(async (connection) => {
         const since = Math.max(0, Math.floor((sinceMs - model.clockOffsetMs(connection.id)) / 1000));
@@ -173,4 +183,4 @@ class TasksPage extends BasePage implements ConsolePage {
   }
 }
 
-const reading = stateView('reading', 'busy', 'sync', 'The nodes are being asked.');
+const reading = stateView(failedTaskMessages.loading, 'busy', 'sync', failedTaskMessages.loadingTasks());

@@ -1,8 +1,8 @@
 import { plainText } from '../../base/text.ts';
 
 /**
- * Outside text for the editor's Markdown hovers. Every character that Markdown, tables, automatic links, HTML or theme
- * icons (`$(name)`) could react to is taken out of their hands, so a guest's name can only ever be read.
+ * Escapes untrusted text for Markdown tooltips. It escapes every character that could start Markdown, a table, an
+ * automatic link, HTML or a theme icon (`$(name)`), so that a guest's name is always displayed literally.
  */
 export function markdownText(text: string, maxLength = 300): string {
   return plainText(text, maxLength).replace(
@@ -18,26 +18,26 @@ const entities: Readonly<Record<string, string>> = {
   $: '&#36;',
 };
 
-/** Outside text for Markdown that is copied into a ticket: safe there too, but with fewer signs for the eye. */
+/** Escapes untrusted text for Markdown that is pasted into a ticket. It escapes fewer characters, to stay readable. */
 export function ticketText(text: string, maxLength = 300): string {
   return plainText(text, maxLength).replace(/[\\`*_[\]<>|#~]/g, '\\$&');
 }
 
-/** Outside text for labels in which the editor draws `$(name)` as an icon: status bar and quick picks. */
+/** Escapes `$(name)` icon syntax in untrusted text for the status bar and quick picks. */
 export function iconFreeText(text: string, maxLength = 300): string {
   return plainText(text, maxLength).replaceAll('$(', '\\$(');
 }
 
-/** Writes a link that runs a command of ours; the argument must not be markup. */
+/** Formats a Markdown link that runs a command. The argument must not contain markup. */
 export type CommandLink = (title: string, command: string, argument?: string | object) => string;
 
-/** Command links as the editor understands them. They work only where the hover trusts these commands. */
+/** Formats a VS Code command link. It only works if the tooltip trusts the command. */
 export const editorCommandLink: CommandLink = (title, command, argument) => {
   const query = argument === undefined ? '' : `?${inLink(JSON.stringify([argument]))}`;
   return `[${title}](command:${command}${query})`;
 };
 
-/** A closing bracket would end the link. */
+/** Also encodes parentheses, because a closing one would end the link. */
 function inLink(text: string): string {
   return encodeURIComponent(text).replaceAll('(', '%28').replaceAll(')', '%29');
 }

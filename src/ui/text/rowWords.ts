@@ -1,27 +1,32 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { commonMessages } from './commonMessages.ts';
 
-/** "VM", "container" or "guest" where the kind is not reported. */
+/** Formatting helpers for tree rows: descriptions, accessible labels, icons and badges. */
+
+/** Returns the label for a guest's type, or a generic one if the type was not reported. */
 export function guestKindWord(kind: Guest['kind']): string {
-  return { qemu: 'VM', lxc: 'container', unknown: 'guest' }[kind];
+  return { qemu: commonMessages.kindVm, lxc: commonMessages.kindContainer, unknown: commonMessages.guest }[
+    kind
+  ]();
 }
 
-/** What a tone says to somebody who cannot see it; empty for tones that ask nothing. */
+/** The screen reader label of each tone; empty for neutral tones. */
 export const toneWords: Readonly<Record<Tone, string>> = {
-  fail: 'act now',
-  unknown: 'cannot be judged',
-  warn: 'check soon',
-  held: 'on purpose',
-  busy: 'changing',
-  ok: 'good',
+  fail: commonMessages.toneCritical(),
+  unknown: commonMessages.unknown(),
+  warn: commonMessages.toneWarning(),
+  held: commonMessages.tonePlanned(),
+  busy: commonMessages.toneInTransition(),
+  ok: commonMessages.toneOk(),
   calm: '',
   off: '',
 };
 
-/** Letter at the right edge of a row, which survives a description that is cut off. */
+/** The badge at the right edge of a row, which stays visible when the description is truncated. */
 export type EdgeLetter = 'E' | 'W' | 'S' | '?';
 
-/** Letter at the right edge; memories are stale rather than unknown. */
+/** Returns the badge for a tone: error, warning, stale or unknown. */
 export function edgeLetter(tone: Tone, isMemory: boolean): EdgeLetter | null {
   switch (tone) {
     case 'fail':
@@ -35,24 +40,20 @@ export function edgeLetter(tone: Tone, isMemory: boolean): EdgeLetter | null {
   }
 }
 
-/** At most three facts, as they come. */
-export function threeFacts(facts: readonly (string | null)[]): string {
+/** Joins the first three non-empty facts into a row description. */
+export function threeFacts(facts: readonly (string | null)[], separator = ' · '): string {
   return facts
     .filter((fact): fact is string => fact !== null && fact !== '')
-    .flatMap((fact) => fact.split(' · '))
     .slice(0, 3)
-    .join(' · ');
+    .join(separator);
 }
 
-/** Parts of a spoken sentence. */
+/** Joins the non-empty parts of a screen reader label. */
 export function spoken(parts: readonly (string | null)[]): string {
-  return parts
-    .filter((part): part is string => part !== null && part !== '')
-    .map((part) => part.replaceAll(' · ', ', '))
-    .join(', ');
+  return parts.filter((part): part is string => part !== null && part !== '').join(', ');
 }
 
-/** Icon that stands for a rolled-up tone; `null` below warn. */
+/** Returns the icon for a rolled-up tone, or `null` for tones below `warn`. */
 export function rollUpIcon(tone: Tone): string | null {
   switch (tone) {
     case 'fail':
@@ -66,7 +67,7 @@ export function rollUpIcon(tone: Tone): string | null {
   }
 }
 
-/** Icon of each tone, so that a tone can be told from a picture without colour. */
+/** The icon of each tone, so that tones can be distinguished without color. */
 export const toneIcons: Readonly<Record<Tone, string>> = {
   fail: 'error',
   unknown: 'question',

@@ -8,8 +8,9 @@ import { type MemberPlace, memberRow } from './memberRows.ts';
 import type { RenderedRow } from './treeRowParts.ts';
 
 /**
- * A record under "Needs attention". What the row of its cluster has just said is not repeated: the record then says what comes next.
- * Those who listen hear one row at a time, and still get its state.
+ * Renders a record under "Needs Attention". If the cluster's row already shows the record's alarm, the description
+ * shows the next steps instead. The accessible label keeps the state, because screen readers announce one row at a
+ * time.
  */
 export function attentionRow(
   model: FleetModel,
@@ -29,9 +30,12 @@ export function attentionRow(
   return { ...rendered, row: { ...row, description: next } };
 }
 
-/** A record that is well itself needs attention for what its alarm says: its certificate, a backup that failed there. */
+/**
+ * Shows an alarm on a record that is otherwise healthy, such as a node with an expired certificate or a failed
+ * backup.
+ */
 function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
-  // What failed is not the record itself, whose name stands before it already.
+  // Omit the subject if it is the record itself, whose name is already the label.
   const description = steadyNews({ ...alarm, subject: alarm.subject === row.label ? null : alarm.subject });
   return {
     ticks: false,
@@ -46,7 +50,10 @@ function withAlarm({ row }: RenderedRow, alarm: Alarm): RenderedRow {
   };
 }
 
-/** What HA does next about a record that the news of its cluster name, or else what people have to; empty for any other. */
+/**
+ * Returns HA's next steps and the user's next step for a record that the cluster's headline names. Returns an empty
+ * string for any other record.
+ */
 function nextOf(
   model: FleetModel,
   recordId: string,
@@ -61,9 +68,6 @@ function nextOf(
   const entry = model.clusterEntry(clusterId);
   if (entry === undefined || (alarm === undefined && !isCutOff)) return '';
   const failover = failoverOf(model, entry, recordId);
-  const step = (alarm?.nextStep ?? model.state(recordId)?.nextStep ?? '').replace(/\.$/, '');
-  return threeFacts([
-    ...(failover === null ? [] : failoverFacts(failover, nowMs)),
-    step.charAt(0).toLowerCase() + step.slice(1),
-  ]);
+  const step = alarm?.nextStep ?? model.state(recordId)?.nextStep ?? null;
+  return threeFacts([...(failover === null ? [] : failoverFacts(failover, nowMs)), step]);
 }

@@ -1,4 +1,3 @@
-import { plural } from '../../base/format.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -6,6 +5,7 @@ import type { ClusterIndex, IndexLink } from '../../domain/model/clusterIndex.ts
 import { type MemberKind, Tally } from '../../domain/model/judgement.ts';
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import { minorityNodes } from '../quorum/minorityNodes.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { rollUpIcon } from '../text/rowWords.ts';
 import { guestGroupLabel } from './guestGrouping.ts';
 import { leadingRecord } from './guestPairs.ts';
@@ -13,9 +13,10 @@ import { categoryRow } from './plainRows.ts';
 import { type CategoryName, categories, hiddenIn } from './treeCategories.ts';
 import type { Branch } from './treeIds.ts';
 import type { Listed, TreeMembers } from './treeMembers.ts';
+import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 
-/** The row of a category or a group of guests, with what it holds rolled up; `undefined` when it is gone. */
+/** Renders a category or a group of guests with a summary of its contents. Returns `undefined` if it no longer exists. */
 export function branchRow(
   model: FleetModel,
   members: TreeMembers,
@@ -36,7 +37,16 @@ export function branchRow(
     const count = members.groups.guests(clusterId, group.kind, group.key).length;
     if (count === 0) return undefined;
     const label = guestGroupLabel(group.kind, group.key, missingRightFor(entry.record, 'pools') !== null);
-    return categoryRow(id, label, [plural(count, 'guest')], 'calm', null, 'collapsed', isMemory, clusterName);
+    return categoryRow(
+      id,
+      label,
+      [commonMessages.guestCount({ count })],
+      'calm',
+      null,
+      'collapsed',
+      isMemory,
+      clusterName,
+    );
   }
   const rows = members.listed(clusterId, name);
   const index = model.index(clusterId);
@@ -45,20 +55,20 @@ export function branchRow(
       ? tallyOfRows(model, clusterId, rows)
       : (minority ?? index.tallies[kind]);
   const { label, extra } = titleOf(index, categories[name].label, kind, rows);
-  // Templates never run, so they are not among the guests that HA leaves alone.
+  // Templates never run, so they are not counted as guests without HA.
   const templates = kind === 'guest' ? rows.filter(({ rowId }) => index.link(rowId)?.template).length : 0;
   const { facts, tone, icon } = rollUp(entry, name, tally, templates, isMemory);
-  const apart = templates === 0 ? null : plural(templates, 'template');
+  const apart = templates === 0 ? null : treeMessages.templateCount({ count: templates });
   const collapsible = name === 'nodes' ? 'expanded' : 'collapsed';
   return categoryRow(id, label, [...facts, ...extra, apart], tone, icon, collapsible, isMemory, clusterName);
 }
 
-/** Counts each row as it reads. */
+/** Counts rows by the state that they display. */
 function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed[]): Tally {
   const index = model.index(clusterId);
   const tally = new Tally();
   for (const { rowId, guestId = rowId } of rows) {
-    // Few guests have anything to add to their resource, and the lists are long.
+    // Fast path for long lists: most guests add nothing to the state of their HA resource.
     const isPlain = guestId === rowId || toneRank[index.judgement(guestId)?.state.tone ?? 'calm'] === 0;
     const judgement = index.judgement(isPlain ? rowId : leadingRecord(model, rowId));
     if (judgement !== undefined) tally.add(judgement);
@@ -66,7 +76,10 @@ function tallyOfRows(model: FleetModel, clusterId: string, rows: readonly Listed
   return tally;
 }
 
-/** A list that holds only a part of its kind says which. "Without HA" is said only where that is known of each guest. */
+/**
+ * Returns a category's title, qualified if it lists only some records of its kind. "Without HA" is only used if that
+ * is known for every guest.
+ */
 function titleOf(
   index: ClusterIndex,
   label: string,
@@ -74,17 +87,18 @@ function titleOf(
   rows: readonly Listed[],
 ): { readonly label: string; readonly extra: readonly (string | null)[] } {
   const isPart = rows.length > 0 && rows.length < index.ids[kind].size;
-  if (kind !== 'guest') return { label: isPart ? `Other ${label}` : label, extra: [] };
+  if (kind !== 'guest')
+    return { label: isPart && kind === 'ha' ? treeMessages.otherHaResources() : label, extra: [] };
   const isWithoutHa = (link: IndexLink | undefined) =>
     link?.template === true || link?.haManaged === 'notManaged';
   if (isPart && rows.every(({ rowId }) => isWithoutHa(index.link(rowId))))
-    return { label: 'Guests without HA', extra: [] };
+    return { label: treeMessages.guestsWithoutHa(), extra: [] };
   const { notManaged, unknown } = index.guestCounts;
   return {
-    label: isPart ? 'Other Guests' : label,
+    label: isPart ? treeMessages.otherGuests() : label,
     extra: [
-      notManaged > 0 ? `${notManaged} not in HA` : null,
-      unknown > 0 ? `${unknown} HA not reported` : null,
+      notManaged > 0 ? treeMessages.unmanagedCount({ count: notManaged }) : null,
+      unknown > 0 ? treeMessages.haUnknownCount({ count: unknown }) : null,
     ],
   };
 }
@@ -101,9 +115,12 @@ function rollUp(
   const hidden = hiddenIn(record, name);
   const isWhole = state === 'read' && droppedRows === 0 && hidden === null;
   const total = tally.total === 0 && !isWhole ? [] : [String(tally.total - templates)];
-  const withheld = hidden === null ? [] : [tally.total === 0 ? 'not reported' : 'others not reported'];
-  const offered = state === 'notOffered' && tally.total === 0 ? ['not offered'] : [];
-  const memory = offered.length === 0 ? ['last known'] : [];
+  const withheld =
+    hidden === null
+      ? []
+      : [tally.total === 0 ? commonMessages.notReported() : treeMessages.othersNotReported()];
+  const offered = state === 'notOffered' && tally.total === 0 ? [treeMessages.notSupported()] : [];
+  const memory = offered.length === 0 ? [treeMessages.lastKnown()] : [];
   const mentioned = isOld
     ? memory
     : tally.buckets.filter(({ tone }) => toneRank[tone] >= 2).map(({ word, count }) => `${count} ${word}`);

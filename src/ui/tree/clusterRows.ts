@@ -1,22 +1,27 @@
 import { clockText } from '../../base/clockText.ts';
-import { plural, roughDuration } from '../../base/format.ts';
+import { roughDuration } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
+import { formatTimedText } from '../../contract/timedText.ts';
 import { isStanding } from '../../domain/alarms/alarm.ts';
-import { joinedNews, rowNews } from '../../domain/alarms/alarmText.ts';
+import { joinedNews, rowNews, steadyNews } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { clusterRefusal, connectionStateView } from '../../domain/states/freshnessStates.ts';
+import { timedLabelOf } from '../../domain/states/states.ts';
 import type { Survival } from '../../domain/states/survival.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { offTags } from '../operations/offWords.ts';
 import { unfitForCluster, unfitTags } from '../operations/unfitVerbs.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
-import { type RenderedRow, toRow } from './treeRowParts.ts';
+import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
 
 /**
- * A cluster: what is wrong, else its quorum. It counts minutes and never seconds: when a row is drawn anew, the editor forgets all
- * rows below it for a moment, and a menu entry that is clicked then comes without its row.
+ * Renders a cluster with its alarms, or else its quorum. Elapsed times are in minutes, never seconds: while the
+ * editor redraws a row it briefly drops all rows below it, and a context menu command clicked at that moment receives
+ * no row.
  */
 export function clusterRow(
   model: FleetModel,
@@ -31,7 +36,7 @@ export function clusterRow(
   const isMemory = context.lastKnown === 'stale';
   const isUnread = isMemory || context.lastKnown === 'neverRead';
   const { kind } = entry.connection;
-  // Tokens and certificates of clusters behind a server are configured there.
+  // Tokens and certificates of clusters behind an aggregator are configured on the server.
   const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRefusal(entry.record));
   return {
     ticks: true,
@@ -45,56 +50,71 @@ export function clusterRow(
       isMemory,
       contextValue: `cluster${isUnread ? '+stale' : ''}${context.lastKnown === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${unfitTags([...(context.lastKnown === null ? unfitForCluster(entry.record) : []), ...offTags(model, entry.id)])}`,
       collapsible,
-      kindWord: 'cluster',
+      kindWord: commonMessages.cluster(),
       clusterName: null,
       open: { kind: 'haStatus', clusterId: entry.id },
     }),
   };
 }
 
-/** Whose word it is that quorum is lost. */
+/** Names the node that reports the loss of quorum. */
 function seenBy({ quorum }: ClusterContext['cluster']): string | null {
-  return quorum.answeringNode === null ? null : `seen by ${nameText(quorum.answeringNode)}`;
+  return quorum.answeringNode === null
+    ? null
+    : treeMessages.reportedBy({ node: nameText(quorum.answeringNode) });
 }
 
-/** The loudest alarm, how many more there are, and quorum; of a cluster that is well, quorum first. */
+/** Returns the most severe alarm, the number of other alarms, and quorum. For a healthy cluster, quorum comes first. */
 function clusterFacts(
   model: FleetModel,
   context: ClusterContext,
   clusterId: string,
   nowMs: number,
-): (string | null)[] {
+): RowFact[] {
   const { freshness, quorum, cluster, lastKnown, readAtMs } = context;
   const alarms = model.alarms.of(clusterId);
   const news = alarms.filter((one) => !isStanding(one));
   const { alarm, count } = joinedNews(news) ?? {};
   const { label, sinceMs } = freshness;
-  const freshnessFact = sinceMs === null ? label : `${label} ${roughDuration(nowMs - sinceMs)}`;
+  const freshnessFact =
+    sinceMs === null ? label : formatTimedText(timedLabelOf(freshness), roughDuration(nowMs - sinceMs));
   if (alarm !== undefined && alarm.acknowledged === null)
     return [
-      rowNews(alarm, nowMs),
-      news.length > (count ?? 0) ? plural(news.length - (count ?? 0), 'more alarm') : null,
+      {
+        text: rowNews(alarm, nowMs),
+        accessibleText: alarm.kind === 'nodeLost' ? steadyNews(alarm) : rowNews(alarm, nowMs),
+      },
+      news.length > (count ?? 0) ? treeMessages.moreAlarms({ count: news.length - (count ?? 0) }) : null,
       alarm.kind === 'quorumLost' ? seenBy(cluster) : quorum.label,
     ];
-  if (lastKnown === 'neverRead') return [freshnessFact === quorum.label ? null : freshnessFact];
+  if (lastKnown === 'neverRead') return [freshness.code === quorum.code ? null : freshnessFact];
   if (lastKnown === 'stale') return [freshnessFact, quorum.label];
   const size =
-    cluster.mode === 'standalone' ? plural(model.index(clusterId).tallies.node.total, 'node') : null;
-  const late = freshness.icon === 'clock' && readAtMs !== null ? `last read ${clockText(readAtMs)}` : null;
-  const duplicate = cluster.duplicateOf === null ? null : `looks like ${nameText(cluster.duplicateOf)}`;
+    cluster.mode === 'standalone'
+      ? treeMessages.nodeCount({ count: model.index(clusterId).tallies.node.total })
+      : null;
+  const late =
+    freshness.icon === 'clock' && readAtMs !== null
+      ? treeMessages.lastUpdated({ time: clockText(readAtMs) })
+      : null;
+  const duplicate =
+    cluster.duplicateOf === null
+      ? null
+      : treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) });
   const survival = lastKnown === null ? (model.survival(clusterId)?.badge ?? null) : null;
   const [standing] = alarms;
   return [quorum.label, duplicate, size, late, standing === undefined ? survival : rowNews(standing, nowMs)];
 }
 
-/** "survives any one node: no, pve3: 2 guests stuck". */
+/** Returns the failure tolerance for screen readers. */
 function spokenSurvival(survival: Survival | undefined): string | null {
   if (survival === undefined) return null;
-  const word = survival.tone === 'unknown' ? 'unknown' : survival.label.replace(/^no \((.*)\)$/, 'no, $1');
-  return `survives any one node: ${word}`;
+  return treeMessages.accessibleTolerance({
+    tolerance: survival.tone === 'unknown' ? commonMessages.unknown() : survival.label,
+  });
 }
 
-/** Tags by which a row's menu offers what helps against a failure. */
+/** Returns the context tags that add the remedy for an error to a row's menu. */
 function remedyTags(error: FleetError | null): string {
   switch (error?.code) {
     case 'unauthorized':
@@ -108,13 +128,14 @@ function remedyTags(error: FleetError | null): string {
   }
 }
 
-/** A connection that fails or has no clusters. */
+/** Renders a connection that is failing or has no clusters. */
 export function connectionRow(connection: ModelConnection, nowMs: number): RenderedRow {
   const { state } = connection.connection;
   const view =
     state.kind === 'live'
       ? {
-          label: 'no clusters',
+          label: treeMessages.noClusters(),
+          shortLabel: treeMessages.noClusters(),
           tone: 'off' as const,
           icon: 'circle-large-outline',
         }
@@ -133,9 +154,9 @@ export function connectionRow(connection: ModelConnection, nowMs: number): Rende
       id: `connection:${connection.id}`,
       label: nameText(connection.name),
       facts: [
-        view.label,
-        since === null || view.tone !== 'unknown' ? null : `since ${clockText(since)}`,
-        'connection',
+        { text: view.label, accessibleText: view.shortLabel },
+        since === null || view.tone !== 'unknown' ? null : commonMessages.since({ time: clockText(since) }),
+        treeMessages.connection(),
       ],
       icon: view.icon,
       tone: view.tone,

@@ -6,13 +6,22 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { recordIdOfRow } from '../../domain/model/fleetIds.ts';
 import { voteFigures } from '../../domain/states/quorumStates.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { guestLabel, nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { nodesText, tallyText } from '../haStatus/haCards.ts';
+import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
 import { clusterState } from '../quorum/clusterState.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { ticketText } from '../text/markdown.ts';
+import { treeTooltipMessages } from './treeTooltipMessages.ts';
 
-/** Id of the object a row shows, as people write it: "prod/vm:105", "prod/pve4"; `null` for rows without a record. */
+/** The texts that the tree's copy commands put on the clipboard. */
+
+/**
+ * Returns the readable id of a row's object, such as "prod/vm:105" or "prod/pve4", or `null` for rows without a
+ * record.
+ */
 export function copyId(model: FleetModel, rowId: string): string | null {
   const id = recordIdOfRow(rowId);
   const entry = id === null ? undefined : model.entryOf(id);
@@ -22,16 +31,16 @@ export function copyId(model: FleetModel, rowId: string): string | null {
   );
 }
 
-/** Name of the object a row shows. */
+/** Returns the name of a row's object. */
 export function copyName(model: FleetModel, rowId: string): string | null {
   const id = recordIdOfRow(rowId);
   const record = id === null ? undefined : model.record(id);
   const name = record === undefined ? null : (record.name ?? ('sid' in record ? record.sid : null));
-  // A line break in a name would run what follows where it is pasted into a shell.
+  // Remove line breaks, which would run the following text as a command when pasted into a shell.
   return name === null ? null : plainText(name);
 }
 
-/** One object with its state for a ticket; `null` for rows without a record. */
+/** Returns an object and its state as Markdown for a ticket, or `null` for rows without a record. */
 export function copyMarkdown(model: FleetModel, rowId: string, nowMs: number): string | null {
   const id = recordIdOfRow(rowId);
   const entry = id === null ? undefined : model.entryOf(id);
@@ -53,13 +62,13 @@ export function copyMarkdown(model: FleetModel, rowId: string, nowMs: number): s
     `**${ticketText(label)}** (${ticketText(clusterDisplayName(model, entry))}${node === null ? '' : `/${ticketText(nameText(node))}`}): ${ticketText(stateText(state, nowMs))}`,
     '',
     ticketText(state.explanation, 600),
-    ...(state.nextStep === null ? [] : [`Next: ${ticketText(state.nextStep)}`]),
+    ...(state.nextStep === null ? [] : [commonMessages.nextStep({ step: ticketText(state.nextStep) })]),
     '',
     readLine(context.readAtMs, context.cluster.quorum.answeringNode),
   ].join('\n');
 }
 
-/** A cluster for a ticket: quorum, votes, manager, HA stack, counts, and what needs attention. */
+/** Returns a cluster summary as Markdown for a ticket: quorum, votes, manager, HA stack, counts and alarms. */
 export function clusterSummary(model: FleetModel, clusterId: string, nowMs: number): string | null {
   const entry = model.clusterEntry(clusterId);
   const context = model.context(clusterId, nowMs);
@@ -71,18 +80,18 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
   const lines = [
     `**${ticketText(clusterDisplayName(model, entry))}**: ${ticketText(context.quorum.label)}`,
     '',
-    `- Data: ${stateText(context.freshness, nowMs)}`,
-    ...(isStandalone ? [] : [`- Votes: ${voteFigures(context.cluster.quorum)}`]),
-    `- Manager: ${ticketText(context.master.label)}`,
-    `- HA stack: ${ticketText(stateText(context.fencing, nowMs))}`,
-    `- Nodes: ${nodesText(model, clusterId, context)}`,
-    `- HA resources: ${tallyText(tallies.ha, context)}`,
-    `- Proxmox VE: ${ticketText(entry.record.pveVersion ?? 'not reported')}`,
+    `- ${treeTooltipMessages.data()}: ${stateText(context.freshness, nowMs)}`,
+    ...(isStandalone ? [] : [`- ${haStatusMessages.votes()}: ${voteFigures(context.cluster.quorum)}`]),
+    `- ${haStatusMessages.manager()}: ${ticketText(context.master.label)}`,
+    `- ${haStatusMessages.haStack()}: ${ticketText(stateText(context.fencing, nowMs))}`,
+    `- ${commonMessages.nodes()}: ${nodesText(model, clusterId, context)}`,
+    `- ${haStatusMessages.haResources()}: ${tallyText(tallies.ha, context)}`,
+    `- ${treeTooltipMessages.proxmoxVersion()}: ${ticketText(entry.record.pveVersion ?? commonMessages.notReported())}`,
   ];
   if (alarms.length > 0)
     lines.push(
       '',
-      'Needs attention:',
+      `${haStatusMessages.alarms()}:`,
       ...alarms.map((alarm) => `- ${ticketText(newsText(alarm, nowMs))}: ${ticketText(alarm.meaning, 600)}`),
     );
   const listed = [...problems].slice(0, 20).flatMap((id) => {
@@ -91,14 +100,17 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
       ? []
       : [`- ${ticketText(copyId(model, id) ?? id)}: ${ticketText(stateText(shown, nowMs))}`];
   });
-  if (listed.length > 0) lines.push('', 'Objects:', ...listed);
-  if (problems.size > 20) lines.push(`- and ${problems.size - 20} more`);
-  if (state.nextStep !== null) lines.push('', `Next: ${ticketText(state.nextStep)}`);
+  if (listed.length > 0) lines.push('', `${treeTooltipMessages.affectedObjects()}:`, ...listed);
+  if (problems.size > 20) lines.push(`- ${commonMessages.andMore({ count: problems.size - 20 })}`);
+  if (state.nextStep !== null) lines.push('', commonMessages.nextStep({ step: ticketText(state.nextStep) }));
   lines.push('', readLine(context.readAtMs, context.cluster.quorum.answeringNode));
   return lines.join('\n');
 }
 
-/** The record behind a row as JSON, an HA resource with its `guest`, secrets removed; `null` for rows without a record. */
+/**
+ * Returns a row's record as JSON with secrets redacted, or `null` for rows without a record. An HA resource includes
+ * its `guest`.
+ */
 export function copyJson(model: FleetModel, rowId: string): string | null {
   const id = recordIdOfRow(rowId);
   const record = id === null ? undefined : model.record(id);
@@ -107,7 +119,12 @@ export function copyJson(model: FleetModel, rowId: string): string | null {
 }
 
 function readLine(readAtMs: number | null, answeringNode: string | null): string {
-  if (readAtMs === null) return 'Never read.';
-  const by = answeringNode === null ? '' : ` from ${ticketText(nameText(answeringNode))}`;
-  return `Read at ${new Date(readAtMs).toISOString()} (${clockTextWithSeconds(readAtMs)} local)${by}.`;
+  if (readAtMs === null) return stateMessages.notLoadedExplanation();
+  const time = treeTooltipMessages.utcAndLocalTime({
+    utc: new Date(readAtMs).toISOString(),
+    local: clockTextWithSeconds(readAtMs),
+  });
+  return answeringNode === null
+    ? treeTooltipMessages.updatedAt({ time })
+    : treeTooltipMessages.updatedAtFromNode({ time, node: ticketText(nameText(answeringNode)) });
 }

@@ -16,8 +16,8 @@ import type { RenderedRow } from './treeRowParts.ts';
 import { rowTooltip } from './treeTooltips.ts';
 
 /**
- * The Clusters tree over a fleet model. Rows and child lists that were asked for are remembered as they were handed out;
- * a batch of changes compares only those that the changed records can touch, and announces what differs.
+ * Creates the Clusters tree for a fleet model. It caches the rows and child lists that were requested. After a model
+ * change, it re-renders only those that the changed records can affect, and reports the ones that differ.
  */
 export function createFleetTree(model: FleetModel, clock: Clock): FleetTree {
   return new ModelTree(model, clock);
@@ -71,7 +71,7 @@ class ModelTree implements FleetTree {
     const rendered = this.#renderer.render(id);
     if (rendered === undefined) return undefined;
     this.#remember(id, rendered);
-    // No row differs, but whoever shows the tree has to begin to tick.
+    // No row has changed, but the view must start calling `tick`.
     if (rendered.counts === true) this.#changed.fire({ rows: [] });
     return rendered.row;
   }
@@ -129,8 +129,7 @@ class ModelTree implements FleetTree {
     return treeBadge(this.#model);
   }
 
-  // What changed in the model, and which rows and child lists that can touch.
-
+  /** Determines the rows and child lists that a model change can affect, and reports those that differ. */
   #modelChanged(change: ModelChange): void {
     const rows = new Set<string>();
     const parents = new Set<string | null>();
@@ -152,7 +151,7 @@ class ModelTree implements FleetTree {
     this.#announce(parents, rows);
   }
 
-  /** What an alarm is about reads otherwise once that alarm leads its cluster, or leads it no more. */
+  /** Invalidates the subjects of a cluster's alarms, whose rows depend on which alarm is the cluster's headline. */
   #touchSubjects(clusterId: string, rows: Set<string>): void {
     if (!this.#children.has(categoryId(clusterId, 'attention'))) return;
     for (const { about } of this.#model.alarms.of(clusterId))
@@ -175,7 +174,7 @@ class ModelTree implements FleetTree {
         parents.add(categoryId(clusterId, name));
         rows.add(categoryId(clusterId, name));
       }
-      // Alarms about records that are well themselves come with their cluster.
+      // Alarms about otherwise healthy records change together with the cluster record.
       for (const row of this.#children.get(categoryId(clusterId, 'attention')) ?? []) rows.add(row);
       return;
     }
@@ -191,7 +190,7 @@ class ModelTree implements FleetTree {
     parents.add(clusterId);
   }
 
-  /** Compares what was handed out of these rows and child lists with what they are now. */
+  /** Re-renders these rows and child lists, and fires an event for those that differ from the cache. */
   #announce(parents: Iterable<string | null>, rows: Iterable<string>): void {
     const differing = new Set<string | null>();
     for (const id of parents) {

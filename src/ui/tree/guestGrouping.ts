@@ -1,48 +1,53 @@
 import { compareNatural } from '../../base/text.ts';
 import { type GuestGroupKind, guestGroupKinds } from '../../domain/model/guestGroupKinds.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { treeMessages } from './treeMessages.ts';
 
-/** What the reader chose for the guests in the tree; `automatic` lists those with HA apart, and groups many others by node. */
+/**
+ * The ways to group guests in the tree. `automatic` lists HA resources separately, and groups the other guests by
+ * node if there are many.
+ */
 export const guestGroupings = ['automatic', ...guestGroupKinds, 'none'] as const;
 export type GuestGrouping = (typeof guestGroupings)[number];
 
 export const guestGroupingLabels: Readonly<Record<GuestGrouping, string>> = {
-  automatic: 'Automatic (by Node Above 200 Guests)',
-  node: 'Node',
-  state: 'State',
-  pool: 'Pool',
-  none: 'None',
+  automatic: treeMessages.groupAutomatic(),
+  node: commonMessages.node(),
+  state: commonMessages.state(),
+  pool: treeMessages.groupByPool(),
+  none: commonMessages.none(),
 };
 
-/** A remembered choice; anything else reads as the one of a first start. */
+/** Parses a stored grouping, falling back to the default for invalid values. */
 export function parseGuestGrouping(value: unknown): GuestGrouping {
   return guestGroupings.find((known) => known === value) ?? 'automatic';
 }
 
-/** More guests than this are grouped by node unless the reader chose otherwise. */
+/** The number of guests above which `automatic` groups by node. */
 const groupAbove = 200;
 
-/** What the guests of a cluster are grouped by; `null` shows them in one list. */
+/** Returns the property by which a cluster's guests are grouped, or `null` for a flat list. */
 export function effectiveGroupKind(grouping: GuestGrouping, guestCount: number): GuestGroupKind | null {
   if (grouping === 'automatic') return guestCount > groupAbove ? 'node' : null;
   return grouping === 'none' ? null : grouping;
 }
 
 /**
- * Name of a group; the empty key stands for guests of which the thing was not reported, or that have none.
+ * Returns the label of a group. The empty key is for guests whose value is missing or was not reported.
  *
- * @param arePoolsHidden whether the credential may not see the pools, or not all.
+ * @param arePoolsHidden whether the token lacks access to some or all pools.
  */
 export function guestGroupLabel(kind: GuestGroupKind, key: string, arePoolsHidden = false): string {
   if (key !== '') return nameText(key);
   return {
-    node: 'node not reported',
-    state: 'state not reported',
-    pool: arePoolsHidden ? 'pool not reported' : 'no pool',
+    node: treeMessages.nodeNotReported(),
+    state: treeMessages.stateNotReported(),
+    pool: arePoolsHidden ? treeMessages.poolNotReported() : treeMessages.noPool(),
   }[kind];
 }
 
-/** Groups by name, the one without a name last. */
+/** Sorts groups by name, with the unnamed group last. */
 export function compareGroupKeys(a: string, b: string): number {
   if (a === '' || b === '') return Number(a === '') - Number(b === '');
   return compareNatural(a, b);

@@ -4,16 +4,16 @@ import { inOrder } from '../../domain/model/memberOrder.ts';
 import { compareGroupKeys, effectiveGroupKind, type GuestGrouping } from './guestGrouping.ts';
 import { guestGroupId } from './treeIds.ts';
 
-/** What the groups are made over. */
+/** The data from which the tree's guest groups are built. */
 export interface GuestGroupsSource {
   readonly model: FleetModel;
-  /** The rows that are shown under a cluster's guests, in their order, by the guest that each shows. */
+  /** Returns the visible rows under a cluster's Guests category in order, as a map from guest id to row id. */
   readonly guests: (clusterId: string) => ReadonlyMap<string, string>;
 }
 
 /**
- * The guests of each cluster in groups. The lists of groups that were asked for are remembered until a guest comes, goes
- * or moves, so that a change of a guest's state costs its own groups only.
+ * Groups the guests of each cluster. A group's list is cached until a guest is added, removed or moved, so that a
+ * state change only affects that guest's groups.
  */
 export class GuestGroups {
   readonly #source: GuestGroupsSource;
@@ -36,13 +36,13 @@ export class GuestGroups {
     this.#place();
   }
 
-  /** What a cluster's guests are grouped by now; `null` for one list. */
+  /** Returns the property by which a cluster's guests are currently grouped, or `null` for a flat list. */
   kind(clusterId: string): GuestGroupKind | null {
     const { guests } = this.#source;
     return effectiveGroupKind(this.#grouping, this.#grouping === 'automatic' ? guests(clusterId).size : 0);
   }
 
-  /** Row ids of the groups of a cluster that hold anything shown. */
+  /** Returns the row ids of a cluster's groups that have visible guests. */
   groups(clusterId: string, kind: GuestGroupKind): readonly string[] {
     return [...this.#source.model.index(clusterId).guestGroups(kind)]
       .sort(compareGroupKeys)
@@ -50,14 +50,14 @@ export class GuestGroups {
       .map((key) => guestGroupId(clusterId, kind, key));
   }
 
-  /** Shown rows of a group, in order. */
+  /** Returns the visible rows of a group, in order. */
   guests(clusterId: string, kind: GuestGroupKind, key: string): readonly string[] {
     const id = guestGroupId(clusterId, kind, key);
     const known = this.#lists.get(id);
     if (known !== undefined) return known;
     const inGroup = this.#source.model.index(clusterId).guestsIn(kind, key);
     const all = this.#source.guests(clusterId);
-    // A large part of all guests is picked out of their order; a small one is cheaper to put in order itself.
+    // For a large group, filter the sorted list of all guests. A small group is cheaper to sort.
     const guests =
       inGroup.size * 8 > all.size
         ? [...all.keys()].filter((guestId) => inGroup.has(guestId))
@@ -67,14 +67,14 @@ export class GuestGroups {
     return list;
   }
 
-  /** Row id of the group that a guest stands in; `null` while its cluster's guests are one list. */
+  /** Returns the row id of a guest's group, or `null` if the cluster's guests are not grouped. */
   groupOf(clusterId: string, guestId: string): string | null {
     const kind = this.kind(clusterId);
     const key = kind === null ? null : this.#source.model.index(clusterId).guestGroupKey(kind, guestId);
     return kind === null || key === null ? null : guestGroupId(clusterId, kind, key);
   }
 
-  /** Takes notice of a guest that changed, came or went; @returns the rows of the groups it concerns. */
+  /** Updates the cache for a guest that was changed, added or removed. Returns the row ids of the affected groups. */
   touch(clusterId: string, guestId: string, cameOrWent: boolean): readonly string[] {
     const before = this.#groupOf.get(guestId);
     const after = this.#placeOf(clusterId, guestId);
@@ -85,14 +85,14 @@ export class GuestGroups {
     return groups;
   }
 
-  /** Forgets a guest whose cluster is gone with it. */
+  /** Removes a guest whose cluster was removed as well. */
   forget(guestId: string): void {
     const group = this.#groupOf.get(guestId);
     if (group !== undefined) this.#lists.delete(group);
     this.#groupOf.delete(guestId);
   }
 
-  /** Forgets every list, because other guests are shown now. */
+  /** Clears all cached lists. Call this when the set of visible guests changes. */
   reset(): void {
     this.#lists.clear();
   }
@@ -108,7 +108,7 @@ export class GuestGroups {
     }
   }
 
-  /** The group a guest would stand in, whether or not its cluster's guests are grouped at the moment. */
+  /** Returns the group that a guest belongs to, even if its cluster's guests are not currently grouped. */
   #placeOf(clusterId: string, guestId: string): string | undefined {
     const kind = effectiveGroupKind(this.#grouping, Number.POSITIVE_INFINITY);
     const key = kind === null ? null : this.#source.model.index(clusterId).guestGroupKey(kind, guestId);

@@ -1,29 +1,32 @@
+import { deepEqual } from '../../base/deepEqual.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 
-/*
- * A guest and its HA resource are two records and one row, which has the id of the resource wherever it stands.
- */
+/** A guest and its HA resource are two records that share one tree row. The row always has the id of the resource. */
 
-/** Id of the row that shows a record. */
+/** Returns the id of the row that shows a record. */
 export function rowOf(model: FleetModel, id: string): string {
   return (id.startsWith('guest:') ? model.resourceIdOf(id) : undefined) ?? id;
 }
 
-/** The guest that a row shows; `undefined` for other rows, and for a resource whose guest is not listed. */
+/** Returns the guest that a row shows, or `undefined` for other rows and for a resource whose guest is not listed. */
 export function guestInRow(model: FleetModel, rowId: string): string | undefined {
   if (rowId.startsWith('guest:')) return rowId;
   const [guestId] = partnersOf(rowId);
   return guestId !== undefined && model.resourceIdOf(guestId) === rowId ? guestId : undefined;
 }
 
-/** The records that a row shows, its own first. */
+/** Returns the records that a row shows, starting with the one that has the row's id. */
 export function recordsInRow(model: FleetModel, rowId: string): string[] {
   const guestId = guestInRow(model, rowId);
   return guestId === undefined || guestId === rowId ? [rowId] : [rowId, guestId];
 }
 
-/** Ids that the other half of a guest or resource can have. By the id alone, because the record may be gone. */
+/**
+ * Returns the possible ids of a guest's resource, or of a resource's guest. Uses only the id, because the record may
+ * have been removed.
+ */
 export function partnersOf(id: string): string[] {
   const slash = id.lastIndexOf('/');
   const scope = id.slice(id.indexOf(':'), slash + 1);
@@ -31,27 +34,34 @@ export function partnersOf(id: string): string[] {
   return id.startsWith('ha:') ? [`guest${scope}${id.slice(id.lastIndexOf(':') + 1)}`] : [];
 }
 
-/** Run states that go without saying beside a state of HA. A started resource whose guest is off says that itself. */
+/**
+ * The guest states that each HA state already conveys. The state of a started resource itself shows that its guest is
+ * not running.
+ */
 const implied: Readonly<Record<string, readonly string[]>> = {
-  started: ['running', 'stopped'],
-  stopped: ['stopped'],
-  disabled: ['stopped'],
-  error: ['stopped'],
+  started: [guestStateMessages.running.code, guestStateMessages.stopped.code],
+  stopped: [guestStateMessages.stopped.code],
+  disabled: [guestStateMessages.stopped.code],
+  error: [guestStateMessages.stopped.code],
 };
 
-/** What a guest's own state adds to that of its resource: a lock, or whether it runs while HA ignores it. */
+/**
+ * Returns the guest's state if it adds information to that of its resource, such as a lock, or whether an ignored
+ * guest is running.
+ */
 export function guestAddition(model: FleetModel, resourceId: string): StateView | undefined {
   const guestId = guestInRow(model, resourceId) ?? '';
   const [ha, own] = [model.state(resourceId), model.state(guestId)];
-  if (ha === undefined || own === undefined || own.label === ha.label) return undefined;
+  if (ha === undefined || own === undefined) return undefined;
+  if (own.code === ha.code && deepEqual(own.params, ha.params)) return undefined;
   const isOnLostNode = model.isLost(model.clusterIdOf(guestId) ?? '', model.guest(guestId)?.node ?? null);
-  // The list of guests is behind HA while that moves or starts one.
+  // The guest list lags behind while HA is moving or starting a guest.
   if (ha.tone === 'busy' || isOnLostNode || model.isMemory(guestId)) return undefined;
   const state = model.isMemory(resourceId) ? null : model.resource(resourceId)?.state;
-  return state != null && implied[state]?.includes(own.label) === true ? undefined : own;
+  return state != null && implied[state]?.includes(own.code) === true ? undefined : own;
 }
 
-/** The record whose state a row wears: its own, unless the guest of a resource is worse off. */
+/** Returns the record whose state a row displays: its own, unless the resource's guest has a worse state. */
 export function leadingRecord(model: FleetModel, rowId: string): string {
   const added = rowId.startsWith('ha:') ? guestAddition(model, rowId) : undefined;
   const isWorse = added !== undefined && toneRank[added.tone] > toneRank[model.state(rowId)?.tone ?? 'calm'];

@@ -1,10 +1,17 @@
-import { formatPercent, plural } from '../../base/format.ts';
-import { failoverFacts, failoverOf, isCounting } from '../../domain/alarms/failover.ts';
+import { formatPercent } from '../../base/format.ts';
+import {
+  type Failover,
+  failoverFacts,
+  failoverMarks,
+  failoverOf,
+  isCounting,
+} from '../../domain/alarms/failover.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { differsFromWanted, wantedWord } from '../../domain/states/haResourceStates.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
+import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { bareNodeWord, isNodeLost } from '../../domain/states/nodeStates.ts';
 import { groupWords, ruleWords } from '../../domain/states/placementStates.ts';
 import { stateText } from '../../domain/states/states.ts';
@@ -13,19 +20,24 @@ import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { offTags } from '../operations/offWords.ts';
 import { unfitForGuest, unfitForResource, unfitTags } from '../operations/unfitVerbs.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindWord } from '../text/rowWords.ts';
 import { guestAddition, guestInRow, leadingRecord } from './guestPairs.ts';
-import { type RenderedRow, toRow } from './treeRowParts.ts';
+import { treeMessages } from './treeMessages.ts';
+import { type RenderedRow, type RowFact, toRow } from './treeRowParts.ts';
 
-/** Where a member row stands: in its list, or as a link under "Needs attention". */
+/** Renders the tree rows of nodes, HA resources, guests, storages, HA rules and HA groups. */
+
+/** Where a row appears: in its category, or as a link under "Needs Attention". */
 export interface MemberPlace {
   readonly rowId: string;
   readonly clusterId: string;
   readonly nowMs: number;
-  /** Guests with HA and without are one list there, and are named alike. */
+  /** Whether the row is in a combined list of guests with and without HA, where both are labeled as guests. */
   readonly isAmongGuests: boolean;
 }
 
+/** Renders the row of a record. Returns `undefined` if the record no longer exists. */
 export function memberRow(model: FleetModel, recordId: string, place: MemberPlace): RenderedRow | undefined {
   switch (recordId.slice(0, recordId.indexOf(':'))) {
     case 'node':
@@ -72,23 +84,25 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
   const lost = isNodeLost(node) === true;
   const resources = model.index(place.clusterId).resourcesOn(node.name).size;
   const isMaster = entry.record.master.node === node.name && entry.record.master.state === 'active';
-  // In its list a node has the bare word: for how long, and what follows, is told by its alarm.
+  // In the Nodes category, show only the state. The duration and the next steps appear under "Needs Attention".
   const isListed = place.rowId === id;
   const failover = isListed ? null : failoverOf(model, entry, id);
-  const steps = failover === null ? [] : failoverFacts(failover, place.nowMs);
+  const steps = failover === null ? [] : countdownFacts(failover, place.nowMs);
   const said = isListed
     ? bareNodeWord(node, state)
-    : stateText(state, place.nowMs, lost ? 'stopwatch' : 'age');
+    : { text: stateText(state, place.nowMs, lost ? 'stopwatch' : 'age'), accessibleText: state.label };
   const lrm =
     node.lrm === null
       ? null
       : lrmState(node.lrm, { newestReportS: null, clockOffsetMs: 0, busy: null, haUsed: true }).label;
-  const hasHa = resources > 0 && !(lost && isListed) ? `${resources} HA` : null;
-  const load = node.cpuRatio === null ? null : `cpu ${formatPercent(node.cpuRatio)}`;
+  const hasHa =
+    resources > 0 && !(lost && isListed) ? treeMessages.haResourceCount({ count: resources }) : null;
+  const load =
+    node.cpuRatio === null ? null : treeMessages.cpuUsage({ percent: formatPercent(node.cpuRatio) });
   const quiet = state.tone === 'calm' && state.icon === 'server';
   const facts = quiet
-    ? [isMaster ? 'master' : null, lrm ?? 'online', hasHa, load]
-    : [said, ...steps, isMaster && !lost && !model.isMemory(id) ? 'master' : null, hasHa];
+    ? [isMaster ? treeMessages.master() : null, lrm ?? nodeStateMessages.online(), hasHa, load]
+    : [said, ...steps, isMaster && !lost && !model.isMemory(id) ? treeMessages.master() : null, hasHa];
   const maintained = isInMaintenance(node) === true ? '+maintenance' : '';
   return {
     ticks: !isListed && state.sinceMs !== null,
@@ -98,13 +112,22 @@ function nodeRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
       label: nameText(node.name),
       facts,
       contextValue: `node${lost ? '+lost' : ''}${maintained}${base.demo}${unfitTags(offTags(model, id))}`,
-      kindWord: 'node',
+      kindWord: commonMessages.node(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),
   };
 }
 
-/** An HA resource together with its guest. */
+function countdownFacts(failover: Failover, nowMs: number): RowFact[] {
+  const marks = failoverMarks(failover);
+  return failoverFacts(failover, nowMs).map((text, index) => {
+    const mark = marks[index];
+    if (mark === undefined || mark.atMs <= nowMs) return text;
+    return { text, accessibleText: treeMessages.accessibleCountdown({ event: mark.what }) };
+  });
+}
+
+/** Renders an HA resource together with its guest. */
 function resourceRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow | undefined {
   const resource = model.resource(id);
   const state = model.state(id);
@@ -117,7 +140,8 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
   const guestId = resource.vmid === null ? null : model.guestId(place.clusterId, resource.vmid);
   const guest = model.guestOf(id);
   const asGuest = place.isAmongGuests && guestInRow(model, id) !== undefined ? guest : undefined;
-  const ha = `${asGuest === undefined ? '' : 'HA: '}${place.rowId === id ? state.label : stateText(state, place.nowMs)}`;
+  const label = place.rowId === id ? state.label : stateText(state, place.nowMs);
+  const ha = asGuest === undefined ? label : treeMessages.haState({ state: label });
   const added = guestAddition(model, id)?.label ?? null;
   const own = asGuest === undefined ? undefined : model.state(guestId ?? '');
   return {
@@ -129,10 +153,10 @@ function resourceRow(model: FleetModel, id: string, place: MemberPlace): Rendere
       facts: [
         ...(leading === id ? [ha, added] : [added, ha]),
         resource.node === null || (saysNode && state.tone === 'busy') ? null : nameText(resource.node),
-        differs ? `requested: ${nameText(wanted)}` : null,
+        differs ? treeMessages.requestedState({ state: nameText(wanted) }) : null,
       ],
       contextValue: `ha${resource.state === 'error' ? '+error' : ''}${guest?.lock == null ? '' : '+locked'}${base.demo}${unfitTags([...unfitForResource(resource, guest), ...offTags(model, id)])}`,
-      kindWord: asGuest === undefined ? 'HA resource' : guestKindWord(asGuest.kind),
+      kindWord: asGuest === undefined ? treeMessages.haResource() : guestKindWord(asGuest.kind),
       open: guestId === null ? null : { kind: 'guest', guestId },
     }),
   };
@@ -168,9 +192,9 @@ function storageRow(model: FleetModel, id: string, place: MemberPlace): Rendered
     row: toRow({
       ...base.parts,
       label: storageLabel(storage),
-      facts: [base.state.label, freeText(storage), storage.node === null ? 'shared' : null],
+      facts: [base.state.label, freeText(storage), storage.node === null ? treeMessages.shared() : null],
       contextValue: `storage${base.demo}`,
-      kindWord: 'storage',
+      kindWord: commonMessages.storage(),
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },
     }),
   };
@@ -186,9 +210,13 @@ function ruleRow(model: FleetModel, id: string, place: MemberPlace): RenderedRow
     row: toRow({
       ...base.parts,
       label: nameText(rule.name),
-      facts: [quiet ? null : base.state.label, ruleWords(rule), plural(rule.resources.length, 'resource')],
+      facts: [
+        quiet ? null : base.state.label,
+        ruleWords(rule),
+        treeMessages.resourceCount({ count: rule.resources.length }),
+      ],
       contextValue: `rule${base.state.tone === 'warn' ? '+warn' : ''}${base.demo}${unfitTags(offTags(model, id))}`,
-      kindWord: 'HA rule',
+      kindWord: treeMessages.haRule(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),
   };
@@ -207,10 +235,14 @@ function groupRow(model: FleetModel, id: string, place: MemberPlace): RenderedRo
       facts: [
         quiet ? null : base.state.label,
         groupWords(group),
-        group.nofailback === null ? 'failback not reported' : group.nofailback ? 'no failback' : null,
+        group.nofailback === null
+          ? treeMessages.failbackNotReported()
+          : group.nofailback
+            ? treeMessages.noFailback()
+            : null,
       ],
       contextValue: `group${base.demo}${unfitTags(offTags(model, id))}`,
-      kindWord: 'HA group',
+      kindWord: treeMessages.haGroup(),
       open: { kind: 'haStatus', clusterId: place.clusterId },
     }),
   };

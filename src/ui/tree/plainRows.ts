@@ -2,7 +2,7 @@ import type { Tone } from '../../contract/stateView.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 import { toRow } from './treeRowParts.ts';
 
-/** A row that is neither record nor category: loading, empty, not offered, failed, cut. */
+/** Creates a placeholder row, such as "loading", "empty", "not supported", "failed" or "more". */
 export function noteRow(
   id: string,
   words: {
@@ -29,7 +29,7 @@ export function noteRow(
   });
 }
 
-/** A category, or a node's share of the guests. */
+/** Creates the row of a category or of a group of guests. */
 export function categoryRow(
   id: string,
   label: string,

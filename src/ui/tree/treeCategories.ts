@@ -1,14 +1,15 @@
 import { clockText } from '../../base/clockText.ts';
-import { plural } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { MissingRight } from '../../contract/model/missingRight.ts';
 import type { ClusterIndex } from '../../domain/model/clusterIndex.ts';
 import type { MemberKind } from '../../domain/model/judgement.ts';
 import { missingRightFor, missingRightWords } from '../../ha/checks/hiddenParts.ts';
 import { noteRow } from './plainRows.ts';
+import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 
-/** Branches of a cluster, in their fixed order. */
+/** The categories under a cluster in the tree, in display order. */
 export const categoryNames = [
   'attention',
   'nodes',
@@ -29,52 +30,52 @@ interface CategoryWords {
 }
 
 export const categories: Readonly<Record<CategoryName, CategoryWords>> = {
-  attention: { label: 'Needs attention', kind: null, section: 'status', empty: '', reading: '' },
+  attention: { label: treeMessages.needsAttention(), kind: null, section: 'status', empty: '', reading: '' },
   nodes: {
-    label: 'Nodes',
+    label: treeMessages.nodes(),
     kind: 'node',
     section: 'status',
-    empty: 'No nodes.',
-    reading: 'Reading nodes…',
+    empty: treeMessages.noNodes(),
+    reading: treeMessages.loadingNodes(),
   },
   groups: {
-    label: 'HA Groups',
+    label: treeMessages.haGroups(),
     kind: 'group',
     section: 'haGroups',
-    empty: 'No HA groups.',
-    reading: 'Reading HA groups…',
+    empty: treeMessages.noHaGroups(),
+    reading: treeMessages.loadingHaGroups(),
   },
   rules: {
-    label: 'HA Rules',
+    label: treeMessages.haRules(),
     kind: 'rule',
     section: 'haRules',
-    empty: 'No HA rules.',
-    reading: 'Reading HA rules…',
+    empty: treeMessages.noHaRules(),
+    reading: treeMessages.loadingHaRules(),
   },
   resources: {
-    label: 'HA Resources',
+    label: treeMessages.haResources(),
     kind: 'ha',
     section: 'haResources',
-    empty: 'No HA resources. Guests are not restarted if a node dies.',
-    reading: 'Reading HA resources…',
+    empty: treeMessages.noHaResources(),
+    reading: treeMessages.loadingHaResources(),
   },
   guests: {
-    label: 'Guests',
+    label: treeMessages.guests(),
     kind: 'guest',
     section: 'resources',
-    empty: 'No guests.',
-    reading: 'Reading guests…',
+    empty: treeMessages.noGuests(),
+    reading: treeMessages.loadingGuests(),
   },
   storages: {
-    label: 'Storage',
+    label: treeMessages.storage(),
     kind: 'storage',
     section: 'resources',
     empty: '',
-    reading: 'Reading storage…',
+    reading: treeMessages.loadingStorage(),
   },
 };
 
-/** Which of groups and rules a cluster shows: the model it uses, both while it moves from one to the other. */
+/** Returns whether a cluster shows HA groups, HA rules, or both while it is migrating from groups to rules. */
 export function placementCategories(cluster: Cluster, index: ClusterIndex): readonly CategoryName[] {
   switch (cluster.placementModel) {
     case 'groups':
@@ -93,10 +94,10 @@ export function placementCategories(cluster: Cluster, index: ClusterIndex): read
   }
 }
 
-/** What a special row of a branch says; the id tells which one it is. */
+/** The kinds of placeholder row in a category. The kind is part of the row's id. */
 export type NoteKind = 'reading' | 'empty' | 'hidden' | 'notOffered' | 'failed' | 'notUnderstood' | 'notRead';
 
-/** The special row on top of a branch, if one is due. */
+/** Returns the kind of placeholder row at the top of a category, or `null` if none is needed. */
 export function noteOf(cluster: Cluster, name: CategoryName, memberCount: number): NoteKind | null {
   if (name === 'attention') return null;
   const { state } = cluster.sections[categories[name].section];
@@ -111,23 +112,38 @@ export function noteOf(cluster: Cluster, name: CategoryName, memberCount: number
     : 'notRead';
 }
 
-/** The right without which Proxmox leaves rows of a branch out; `null` when none is known to be missing. */
+/**
+ * Returns the missing privilege that makes Proxmox omit entries of a category, or `null` if none is known to be
+ * missing.
+ */
 export function hiddenIn(cluster: Cluster, name: CategoryName): MissingRight | null {
   return name === 'guests' || name === 'storages' ? missingRightFor(cluster, name) : null;
 }
 
-/** Rows of a branch that were left out. HA resources come from two lists; a row left out of either may be one. */
+/** Counts a category's entries that could not be parsed. HA resources come from two lists, and both are counted. */
 function notUnderstood({ sections }: Cluster, name: CategoryName): number {
   const own = sections[categories[name].section].droppedRows;
   return name === 'resources' ? own + sections.haStatus.droppedRows : own;
 }
 
-/** Proxmox answers, and refuses: not a server that is silent, but a right that is missing. */
-function whyForbidden(cluster: Cluster, name: CategoryName): string {
+/** Describes a failed read. If Proxmox denied access, the label names the missing privilege. */
+function failureLabel(cluster: Cluster, name: CategoryName, lastReadMs: number | null): string {
+  const { label: category, section } = categories[name];
+  const time = lastReadMs === null ? null : clockText(lastReadMs);
+  if (cluster.sections[section].error?.code !== 'forbidden')
+    return time === null
+      ? treeMessages.categoryNoResponse({ category })
+      : treeMessages.categoryNoResponseSince({ category, time });
   const right = missingRightFor(cluster, name === 'guests' ? 'guests' : 'ha');
-  return `not reported, ${right === null ? 'the token may not read it' : missingRightWords(right)}`;
+  return joinSentences(
+    time === null
+      ? treeMessages.categoryForbidden({ category })
+      : treeMessages.categoryForbiddenSince({ category, time }),
+    right === null ? null : missingRightWords(right),
+  );
 }
 
+/** Renders a category's placeholder row. */
 export function renderNote(
   id: string,
   kind: NoteKind,
@@ -151,7 +167,7 @@ export function renderNote(
     case 'hidden': {
       const right = hiddenIn(cluster, name);
       return noteRow(id, {
-        label: right === null ? words.empty : `not reported: ${missingRightWords(right)}`,
+        label: right === null ? words.empty : missingRightWords(right),
         tone: 'unknown',
         icon: 'key',
         clusterName,
@@ -160,19 +176,16 @@ export function renderNote(
     }
     case 'notOffered':
       return noteRow(id, {
-        label: `${words.label}: not offered by this server`,
+        label: treeMessages.categoryNotSupported({ category: words.label }),
         tone: 'off',
         icon: 'circle-slash',
         clusterName,
         contextValue: 'row+notOffered',
       });
     case 'failed': {
-      const { readAtMs, error } = cluster.sections[words.section];
-      const what = error?.code === 'forbidden' ? whyForbidden(cluster, name) : 'no answer';
-      const since = readAtMs === null ? what : `${what} since ${clockText(toConsoleTime(readAtMs))}`;
-      const tail = readAtMs === null ? '' : ', showing last known';
+      const { readAtMs } = cluster.sections[words.section];
       return noteRow(id, {
-        label: `${words.label}: ${since}${tail}`,
+        label: failureLabel(cluster, name, readAtMs === null ? null : toConsoleTime(readAtMs)),
         tone: 'unknown',
         icon: 'debug-disconnect',
         clusterName,
@@ -181,7 +194,10 @@ export function renderNote(
     }
     case 'notUnderstood':
       return noteRow(id, {
-        label: `${words.label}: ${plural(notUnderstood(cluster, name), 'row')} could not be understood`,
+        label: treeMessages.categoryDroppedRows({
+          category: words.label,
+          count: notUnderstood(cluster, name),
+        }),
         tone: 'unknown',
         icon: 'question',
         clusterName,
@@ -189,7 +205,7 @@ export function renderNote(
       });
     case 'notRead':
       return noteRow(id, {
-        label: `${words.label}: not reported`,
+        label: treeMessages.categoryNotReported({ category: words.label }),
         tone: 'unknown',
         icon: 'question',
         clusterName,

@@ -1,35 +1,36 @@
-import { plural } from '../../base/format.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { recordsInRow } from './guestPairs.ts';
+import { treeMessages } from './treeMessages.ts';
 import type { TreeFilter } from './treeRow.ts';
 
-/** Shows everything. */
+/** The tree filter that shows all rows. */
 export const emptyFilter: TreeFilter = { text: '', problemsOnly: false, haOnly: false, showTemplates: true };
 
+/** Whether a filter can hide any rows. */
 export function isFiltering(filter: TreeFilter): boolean {
   return filter.text.trim() !== '' || filter.problemsOnly || filter.haOnly || !filter.showTemplates;
 }
 
-/** "problems only, text "db"". */
+/** Lists the active criteria of a filter: `"db", problems only`. */
 function filterWords(filter: TreeFilter): string {
   return [
     filter.text.trim() === '' ? null : `"${filter.text.trim()}"`,
-    filter.problemsOnly ? 'problems only' : null,
-    filter.haOnly ? 'HA only' : null,
-    filter.showTemplates ? null : 'without templates',
+    filter.problemsOnly ? treeMessages.filterProblems() : null,
+    filter.haOnly ? treeMessages.filterHa() : null,
+    filter.showTemplates ? null : treeMessages.filterNoTemplates(),
   ]
     .filter((part) => part !== null)
     .join(', ');
 }
 
-/** "Filter: problems only, 4 of 212 shown." */
+/** Describes the active filter and the number of matching rows. */
 export function filterMessage(filter: TreeFilter, shown: number, total: number): string {
-  return `Filter: ${filterWords(filter)}, ${shown} of ${plural(total, 'row')} shown.`;
+  return treeMessages.filterSummary({ filter: filterWords(filter), shown, total });
 }
 
-/** What one record is looked up by, lower case. */
+/** Returns the searchable text of a record, in lowercase. */
 export function haystackOf(model: FleetModel, id: string): string {
   const record = model.record(id);
   const clusterId = model.clusterIdOf(id);
@@ -49,7 +50,7 @@ export function haystackOf(model: FleetModel, id: string): string {
     .toLowerCase();
 }
 
-/** Whether a row stays under the filter, by any record that it shows. Every word of the text has to be found. */
+/** Whether any record of a row passes the filter. All search terms must match. */
 export function matchesFilter(
   model: FleetModel,
   id: string,
@@ -71,6 +72,7 @@ export function matchesFilter(
   return words.every((word) => haystack.includes(word));
 }
 
+/** Splits a filter's text into lowercase search terms. */
 export function filterWordList(filter: TreeFilter): string[] {
   return filter.text
     .toLowerCase()

@@ -1,14 +1,18 @@
-import { plural } from '../../base/format.ts';
 import { steadyNews } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmBrief } from '../../domain/notifications/alarmBrief.ts';
 import { placedNews } from '../../domain/notifications/placedNews.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { categoryNames } from './treeCategories.ts';
 import { filterMessage } from './treeFilter.ts';
 import type { TreeMatches } from './treeMatches.ts';
 import type { TreeMembers } from './treeMembers.ts';
+import { treeMessages } from './treeMessages.ts';
 
-/** Text above the tree, the only one of the side bar that wraps: what is not live, what the filter leaves, what the alarm means. */
+/**
+ * Returns the message above the tree, the only text in the side bar that wraps. It covers stale clusters, the active
+ * filter and the most severe alarm.
+ */
 export function treeMessage(model: FleetModel, matches: TreeMatches, members: TreeMembers): string {
   const clusters = model.clusters();
   const live = clusters.filter(({ id }) => {
@@ -17,10 +21,10 @@ export function treeMessage(model: FleetModel, matches: TreeMatches, members: Tr
   }).length;
   const parts: string[] = [];
   if (clusters.length > 0 && model.connections.every(({ kind }) => kind === 'demo'))
-    parts.push('Demo: these clusters are simulated.');
-  // Of one cluster its row says that.
+    parts.push(treeMessages.demo());
+  // A single cluster shows this in its own row.
   if (clusters.length > 1 && live < clusters.length)
-    parts.push(`${live} of ${plural(clusters.length, 'cluster')} live.`);
+    parts.push(treeMessages.liveClusters({ live, total: clusters.length }));
   if (matches.isFiltering) {
     const total = clusters.reduce(
       (sum, { id }) =>
@@ -34,14 +38,16 @@ export function treeMessage(model: FleetModel, matches: TreeMatches, members: Tr
 
 const namedAtMost = 4;
 
-/**
- * How many alarms tell of something that fails now and nobody has acknowledged, with the loudest in the tooltip.
- */
+/** Returns the view's badge: the number of unacknowledged critical alarms, with the most severe ones in the tooltip. */
 export function treeBadge(model: FleetModel): { readonly count: number; readonly tooltip: string } {
   const loud = model.alarms
     .leading()
     .filter(({ tone, acknowledged }) => tone === 'fail' && acknowledged === null);
   const named = loud.slice(0, namedAtMost).map((alarm) => placedNews(model, alarm, steadyNews(alarm)));
   const more = loud.length - named.length;
-  return { count: loud.length, tooltip: `${named.join('; ')}${more > 0 ? `; and ${more} more` : ''}` };
+  const list = named.join('; ');
+  return {
+    count: loud.length,
+    tooltip: more > 0 ? `${list}; ${commonMessages.andMore({ count: more })}` : list,
+  };
 }

@@ -3,45 +3,51 @@ import { type GuestGroupKind, guestGroupKinds } from '../../domain/model/guestGr
 import { type CategoryName, categoryNames, type NoteKind } from './treeCategories.ts';
 
 /*
- * Ids of the rows of the Clusters tree that are no records themselves. They name what a row stands for, never its state
- * or place, so that expansion and selection outlive every change.
+ * Ids of the rows of the Clusters tree that are not records. An id never depends on a row's state or position, so
+ * expansion and selection survive updates.
  */
 
-/** `demo.prod` of `cluster:demo.prod`. */
+/** Returns `demo.prod` for `cluster:demo.prod`. */
 export function clusterKeyOf(clusterId: string): string {
   return clusterId.slice('cluster:'.length);
 }
 
+/** Returns the row id of a category: `cat:demo.prod/nodes`. */
 export function categoryId(clusterId: string, name: CategoryName): string {
   return `cat:${clusterKeyOf(clusterId)}/${name}`;
 }
 
-/** `cat:demo.prod/guests/node/pve1`; the key stands last, because pools may have slashes in their names. */
+/**
+ * Returns the row id of a guest group: `cat:demo.prod/guests/node/pve1`. The key comes last because pool names can
+ * contain slashes.
+ */
 export function guestGroupId(clusterId: string, kind: GuestGroupKind, key: string): string {
   return `cat:${clusterKeyOf(clusterId)}/guests/${kind}/${key}`;
 }
 
+/** Returns the id of a category's placeholder row. */
 export function noteId(clusterId: string, name: CategoryName, kind: NoteKind): string {
   return `row:${clusterKeyOf(clusterId)}/${name}/${kind}`;
 }
 
-/** The row behind the last one of a branch that is cut. */
+/** Returns the id of the "more" row at the end of a truncated branch. */
 export function moreId(branchId: string): string {
   return `row:${branchId.slice('cat:'.length)}/more`;
 }
 
-/** The branch that a {@link moreId} ends; `null` for other rows. */
+/** Returns the branch that a {@link moreId} row belongs to, or `null` for other rows. */
 export function branchOfMore(rowId: string): string | null {
   return rowId.endsWith('/more') ? `cat:${rowId.slice('row:'.length, -'/more'.length)}` : null;
 }
 
-/** `attention:demo.prod/ha/vm:105` for `ha:demo.prod/vm:105`. */
+/** Returns `attention:demo.prod/ha/vm:105` for `ha:demo.prod/vm:105`. */
 export function attentionId(recordId: string): string {
   const colon = recordId.indexOf(':');
   const slash = recordId.lastIndexOf('/');
   return `attention:${recordId.slice(colon + 1, slash)}/${recordId.slice(0, colon)}/${recordId.slice(slash + 1)}`;
 }
 
+/** Returns the id of the record that an {@link attentionId} row links to. */
 export function attentionTarget(rowId: string): string | null {
   const parsed = parseConsoleId(rowId);
   return parsed === null ? null : toConsoleId(parsed.connectionId, parsed.recordId);
@@ -54,7 +60,7 @@ export interface Branch {
   readonly group: { readonly kind: GuestGroupKind; readonly key: string } | null;
 }
 
-/** What a `cat:` id of this cluster names; `undefined` for anything else. */
+/** Parses a `cat:` id of this cluster. Returns `undefined` for any other id. */
 export function parseBranch(id: string, clusterId: string): Branch | undefined {
   const prefix = `cat:${clusterKeyOf(clusterId)}/`;
   if (!id.startsWith(prefix)) return undefined;

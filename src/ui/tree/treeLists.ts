@@ -27,20 +27,22 @@ import {
 import type { TreeMatches } from './treeMatches.ts';
 import type { TreeMembers } from './treeMembers.ts';
 
-/** A branch ends here with "… n more"; trouble beyond it still stands under "Needs attention". */
+/** The parent-child structure of the Clusters tree. */
+
+/** The maximum number of rows in a branch. Problems beyond the limit still appear under "Needs Attention". */
 export const branchLimit = 1_000;
-/** A lost connection becomes a row of its own after this long; shorter breaks only age the data. */
+/** How long a connection must be down before it gets its own row. Shorter outages only show as data age. */
 const quietReconnectMs = 10_000;
-/** The one row of a tree in which nothing fits the filter. */
+/** The id of the only row when nothing matches the filter. */
 export const noMatchId = 'row:filter/none';
 
-/** Which row stands under which, worked out from the model each time it is asked. */
+/** Computes the children and the parent of each row from the model, without caching. */
 export class TreeLists {
   readonly #model: FleetModel;
   readonly #clock: Clock;
   readonly #matches: TreeMatches;
   readonly #members: TreeMembers;
-  /** A row that its list holds even where it lies beyond the limit. */
+  /** A row that is included in its branch even if it is beyond the limit. */
   included: string | null = null;
 
   constructor(model: FleetModel, clock: Clock, matches: TreeMatches, members: TreeMembers) {
@@ -50,7 +52,7 @@ export class TreeLists {
     this.#members = members;
   }
 
-  /** Ids of the rows under a row as they are now; `null` asks for the roots. */
+  /** Returns the ids of a row's children, or of the roots for `null`. */
   children(id: string | null): readonly string[] {
     if (id === null) return this.#roots();
     if (id.startsWith('cluster:')) return this.#clusterChildren(id);
@@ -113,13 +115,14 @@ export class TreeLists {
     return categoryNames
       .filter((name) => {
         if (name === 'attention') return this.#members.attention(clusterId).length > 0;
-        // Every node has a storage: where there is none, the server does not report them.
+        // Every node has a storage, so an empty list means that the server does not report storages.
         if (name === 'storages' && index.ids.storage.size === 0 && hiddenIn(cluster, name) === null)
           return false;
         if ((name === 'groups' || name === 'rules') && !placement.includes(name)) return false;
         if (this.#members.members(clusterId, name).length > 0) return true;
         const note = this.#note(clusterId, name);
-        // Among the guests, each row says itself whether HA has it; only a list that is not whole is worth a word.
+        // In a combined guest list, each row shows its own HA state, so this category only appears to report an
+        // incomplete list.
         if (name === 'resources' && this.#members.hasOneGuestList)
           return note === 'failed' || note === 'notUnderstood';
         return note !== null;
@@ -127,14 +130,14 @@ export class TreeLists {
       .map((name) => categoryId(clusterId, name));
   }
 
-  /** A category whose records all stand in another one is not empty, and has no note that says so. */
+  /** Returns a category's placeholder row. A category whose records are all listed elsewhere does not count as empty. */
   #note(clusterId: string, name: CategoryName): NoteKind | null {
     const cluster = this.#model.cluster(clusterId);
     const { kind } = categories[name];
     if (cluster === undefined || kind === null || this.#matches.isFiltering) return null;
     const count = this.#model.index(clusterId).ids[kind].size;
     const note = noteOf(cluster, name, count);
-    // That a whole cluster does not answer is said once, by its row.
+    // If the whole cluster is unreachable, only the cluster's row reports it.
     return note === 'failed' && count > 0 && this.#model.lastKnown(clusterId) === 'stale' ? null : note;
   }
 
@@ -158,7 +161,7 @@ export class TreeLists {
     return [...ids.slice(0, branchLimit - wanted.length), ...wanted, moreId(branchId)];
   }
 
-  /** The row that a row stands under; `null` for roots. */
+  /** Returns the parent of a row, or `null` for roots. */
   parent(id: string): string | null {
     if (id.startsWith('connection:') || id.startsWith('cluster:') || id === noMatchId) return null;
     const clusterId = this.clusterOfRow(id);
@@ -182,7 +185,7 @@ export class TreeLists {
     return group ?? categoryId(clusterId, name);
   }
 
-  /** The branch a `cat:` row shows; groups of guests only while that is how they are grouped. */
+  /** Returns the branch for a `cat:` row. A guest group only exists while its grouping is active. */
   branch(id: string): Branch | undefined {
     const clusterId = this.clusterOfRow(id);
     const branch = clusterId === undefined ? undefined : parseBranch(id, clusterId);
@@ -190,7 +193,7 @@ export class TreeLists {
     return this.#members.groups.kind(branch.clusterId) === branch.group.kind ? branch : undefined;
   }
 
-  /** Cluster of any row but roots; of a record that is gone as well. */
+  /** Returns the cluster of any row below the roots, even if the row's record has been removed. */
   clusterOfRow(id: string): string | undefined {
     const direct = this.#model.clusterIdOf(id);
     if (direct !== undefined) return direct;
@@ -198,7 +201,7 @@ export class TreeLists {
     const rest = id.slice(colon + 1);
     const dot = rest.indexOf('.');
     if (dot === -1) return undefined;
-    // The key ends at a slash; keys with slashes in them are found by trying the longer ones as well.
+    // The key ends at a slash, but can also contain slashes, so try each one in turn.
     for (let slash = rest.indexOf('/'); slash !== -1; slash = rest.indexOf('/', slash + 1)) {
       const candidate = `cluster:${rest.slice(0, slash)}`;
       if (this.#model.cluster(candidate) !== undefined) return candidate;

@@ -4,12 +4,12 @@ import { partnersOf, rowOf } from './guestPairs.ts';
 import { emptyFilter, filterWordList, isFiltering, matchesFilter } from './treeFilter.ts';
 import type { TreeFilter } from './treeRow.ts';
 
-/** Which rows stay under the tree's filter, kept up record by record. */
+/** The set of rows that match the tree's filter, updated incrementally. */
 export class TreeMatches {
   readonly #model: FleetModel;
   #filter: TreeFilter = emptyFilter;
   #words: readonly string[] = [];
-  /** `null` without a filter. */
+  /** `null` if no filter is active. */
   #matching: Set<string> | null = null;
 
   constructor(model: FleetModel) {
@@ -30,12 +30,12 @@ export class TreeMatches {
     return this.#matching !== null;
   }
 
-  /** Words of the filter's text. */
+  /** The search terms of the filter. */
   get words(): readonly string[] {
     return this.#words;
   }
 
-  /** How many rows stay; 0 without a filter. */
+  /** The number of matching rows, or 0 if no filter is active. */
   get count(): number {
     return this.#matching?.size ?? 0;
   }
@@ -44,7 +44,7 @@ export class TreeMatches {
     return this.#matching === null || this.#matching.has(id);
   }
 
-  /** Looks at a record that changed, came or went, and at the one that shares its row. */
+  /** Re-evaluates a record that was changed, added or removed, and the record that shares its row. */
   update(id: string): void {
     if (this.#matching === null) return;
     for (const one of [id, ...partnersOf(id)])

@@ -10,23 +10,31 @@ import { type CategoryName, categories, categoryNames } from './treeCategories.t
 import { categoryId } from './treeIds.ts';
 import type { TreeMatches } from './treeMatches.ts';
 
-/** What runs comes before what is configured, whose faults hurt only when something else fails. */
+/** The sorted and filtered records in each category of the Clusters tree. */
+
+/**
+ * The order under "Needs Attention". Rules and groups come last, because their problems only matter after another
+ * failure.
+ */
 const attentionKinds = ['node', 'ha', 'guest', 'storage', 'rule', 'group'] as const satisfies MemberKind[];
 
 /** A row of a category. */
 export interface Listed {
   readonly rowId: string;
-  /** The guest that it shows, alone or with its HA resource. */
+  /** The guest that the row shows, alone or with its HA resource. */
   readonly guestId: string | undefined;
 }
 
-/** The rows of a category that the filter leaves. */
+/** The rows of a category that match the filter. */
 interface Shown {
   readonly rowIds: readonly string[];
   readonly byGuest: ReadonlyMap<string, string>;
 }
 
-/** The shown records of each cluster in their fixed order. Lists are remembered until a record comes, goes or moves. */
+/**
+ * Lists the visible records of each cluster in display order. Lists are cached until a record is added, removed or
+ * moved.
+ */
 export class TreeMembers {
   readonly groups: GuestGroups;
   readonly #model: FleetModel;
@@ -46,7 +54,10 @@ export class TreeMembers {
     });
   }
 
-  /** Whether guests with HA stand among the others, as they do in any grouping that the reader chose, or under HA Resources. */
+  /**
+   * Whether guests with HA are listed among the other guests, as in every explicit grouping, instead of under HA
+   * Resources.
+   */
   get hasOneGuestList(): boolean {
     return this.groups.grouping !== 'automatic';
   }
@@ -57,14 +68,14 @@ export class TreeMembers {
     this.groups.grouping = grouping;
   }
 
-  /** The category in which the row of a record stands; `undefined` for other ids. */
+  /** Returns the category that contains a record's row, or `undefined` for other ids. */
   categoryOfRow(rowId: string): CategoryName | undefined {
     return this.hasOneGuestList && guestInRow(this.#model, rowId) !== undefined
       ? 'guests'
       : categoryOf(rowId);
   }
 
-  /** Rows of a category in their fixed order, whatever the filter. */
+  /** Returns all rows of a category in display order, ignoring the filter. */
   listed(clusterId: string, name: CategoryName): readonly Listed[] {
     const { kind } = categories[name];
     if (kind === null) return [];
@@ -76,7 +87,7 @@ export class TreeMembers {
     );
   }
 
-  /** Their ids under the filter. */
+  /** Returns the ids of a category's rows that match the filter. */
   members(clusterId: string, name: CategoryName): readonly string[] {
     return this.#shownOf(clusterId, name).rowIds;
   }
@@ -90,7 +101,7 @@ export class TreeMembers {
     });
   }
 
-  /** Shown records that need attention, in the order of their alarms: what is not well itself, and what an alarm is about. */
+  /** Returns the visible records that have a problem or are the subject of an alarm, in the order of their alarms. */
   attention(clusterId: string): readonly string[] {
     const model = this.#model;
     const alarms = model.alarms.of(clusterId);
@@ -103,7 +114,7 @@ export class TreeMembers {
     for (const [rank, { about, kind, guests }] of alarms.entries())
       for (const id of alarmKind(kind).scope === 'guests' ? guests.map((guest) => guest.id) : [about])
         if (!ranks.has(rowOf(model, id))) ranks.set(rowOf(model, id), rank);
-    // What suffers from the alarm of something else stands between what fails and what only may.
+    // Records affected by another record's alarm are ranked between failures and risks.
     const between = alarms.filter((alarm) => !isRisk(alarm)).length - 0.5;
     const rankOf = (id: string): number => ranks.get(id) ?? between;
     return attentionKinds
@@ -116,13 +127,13 @@ export class TreeMembers {
       .sort((a, b) => rankOf(a) - rankOf(b));
   }
 
-  /** Forgets every list, because other records are shown now. */
+  /** Clears all filtered lists. Call this when the set of visible records changes. */
   reset(): void {
     this.#shown.clear();
     this.groups.reset();
   }
 
-  /** Takes notice of a record that changed; @returns the rows of the guest groups it concerns. */
+  /** Updates the caches for a changed record. Returns the row ids of the affected guest groups. */
   touch(id: string, clusterId: string, removed: boolean): readonly string[] {
     this.#matches.update(id);
     const isNew = !this.#known.has(id);
@@ -138,13 +149,13 @@ export class TreeMembers {
     return guestId === undefined ? [] : this.groups.touch(clusterId, guestId, showsOthers);
   }
 
-  /** Forgets a record whose cluster went in the same moment; when both return, it is a new one. */
+  /** Removes a record whose cluster was removed as well, so that it counts as new if both return. */
   forget(id: string): void {
     this.#known.delete(id);
     this.groups.forget(id);
   }
 
-  /** Forgets the lists of a cluster that went. */
+  /** Clears the lists of a removed cluster. */
   forgetCluster(clusterId: string): void {
     for (const name of categoryNames)
       for (const lists of [this.#listed, this.#shown]) lists.delete(categoryId(clusterId, name));
@@ -157,7 +168,7 @@ function remembered<T>(known: Map<string, T>, key: string, make: () => T): T {
   return value;
 }
 
-/** The categories that a change of a record can concern. */
+/** Returns the categories that a change to a record can affect. */
 export function categoriesTouchedBy(id: string): readonly CategoryName[] {
   const name = categoryOf(id);
   if (name === 'guests' || name === 'resources') return ['resources', 'guests'];

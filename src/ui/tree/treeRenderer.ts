@@ -10,10 +10,11 @@ import { categoryNames, type NoteKind, renderNote } from './treeCategories.ts';
 import { attentionTarget, branchOfMore, clusterKeyOf } from './treeIds.ts';
 import { branchLimit, noMatchId, type TreeLists } from './treeLists.ts';
 import type { TreeMembers } from './treeMembers.ts';
+import { treeMessages } from './treeMessages.ts';
 import type { TreeRow } from './treeRow.ts';
 import type { RenderedRow } from './treeRowParts.ts';
 
-/** Words any row of the tree from its id. */
+/** Renders any row of the Clusters tree from its id. */
 export class TreeRenderer {
   readonly #model: FleetModel;
   readonly #clock: Clock;
@@ -28,7 +29,7 @@ export class TreeRenderer {
     this.#members = members;
   }
 
-  /** A row as it reads now; `undefined` when what it shows is gone. */
+  /** Renders a row. Returns `undefined` if its object no longer exists. */
   render(id: string): RenderedRow | undefined {
     const nowMs = this.#clock.now();
     if (id === noMatchId) return { row: noMatchRow, ticks: false };
@@ -61,7 +62,10 @@ export class TreeRenderer {
     });
   }
 
-  /** Decided once, so that a refresh never folds or unfolds anything. */
+  /**
+   * Returns a cluster's initial expansion state. It is determined once, so that a refresh never expands or collapses
+   * a row.
+   */
   #collapsible(clusterId: string): TreeRow['collapsible'] {
     const known = this.#firstCollapsible.get(clusterId);
     if (known !== undefined) return known;
@@ -94,7 +98,7 @@ export class TreeRenderer {
             ? this.#members.members(clusterId, name)
             : this.#members.groups.guests(clusterId, group.kind, group.key);
       return noteRow(id, {
-        label: `… ${(all.length - branchLimit).toLocaleString('en')} more: narrow the filter`,
+        label: treeMessages.moreRows({ count: (all.length - branchLimit).toLocaleString('en') }),
         tone: 'off',
         icon: 'ellipsis',
         contextValue: 'row+more',
@@ -110,7 +114,7 @@ export class TreeRenderer {
 }
 
 const noMatchRow = noteRow(noMatchId, {
-  label: 'Nothing matches. Clear Filter',
+  label: treeMessages.noMatches(),
   tone: 'off',
   icon: 'clear-all',
   contextValue: 'row+clearFilter',

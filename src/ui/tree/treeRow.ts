@@ -4,42 +4,47 @@ import type { Tone } from '../../contract/stateView.ts';
 import type { EdgeLetter } from '../text/rowWords.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 
-/** A row of the Clusters tree in finished words. Identity is in the label, state in the description. */
+/** The public types of the Clusters tree. */
+
+/** A formatted row. The label identifies the object, and the description shows its state. */
 export interface TreeRow {
-  /** Kind first, then `<connection>.<cluster>`: `node:demo.prod/pve1`. Stable over every change of state. */
+  /** The kind, then `<connection>.<cluster>`: `node:demo.prod/pve1`. Does not change with the state. */
   readonly id: string;
   readonly label: string;
   readonly description: string;
-  /** Codicon id; `null` shows none. */
+  /** The codicon id, or `null` for no icon. */
   readonly icon: string | null;
   readonly tone: Tone;
   readonly edge: EdgeLetter | null;
-  /** Kind plus `+tags`, for menu conditions: `node+lost`, `ha+error`, `guest+managed`; `!start` where a verb makes no sense, `!off_start` where it has to wait. */
+  /**
+   * The kind followed by tags for menu conditions: `node+lost`, `ha+error`, `guest+managed`. `!start` marks an
+   * operation that does not apply, and `!off_start` one that is currently disabled.
+   */
   readonly contextValue: string;
   readonly collapsible: 'none' | 'collapsed' | 'expanded';
-  /** Full sentence for screen readers: name, kind, state in words, cluster, age. */
+  /** The label for screen readers: name, kind, state, cluster and staleness. */
   readonly accessibleLabel: string;
-  /** What Enter and click do; `null` does nothing but select. */
+  /** The target of Enter and click, or `null` if they only select the row. */
   readonly open: RowTarget | null;
 }
 
-/** A page or command that a row leads to. */
+/** The page or command that a row opens. */
 export type RowTarget =
   | { readonly kind: 'haStatus'; readonly clusterId: string }
   | { readonly kind: 'guest'; readonly guestId: string }
   | { readonly kind: 'command'; readonly command: string; readonly argument: string };
 
-/** A row's hover text as Markdown source; every piece of outside text in it is escaped. */
+/** A row's tooltip as Markdown, with all untrusted text escaped. */
 export interface RowTooltip {
   readonly markdown: string;
 }
 
 export interface TreeChange {
-  /** Rows whose own look changed; `null` when the roots themselves changed. */
+  /** The rows that changed. `null` means the list of roots. */
   readonly rows: readonly (string | null)[];
 }
 
-/** What the tree is narrowed to. Empty means everything. */
+/** The criteria by which the tree is filtered. */
 export interface TreeFilter {
   readonly text: string;
   readonly problemsOnly: boolean;
@@ -47,28 +52,28 @@ export interface TreeFilter {
   readonly showTemplates: boolean;
 }
 
-/** The Clusters tree without an editor: children come synchronously from the store. */
+/** The Clusters tree, independent of the editor API. All methods are synchronous. */
 export interface FleetTree extends Disposable {
-  /** Ids of child rows; `null` asks for the roots. */
+  /** Returns the ids of a row's children, or of the roots for `null`. */
   children(id: string | null): readonly string[];
-  /** `undefined` for a row that is gone. */
+  /** Returns `undefined` if the row no longer exists. */
   row(id: string): TreeRow | undefined;
-  /** Id of the row that shows a record: a guest with HA shares that of its resource. */
+  /** Returns the id of the row that shows a record. A guest with HA shares the row of its resource. */
   rowOf(recordId: string): string;
   parent(id: string): string | null;
-  /** Takes a row into its list where that is cut before it, so that it can be revealed; one row at a time. */
+  /** Includes a row in its truncated branch so that it can be revealed. Replaces the previously included row. */
   include(id: string): void;
   tooltip(id: string): RowTooltip;
-  /** One event per batch, holding only rows whose shown content or children differ. */
+  /** Fires once per batch of changes, with only the rows whose content or children differ. */
   readonly onDidChange: Event<TreeChange>;
-  /** Whether a row that was handed out counts seconds now; whoever shows it then calls {@link tick} every second. */
+  /** Whether a rendered row shows a countdown. If so, the view calls {@link tick} every second. */
   readonly isCounting: boolean;
   tick(): void;
   filter: TreeFilter;
-  /** How the guests of each cluster are grouped; set, it announces the branches that differ. */
+  /** How the guests of each cluster are grouped. Setting it fires a change event for the affected branches. */
   guestGrouping: GuestGrouping;
-  /** Text above the tree; empty hides it. */
+  /** The message above the tree; empty to hide it. */
   readonly message: string;
-  /** Rows at tone fail, for the view's badge, with its tooltip. */
+  /** The view's badge: the number of unacknowledged critical alarms, and a tooltip. */
   readonly badge: { readonly count: number; readonly tooltip: string };
 }

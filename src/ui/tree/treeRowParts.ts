@@ -1,21 +1,28 @@
 import type { Tone } from '../../contract/stateView.ts';
 import { edgeLetter, spoken, threeFacts, toneWords } from '../text/rowWords.ts';
+import { treeMessages } from './treeMessages.ts';
 import type { RowTarget, TreeRow } from './treeRow.ts';
 
-/** A row, and whether its words change with time alone. */
+/** A tree row, and whether its text changes as time passes. */
 export interface RenderedRow {
   readonly row: TreeRow;
   readonly ticks: boolean;
-  /** Its words count the seconds of a failover. */
+  /** Whether the row shows a failover countdown, which changes every second. */
   readonly counts?: boolean;
 }
 
-/** What a row is made of. */
+/**
+ * One part of a row's description. A fact that counts seconds has a separate text for screen readers, which would otherwise
+ * announce the row every second.
+ */
+export type RowFact = string | null | { readonly text: string; readonly accessibleText: string };
+
+/** The parts from which a tree row is assembled. */
 export interface RowParts {
   readonly id: string;
   readonly label: string;
-  readonly facts: readonly (string | null)[];
-  /** Read to those who listen even where the description is cut before it. */
+  readonly facts: readonly RowFact[];
+  /** A fact that screen readers announce even if it does not fit in the description. */
   readonly spokenFact?: string | null;
   readonly icon: string | null;
   readonly tone: Tone;
@@ -27,13 +34,17 @@ export interface RowParts {
   readonly open: RowTarget | null;
 }
 
-/** Puts a row together, with its sentence for those who listen. */
+/** Assembles a row, including its label for screen readers. */
 export function toRow(parts: RowParts): TreeRow {
-  const description = threeFacts(parts.facts);
+  const describe = (field: 'text' | 'accessibleText', separator?: string): string =>
+    threeFacts(
+      parts.facts.map((fact) => (fact === null || typeof fact === 'string' ? fact : fact[field])),
+      separator,
+    );
   return {
     id: parts.id,
     label: parts.label,
-    description,
+    description: describe('text'),
     icon: parts.icon,
     tone: parts.tone,
     edge: edgeLetter(parts.tone, parts.isMemory),
@@ -42,19 +53,12 @@ export function toRow(parts: RowParts): TreeRow {
     accessibleLabel: spoken([
       parts.label,
       parts.kindWord,
-      steadyText(description),
+      describe('accessibleText', ', '),
       parts.spokenFact ?? null,
       toneWords[parts.tone],
-      parts.clusterName === null ? null : `cluster ${parts.clusterName}`,
-      parts.isMemory ? 'old data' : null,
+      parts.clusterName === null ? null : treeMessages.accessibleCluster({ cluster: parts.clusterName }),
+      parts.isMemory ? treeMessages.accessibleStale() : null,
     ]),
     open: parts.open,
   };
-}
-
-/** Without the seconds that are counted: a label that changed every second would be read out every second. */
-function steadyText(description: string): string {
-  return description
-    .replace(/\b(lost|offline \(planned\)|being fenced|locked out|waiting)( <?\d+ (d|h|min|s)\b)+/g, '$1')
-    .replace(/ in (at most |about )?\d+ (min|s)( \d+ s)?(?= ·|$)/g, ' soon');
 }

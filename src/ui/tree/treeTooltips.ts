@@ -1,6 +1,6 @@
 import { clockTextWithSeconds } from '../../base/clockText.ts';
 import { formatBytes, formatPercent } from '../../base/format.ts';
-import { capitalized } from '../../base/text.ts';
+import { capitalized, joinSentences } from '../../base/text.ts';
 import type { CountdownMark } from '../../contract/countdown.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guest.ts';
@@ -19,11 +19,14 @@ import { crmState } from '../../domain/states/haResourceStates.ts';
 import { watchdogState } from '../../domain/states/haStackStates.ts';
 import { ruleWords } from '../../domain/states/placementStates.ts';
 import { voteFigures } from '../../domain/states/quorumStates.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { freeText } from '../../domain/states/storageStates.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { missingRightWords } from '../../ha/checks/hiddenParts.ts';
 import { guestCountCell } from '../haStatus/guestCountCell.ts';
+import { haStatusMessages } from '../haStatus/haStatusMessages.ts';
+import { haTableMessages } from '../haStatus/haTableMessages.ts';
 import { resourceWords } from '../haStatus/resourceWords.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { lockReason } from '../operations/lockReason.ts';
@@ -31,18 +34,23 @@ import { offSentences } from '../operations/offWords.ts';
 import { drainSentence } from '../prediction/drainWords.ts';
 import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { markdownText } from '../text/markdown.ts';
 import { guestKindWord } from '../text/rowWords.ts';
 import { guestInRow, leadingRecord } from './guestPairs.ts';
 import { categories, categoryNames } from './treeCategories.ts';
+import { treeMessages } from './treeMessages.ts';
 import type { RowTooltip, TreeRow } from './treeRow.ts';
+import { treeTooltipMessages } from './treeTooltipMessages.ts';
 
-/** One line of facts; the value is outside text. */
+/** Markdown tooltips for the rows of the Clusters tree. */
+
+/** One line of a tooltip. The value is untrusted; `null` is shown as not reported, and `undefined` omits the line. */
 type FactLine = readonly [label: string, value: string | number | null | undefined];
 
 /**
- * Hover of a row: what the state means, what to do next, facts, and where they come from. Times are absolute, because
- * the editor keeps a hover until the row is drawn again.
+ * Returns a row's tooltip: the explanation of its state, the next step, details, and the data source. Times are
+ * absolute, because the editor caches a tooltip until the row is redrawn.
  */
 export function rowTooltip(
   model: FleetModel,
@@ -71,7 +79,7 @@ export function rowTooltip(
       heading(row.label, recordId === clusterId ? null : stateText(state, nowMs)),
       sentence(state),
       facts([...lines, ...netboxLines(model, guestInRow(model, recordId) ?? recordId)]),
-      ...offSentences(model, recordId).map((text) => `**Off:** ${markdownText(text, 400)}`),
+      ...offSentences(model, recordId).map((text) => markdownText(text, 400)),
       provenance(model, context, clusterId),
     ]
       .filter((part) => part !== '')
@@ -88,29 +96,41 @@ function heading(label: string, state: string | null): string {
 }
 
 function sentence(state: StateView): string {
-  const next = state.nextStep === null ? '' : ` **Next:** ${markdownText(state.nextStep)}`;
-  return `${markdownText(state.explanation, 600)}${next}`;
+  const explanation = markdownText(state.explanation, 600);
+  return state.nextStep === null ? explanation : `${explanation} ${nextStepLine(state.nextStep)}`;
+}
+
+function nextStepLine(step: string): string {
+  return `**${treeTooltipMessages.nextStep()}:** ${markdownText(step)}`;
 }
 
 function facts(lines: readonly FactLine[]): string {
   return lines
     .filter(([, value]) => value !== undefined)
     .map(
-      ([label, value]) => `- ${label}: ${value === null ? 'not reported' : markdownText(String(value), 200)}`,
+      ([label, value]) =>
+        `- ${label}: ${value === null ? commonMessages.notReported() : markdownText(String(value), 200)}`,
     )
     .join('\n');
 }
 
 function provenance(model: FleetModel, context: ClusterContext, clusterId: string): string {
   const connection = model.clusterEntry(clusterId)?.connection;
-  const by = context.cluster.quorum.answeringNode;
-  const parts = [
-    context.readAtMs === null ? 'Never read' : `Read at ${clockTextWithSeconds(context.readAtMs)}`,
-    by === null ? '' : ` from ${by}`,
-    connection === undefined ? '' : `, connection ${connection.name}`,
-    context.freshness.tone === 'unknown' ? `; ${context.freshness.explanation}` : '.',
-  ];
-  return `*${markdownText(parts.join(''), 400)}*`;
+  const { readAtMs, cluster, freshness } = context;
+  const text = joinSentences(
+    lastUpdateText(readAtMs, cluster.quorum.answeringNode),
+    connection === undefined ? null : treeTooltipMessages.viaConnection({ connection: connection.name }),
+    freshness.tone === 'unknown' ? freshness.explanation : null,
+  );
+  return `*${markdownText(text, 400)}*`;
+}
+
+function lastUpdateText(readAtMs: number | null, node: string | null): string {
+  if (readAtMs === null) return stateMessages.notLoadedExplanation();
+  const time = clockTextWithSeconds(readAtMs);
+  return node === null
+    ? treeTooltipMessages.updatedAt({ time })
+    : treeTooltipMessages.updatedAtFromNode({ time, node });
 }
 
 function clusterLines(
@@ -123,28 +143,34 @@ function clusterLines(
   const { cpu, memory, storage } = clusterCapacity(model, clusterId);
   const troubles = model.alarms.of(clusterId).map((alarm) => newsText(alarm, nowMs));
   return [
-    ['Quorum', context.quorum.label],
-    ['Votes', cluster.quorum.state === 'standalone' ? undefined : voteFigures(cluster.quorum)],
-    ['Votes come from', votesFrom(cluster)],
-    ['Quorum device', cluster.quorum.state === 'standalone' ? undefined : context.device.label],
-    ['Survives any one node', model.survival(clusterId)?.label],
-    ['Manager', context.master.label],
-    ['HA stack', stateText(context.fencing, nowMs)],
-    ['Needs attention', troubles.length === 0 ? undefined : troubles.join(', ')],
-    ['CPU', cpuText(cpu)],
-    ['Memory', roomText(memory)],
-    ['Storage for guests', roomText(storage)],
-    ['Proxmox VE', cluster.pveVersion],
-    ['Looks like the same cluster as', cluster.duplicateOf ?? undefined],
-    ['Not reported', hiddenWords(cluster)],
-    ['Data', stateText(context.freshness, nowMs)],
+    [haStatusMessages.quorum(), context.quorum.label],
+    [
+      haStatusMessages.votes(),
+      cluster.quorum.state === 'standalone' ? undefined : voteFigures(cluster.quorum),
+    ],
+    [treeTooltipMessages.voteSource(), votesFrom(cluster)],
+    [
+      haStatusMessages.quorumDevice(),
+      cluster.quorum.state === 'standalone' ? undefined : context.device.label,
+    ],
+    [treeTooltipMessages.toleratesNodeFailure(), model.survival(clusterId)?.label],
+    [haStatusMessages.manager(), context.master.label],
+    [haStatusMessages.haStack(), stateText(context.fencing, nowMs)],
+    [haStatusMessages.alarms(), troubles.length === 0 ? undefined : troubles.join('; ')],
+    [commonMessages.cpu(), cpuText(cpu)],
+    [commonMessages.memory(), roomText(memory)],
+    [haStatusMessages.guestStorage(), roomText(storage)],
+    [treeTooltipMessages.proxmoxVersion(), cluster.pveVersion],
+    [treeTooltipMessages.duplicateOf(), cluster.duplicateOf ?? undefined],
+    [treeTooltipMessages.missingPrivileges(), hiddenWords(cluster)],
+    [treeTooltipMessages.data(), stateText(context.freshness, nowMs)],
   ];
 }
 
-/** What the token may not see, with the privileges that would show it. */
+/** Describes what the token cannot see, and which privileges it lacks. */
 function hiddenWords({ missingRights }: Cluster): string | undefined {
   const words = (missingRights ?? []).map(missingRightWords);
-  return words.length === 0 ? undefined : words.join('; ');
+  return words.length === 0 ? undefined : words.join(' ');
 }
 
 function votesFrom(cluster: Cluster): string | undefined {
@@ -153,7 +179,8 @@ function votesFrom(cluster: Cluster): string | undefined {
   const sources = new Set(
     [from.votes, from.expectedVotes, from.device].flatMap((paths) => paths?.split(' and ') ?? []),
   );
-  return `${approximate ? 'calculated from ' : ''}${[...sources].join(', ') || 'membership and configuration'}`;
+  const list = [...sources].join(', ') || treeTooltipMessages.membershipAndConfiguration();
+  return approximate ? treeTooltipMessages.calculatedFrom({ sources: list }) : list;
 }
 
 function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: number): FactLine[] {
@@ -165,31 +192,36 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
   if (resource !== undefined)
     return [
       ...resourceLines(model, resource, clusterId, nowMs),
-      ['Guest', model.state(guestId)?.label],
+      [commonMessages.guest(), model.state(guestId)?.label],
       ...(guest === undefined ? [] : guestLines(guest)),
     ];
   if (guest !== undefined)
     return [
-      ['Node', guest.node],
-      ['High availability', haManagedState(guest).explanation],
+      [commonMessages.node(), guest.node],
+      [treeTooltipMessages.highAvailability(), haManagedState(guest).explanation],
       ...guestLines(guest),
     ];
   const storage = model.storage(id);
   if (storage !== undefined) {
     return [
-      ['Space', freeText(storage)],
-      ['Type', storage.type],
-      ['Content', storage.content.length === 0 ? null : storage.content.join(', ')],
-      ['Shared', storage.node === null ? `by ${storage.nodes.join(', ')}` : 'no'],
+      [treeTooltipMessages.space(), freeText(storage)],
+      [commonMessages.type(), storage.type],
+      [commonMessages.content(), storage.content.length === 0 ? null : storage.content.join(', ')],
+      [
+        treeMessages.shared(),
+        storage.node === null
+          ? treeTooltipMessages.sharedBy({ nodes: storage.nodes.join(', ') })
+          : commonMessages.no(),
+      ],
     ];
   }
   const rule = model.rule(id);
   if (rule !== undefined) {
     return [
-      ['Asks', ruleWords(rule)],
-      ['Resources', rule.resources.slice(0, 20).join(', ')],
-      ['Strict', rule.kind === 'resourceAffinity' ? undefined : flagCell(rule.strict).text],
-      ['Comment', rule.comment ?? undefined],
+      [haTableMessages.constraint(), ruleWords(rule)],
+      [treeTooltipMessages.resources(), rule.resources.slice(0, 20).join(', ')],
+      [haTableMessages.strict(), rule.kind === 'resourceAffinity' ? undefined : flagCell(rule.strict).text],
+      [commonMessages.comment(), rule.comment ?? undefined],
     ];
   }
   const group = model.group(id);
@@ -197,29 +229,35 @@ function memberLines(model: FleetModel, id: string, clusterId: string, nowMs: nu
     ? []
     : [
         [
-          'Nodes',
-          group.nodes.map(({ name, priority }) => `${name}:${priority ?? 'not readable'}`).join(', '),
+          commonMessages.nodes(),
+          group.nodes
+            .map(({ name, priority }) => `${name}:${priority ?? treeTooltipMessages.invalidPriority()}`)
+            .join(', '),
         ],
-        ['Restricted', flagCell(group.restricted).text],
-        ['Failback', flagCell(group.nofailback === null ? null : !group.nofailback).text],
-        ['Comment', group.comment ?? undefined],
+        [haTableMessages.restricted(), flagCell(group.restricted).text],
+        [haTableMessages.failback(), flagCell(group.nofailback === null ? null : !group.nofailback).text],
+        [commonMessages.comment(), group.comment ?? undefined],
       ];
 }
 
 function guestLines(guest: Guest): FactLine[] {
   return [
-    ['Kind', guestKindWord(guest.kind)],
-    ['Lock', guest.lock === null ? undefined : `${guest.lock}. ${lockReason(guest.lock)}`],
+    [commonMessages.type(), guestKindWord(guest.kind)],
     [
-      'CPU',
-      guest.cpuRatio === null
-        ? null
-        : `${formatPercent(guest.cpuRatio)} of ${guest.maxCpu ?? 'unknown'} cores`,
+      treeTooltipMessages.lock(),
+      guest.lock === null ? undefined : `${guest.lock}. ${lockReason(guest.lock)}`,
     ],
-    ['Memory', memoryText(guest.memoryBytes, guest.maxMemoryBytes)],
-    ['Tags', guest.tags.length === 0 ? undefined : guest.tags.join(', ')],
-    ['Pool', guest.pool ?? undefined],
+    [commonMessages.cpu(), cpuUsageText(guest)],
+    [commonMessages.memory(), memoryText(guest.memoryBytes, guest.maxMemoryBytes)],
+    [treeTooltipMessages.tags(), guest.tags.length === 0 ? undefined : guest.tags.join(', ')],
+    [treeTooltipMessages.pool(), guest.pool ?? undefined],
   ];
+}
+
+function cpuUsageText({ cpuRatio, maxCpu }: Guest): string | null {
+  if (cpuRatio === null) return null;
+  const percent = formatPercent(cpuRatio);
+  return maxCpu === null ? percent : treeTooltipMessages.cpuOfCores({ percent, count: maxCpu });
 }
 
 function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): FactLine[] {
@@ -227,26 +265,29 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
   const drain = model.drain(model.nodeId(clusterId, node.name));
   const entry = model.clusterEntry(clusterId);
   const failover = entry === undefined ? null : failoverOf(model, entry, model.nodeId(clusterId, node.name));
+  const formatTime =
+    failover?.isMomentKnown === true ? treeTooltipMessages.aboutTime : treeTooltipMessages.latestTime;
   const due = (mark: CountdownMark | null | undefined): string | undefined =>
-    mark === null || mark === undefined
-      ? undefined
-      : `${failover?.isMomentKnown === true ? 'about' : 'at the latest'} ${clockTextWithSeconds(mark.atMs)}`;
+    mark == null ? undefined : formatTime({ time: clockTextWithSeconds(mark.atMs) });
   return [
-    ['Fence', due(failover?.fence)],
-    ['Earliest recovery', due(failover?.recovery)],
-    ['LRM', lrmText(node.lrm)],
-    ['Without quorum', watchdogState(node.lrm?.watchdog).explanation],
-    ['Maintenance', drain === undefined ? undefined : (drainSentence(drain, node.name) ?? undefined)],
-    ['HA resources', index.resourcesOn(node.name).size],
-    ['Guests', guestCountCell(model, clusterId, node.name).text],
-    ['CPU', node.cpuRatio === null ? null : formatPercent(node.cpuRatio)],
-    ['Memory', memoryText(node.memoryBytes, node.maxMemoryBytes)],
-    ['Votes', node.votes],
-    ['Address', node.ip],
+    [treeTooltipMessages.fencing(), due(failover?.fence)],
+    [treeTooltipMessages.earliestRecovery(), due(failover?.recovery)],
+    [haTableMessages.lrm(), lrmText(node.lrm)],
+    [haTableMessages.watchdog(), watchdogState(node.lrm?.watchdog).explanation],
+    [
+      treeTooltipMessages.maintenance(),
+      drain === undefined ? undefined : (drainSentence(drain, node.name) ?? undefined),
+    ],
+    [haStatusMessages.haResources(), index.resourcesOn(node.name).size],
+    [commonMessages.guests(), guestCountCell(model, clusterId, node.name).text],
+    [commonMessages.cpu(), node.cpuRatio === null ? null : formatPercent(node.cpuRatio)],
+    [commonMessages.memory(), memoryText(node.memoryBytes, node.maxMemoryBytes)],
+    [haStatusMessages.votes(), node.votes],
+    [treeTooltipMessages.address(), node.ip],
   ];
 }
 
-/** What an LRM reports without the time, which it writes in the zone of its node. */
+/** Returns the LRM status text from Proxmox without its timestamp, which is in the node's time zone. */
 function lrmText(lrm: ClusterNode['lrm']): string | null {
   const text = lrm?.rawStatus ?? null;
   return /^[^(]*\((.+), \w{3} \w{3} +\d+ [\d:]+ \d{4}\)$/.exec(text ?? '')?.[1] ?? text;
@@ -261,21 +302,24 @@ function resourceLines(
   const rules = model.rulesNaming(clusterId, resource.sid).map(({ name }) => name);
   const { wanted, restarts, moves, failback } = resourceWords(model, clusterId, resource);
   return [
-    ['Request state', wanted.text],
-    ['CRM state', crmState(resource, { nowMs }).label],
-    ['Node', resource.node],
-    ['Group', resource.group ?? undefined],
-    ['Rules', rules.length === 0 ? undefined : rules.join(', ')],
-    ['Max restart', restarts.text],
-    ['Max relocate', moves.text],
-    ['Failback', failback.text],
-    ['Comment', resource.comment ?? undefined],
+    [haTableMessages.requestState(), wanted.text],
+    [treeTooltipMessages.crmState(), crmState(resource, { nowMs }).label],
+    [commonMessages.node(), resource.node],
+    [haTableMessages.group(), resource.group ?? undefined],
+    [haStatusMessages.rules(), rules.length === 0 ? undefined : rules.join(', ')],
+    [haTableMessages.maxRestart(), restarts.text],
+    [haTableMessages.maxRelocate(), moves.text],
+    [haTableMessages.failback(), failback.text],
+    [commonMessages.comment(), resource.comment ?? undefined],
   ];
 }
 
 function memoryText(used: number | null, max: number | null): string | null {
-  if (used === null) return max === null ? null : `unknown of ${formatBytes(max)}`;
-  return max === null ? formatBytes(used) : `${formatBytes(used)} of ${formatBytes(max)}`;
+  if (used === null)
+    return max === null ? null : treeTooltipMessages.memoryUsageUnknown({ total: formatBytes(max) });
+  return max === null
+    ? formatBytes(used)
+    : commonMessages.usedOfTotal({ used: formatBytes(used), total: formatBytes(max) });
 }
 
 function connectionTooltip(model: FleetModel, row: TreeRow, nowMs: number): string {
@@ -285,17 +329,14 @@ function connectionTooltip(model: FleetModel, row: TreeRow, nowMs: number): stri
   const lines = [heading(connection.name, connectionStateView(state, nowMs).label)];
   if (state.kind === 'waiting' || state.kind === 'halted') {
     const text = explainFleetError(state.error, { connectionName: connection.name, nowMs });
-    lines.push(
-      markdownText(capitalized([text.what, text.why].filter((part) => part !== null).join(' ')), 600),
-      `**Next:** ${markdownText(text.next)}`,
-    );
-  } else if (state.kind === 'live') lines.push('The server answers and knows no clusters.');
+    lines.push(markdownText(capitalized(joinSentences(text.what, text.why)), 600), nextStepLine(text.next));
+  } else if (state.kind === 'live') lines.push(treeTooltipMessages.serverHasNoClusters());
   else lines.push(markdownText(connectionStateView(state, nowMs).explanation));
-  if (connection.tls !== null) lines.push(facts([['Transport', tlsState(connection.tls).label]]));
+  if (connection.tls !== null) lines.push(facts([[haStatusMessages.tls(), tlsState(connection.tls).label]]));
   return lines.join('\n\n');
 }
 
-/** Branches say why they are incomplete, in the words of whoever reported it. */
+/** Returns the tooltip of a category or placeholder row, including the reason why its list is incomplete. */
 function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
   const match = /^(?:cat|row):(.*?)\/(attention|nodes|groups|rules|resources|guests|storages)(?:\/|$)/su.exec(
     id,
@@ -312,14 +353,13 @@ function branchTooltip(model: FleetModel, id: string, row: TreeRow): string {
       connectionName: cluster.name,
       clusterName: cluster.name,
     });
-    lines.push(markdownText([text.why, text.next].filter((part) => part !== null).join(' '), 600));
+    lines.push(markdownText(joinSentences(text.why, text.next), 600));
   }
-  if (section.droppedRows > 0)
-    lines.push(`${section.droppedRows} rows could not be understood and are left out.`);
+  if (section.droppedRows > 0) lines.push(treeTooltipMessages.droppedRows({ count: section.droppedRows }));
   return lines.join('\n\n');
 }
 
 const offeredBy: Readonly<Record<string, string>> = {
-  groups: 'HA groups exist up to Proxmox VE 8.',
-  rules: 'HA rules exist from Proxmox VE 9 on.',
+  groups: treeTooltipMessages.groupsAvailability(),
+  rules: treeTooltipMessages.rulesAvailability(),
 };

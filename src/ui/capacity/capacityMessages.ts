@@ -1,0 +1,48 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the Capacity page and the storage page. */
+export const capacityMessages = defineMessages('capacity', {
+  title: 'Capacity',
+  subtitle: 'Free CPU, memory and storage',
+  clusters: 'Clusters',
+  freeMemory: 'Free memory',
+  freeStorage: 'Free storage',
+  usage: 'Usage',
+  free: 'Free',
+  noClusters: 'No clusters have been loaded yet.',
+  staleCluster: '{cluster} (last known)',
+  valueNotReported: 'At least one node or storage did not report this value.',
+  noStorages: 'No storage was reported. The token needs Datastore.Audit on /storage.',
+  shared: 'Shared',
+  available: 'Available',
+  lowSpace: 'Low on space',
+
+  storageTab: '{storage} ({cluster})',
+  storageSubtitle: 'Storage in {cluster}',
+  storageNotFound: 'This storage was not found in the cluster.',
+  loadFailed: 'Could not load the data: {error}',
+  used: 'Used',
+  usedAndFree: '{used} of {total} ({free} free)',
+  sharedBy: 'Shared by {nodes}',
+  guestsWithDisks: 'Guests with disks on this storage',
+  guestsWithDisksCount: 'Guests with disks on this storage ({count})',
+  guestsPending: '{count} more {count:guest has|guests have} not been scanned yet.',
+  diskSize: 'Total disk size',
+
+  thinPool: 'Thin pool',
+  thinPoolUsage: '{pool}, {percent} used',
+  metadata: 'Metadata',
+  metadataUsage: '{percent} used',
+  metadataFullRisk: 'If the metadata volume fills up, I/O will stop on every disk in the pool.',
+  extendMetadata: 'Extend the metadata volume with "lvextend --poolmetadatasize".',
+
+  growth: 'Growth',
+  growthStable: 'Stable',
+  shrinking: 'Shrinking by {size} per day',
+  growing: 'Growing by {size} per day',
+  fullWithinDay: 'Growing by {size} per day, full within a day',
+  fullInDays: 'Growing by {size} per day, full in about {days} {days:day|days}',
+  usageHistory: 'Usage history',
+  loadingHistory: 'Loading usage history…',
+  noHistory: 'No data was recorded for this period.',
+});

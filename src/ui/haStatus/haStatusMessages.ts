@@ -1,0 +1,59 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the HA status page. */
+export const haStatusMessages = defineMessages('haStatus', {
+  tab: 'HA status',
+  clusterTab: 'HA status: {cluster}',
+  titleAllClusters: 'HA status of all clusters',
+  title: 'HA status of {cluster}',
+  titleUnknownCluster: 'HA status (cluster not loaded)',
+  show: 'Show',
+  timeline: 'Timeline',
+
+  mode: 'Mode',
+  modeExplanation: "The mode reported by the cluster's nodes.",
+  guestStorage: 'Guest storage',
+  connection: 'Connection',
+  tls: 'TLS',
+  dataSource: 'Data source',
+  version: 'Proxmox VE {version}',
+  versionExplanation: 'The version installed on the nodes.',
+  versionNotReported: 'The Proxmox VE version was not reported.',
+
+  quorum: 'Quorum',
+  votes: 'Votes',
+  votesCalculated:
+    'Calculated from the cluster configuration and membership, because Proxmox does not report votes.',
+  quorumDevice: 'Quorum device',
+  reportedBy: 'Reported by',
+  reportedByNode: 'Reported by {node}',
+  quorate: 'Quorate',
+  noQuorum: 'No quorum',
+
+  failureTolerance: 'Failure tolerance',
+  calculating: 'Calculating',
+  calculatingExplanation: 'The prediction is being calculated.',
+  toleranceUnknown: 'Unknown',
+  toleranceStale: 'No prediction is available because the data is stale.',
+  whatIf: 'What If…',
+
+  manager: 'HA manager',
+  scheduling: 'Scheduling',
+  schedulerBasic: 'By number of HA resources',
+  schedulerStatic: 'By static load',
+  schedulerDynamic: 'By dynamic load',
+
+  haStack: 'HA stack',
+  haResources: 'HA resources',
+  groups: 'Groups',
+  rules: 'Rules',
+  notSupported: 'Not supported',
+  lastKnownCount: '{count} (last known)',
+  droppedCount: '{count} could not be parsed',
+
+  alarms: 'Alarms',
+  alarmCount: '{count} {count:alarm|alarms}',
+  alarmsUnknown: 'Unknown',
+  noAlarms: 'None',
+  noAlarmsExplanation: 'No nodes, HA resources, rules or guests need attention.',
+});

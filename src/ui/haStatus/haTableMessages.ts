@@ -1,0 +1,64 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the tables on the HA status page. */
+export const haTableMessages = defineMessages('haTable', {
+  lrm: 'LRM',
+  ha: 'HA',
+  watchdog: 'Watchdog',
+  resource: 'Resource',
+  requestState: 'Request state',
+  rulesAndGroup: 'Rules and group',
+  maxRestart: 'Max. restart',
+  maxRelocate: 'Max. relocate',
+  failback: 'Failback',
+  rule: 'Rule',
+  constraint: 'Constraint',
+  members: 'Members',
+  strict: 'Strict',
+  conflict: 'Conflict',
+  group: 'Group',
+  restricted: 'Restricted',
+  noFailback: 'No failback',
+
+  masterState: '{state} (master)',
+  totalMemory: '{size} total',
+  nodeOffline: 'The node is offline.',
+  nodeNotReported: 'The HA manager did not report a node for this resource.',
+  atLeast: 'At least {count}',
+  requestStateHint: 'The configured state. The actual state may differ.',
+  requestStateDiffers: '{state} (differs from actual state)',
+  failbackWithoutGroup: 'The resource is not in a group, so it has no preferred node.',
+
+  loadFailed: 'The data for this table could not be loaded.',
+  loadFailedOn: 'The data for this table could not be loaded from {cluster}.',
+  onlyDroppedRows: '{count} {count:entry|entries} could not be parsed, so this table may be incomplete.',
+  onlyDroppedRowsOn:
+    '{count} {count:entry|entries} from {cluster} could not be parsed, so this table may be incomplete.',
+  groupsMigrated: 'HA groups were migrated to rules on {count:this cluster|these clusters}.',
+  notSupported: '{table} are not supported by this server.',
+  noNodes: 'No nodes.',
+  noNodesOn: 'No nodes in {cluster}.',
+  noResources: 'No HA resources. If a node fails, its guests will not be restarted automatically.',
+  noResourcesOn:
+    'No HA resources in {cluster}. If a node fails, its guests will not be restarted automatically.',
+  noRules: 'No HA rules.',
+  noGroups: 'No HA groups.',
+
+  staleNoQuorum: '{cluster} has no quorum. These rows show the last known state, so their health is unknown.',
+  staleQuorumUnknown:
+    'The quorum of {cluster} is unknown. These rows show the last known state, so their health is unknown.',
+  staleData: 'The data from {cluster} is stale. These rows show the last known state.',
+  notLoaded: 'No data has been loaded from {cluster} yet.',
+  sectionFailed: '{cluster}: {error} The last known state is shown.',
+  droppedRows: '{cluster}: {count} {count:entry|entries} could not be parsed and {count:is|are} not shown.',
+  moreNotices: '{count} more {count:notice is|notices are} not shown.',
+
+  findings: 'Findings',
+  finding: 'Finding',
+  severity: 'Severity',
+  nextStep: 'Next step',
+  explanation: 'Explanation',
+  affects: 'Affects',
+  noFindings: 'No findings.',
+  notChecked: 'Not checked yet.',
+});

@@ -1,0 +1,35 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of the status bar item and its tooltip. */
+export const statusBarMessages = defineMessages('statusBar', {
+  moreAlarms: '{count} more {count:alarm|alarms}',
+  acknowledgedCount: '{count} acknowledged',
+  acknowledged: 'Acknowledged',
+  demo: 'Demo',
+  loading: 'Loading {name}…',
+  noClusters: 'No clusters',
+  standaloneNodes: '{count} standalone {count:node|nodes}',
+  clusterCount: '{count} {count:cluster|clusters}',
+
+  accessibleAlarm: 'Proxbox: {headline}.',
+  accessibleAcknowledgedAlarm: 'Proxbox, acknowledged alarm: {headline}.',
+  accessibleMoreAlarms: '{count} more {count:alarm|alarms}.',
+  accessibleAcknowledgedCount: '{count} acknowledged.',
+  accessibleQuorum: 'Proxbox quorum: {status}',
+
+  tooltipNoClusters: 'No clusters have been loaded.',
+  testConnection: 'Test Connection',
+  haStatus: 'HA Status',
+  whatIf: 'What If',
+  spareVotes: 'Spare votes',
+  nodeFailure: 'Node failure',
+  ha: 'HA',
+  age: 'Age',
+  never: 'Never',
+  minorityNode: '{node} (minority)',
+  moreClusters: '{count} more {count:cluster|clusters}.',
+  moreHealthyClusters: '{count} more {count:cluster|clusters} without alarms.',
+  acknowledgedBy: 'acknowledged by {user}',
+
+  incompleteDataNextStep: 'Refresh, or open the HA status page for details.',
+});

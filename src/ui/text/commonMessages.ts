@@ -1,0 +1,52 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Labels that several views and pages share. */
+export const commonMessages = defineMessages('common', {
+  notReported: 'Not reported',
+  unknown: 'Unknown',
+  none: 'None',
+  yes: 'Yes',
+  no: 'No',
+  refresh: 'Refresh',
+  acknowledge: 'Acknowledge',
+  openLog: 'Open Log',
+  allClusters: 'All clusters',
+  andMore: 'and {count} more',
+  listAndMore: '{list} and {count} more',
+  nextStep: 'Next step: {step}',
+  ago: '{age} ago',
+  since: 'since {time}',
+  eventAt: '{event} at {time}',
+  usedOfTotal: '{used} of {total}',
+  guestCount: '{count} {count:guest|guests}',
+
+  cluster: 'Cluster',
+  node: 'Node',
+  nodes: 'Nodes',
+  guest: 'Guest',
+  guests: 'Guests',
+  state: 'State',
+  type: 'Type',
+  content: 'Content',
+  comment: 'Comment',
+  cpu: 'CPU',
+  memory: 'Memory',
+  storage: 'Storage',
+  reason: 'Reason',
+
+  timeRange: 'Time range',
+  lastHour: 'Last hour',
+  lastDay: 'Last day',
+  lastWeek: 'Last week',
+  lastMonth: 'Last month',
+  lastYear: 'Last year',
+
+  kindVm: 'VM',
+  kindContainer: 'Container',
+
+  toneCritical: 'Critical',
+  toneWarning: 'Warning',
+  tonePlanned: 'Planned',
+  toneInTransition: 'In transition',
+  toneOk: 'OK',
+});
