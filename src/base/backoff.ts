@@ -3,13 +3,13 @@ export interface BackoffOptions {
   readonly baseMs: number;
   /** Upper bound of any delay, in milliseconds. */
   readonly maxMs: number;
-  /** Source of numbers in [0, 1); injected so that tests are repeatable. */
+  /** Returns a number in [0, 1). Injected so that tests are repeatable. */
   readonly random: () => number;
 }
 
 /**
- * Delay before retry number `attempt` (1 for the first): doubles each time up to `maxMs`, then a random half is taken
- * off so that many clients that lost the same server do not return in the same moment.
+ * Returns the delay before retry number `attempt` (1 for the first). The delay doubles up to `maxMs` and is randomly
+ * shortened by up to half, so that clients of the same server do not all retry at once.
  */
 export function backoffDelayMs(attempt: number, options: BackoffOptions): number {
   const exponent = Math.min(Math.max(attempt, 1) - 1, 30);

@@ -1,6 +1,6 @@
 /**
- * Does the work for every item, at most `limit` at once, in the order of the items. The first failure ends it: nothing new is
- * started then.
+ * Runs `work` for each item in order, with at most `limit` running concurrently. No new work starts after the first
+ * failure.
  */
 export async function forEachBounded<T>(
   items: Iterable<T>,

@@ -1,12 +1,12 @@
 import type { Disposable } from './lifecycle.ts';
 
-/** Time as a dependency, so that tests move it by hand and the engine runs on a virtual one. */
+/** An injectable clock, so that tests and the HA simulation can control time. */
 export interface Clock {
   /** Milliseconds since the Unix epoch. */
   now(): number;
   /**
-   * Milliseconds since some moment of the past; goes on evenly when the machine's time is set. For how long something
-   * took; means nothing to another process.
+   * Milliseconds since an arbitrary point in the past, unaffected by changes to the system time. Use it for
+   * durations. The value is meaningless in another process.
    */
   monotonicMs(): number;
   /** Runs the callback once after `delayMs`; disposing the handle cancels it. */
@@ -17,7 +17,7 @@ declare const performance: { now(): number };
 declare function setTimeout(callback: () => void, delayMs: number): unknown;
 declare function clearTimeout(handle: unknown): void;
 
-/** The machine's own clock. */
+/** The system clock. */
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonicMs: () => performance.now(),

@@ -1,12 +1,12 @@
 import type { Disposable } from './lifecycle.ts';
 
-/** A need for data that comes and goes with what shows it: held while something is on screen, let go when it is hidden. */
+/** A subscription that can be switched on and off, typically while a view is visible. */
 export class DataNeed implements Disposable {
   readonly #take: () => Disposable;
   #held: Disposable | null = null;
   #disposed = false;
 
-  /** @param take Announces the need to where data comes from; disposing what it returns ends the need. */
+  /** @param take starts the subscription and returns the handle that ends it. */
   constructor(take: () => Disposable) {
     this.#take = take;
   }

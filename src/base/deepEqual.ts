@@ -1,4 +1,4 @@
-/** Equality of plain JSON values. */
+/** Compares two plain JSON values by content. */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;

@@ -3,12 +3,12 @@ import { type Disposable, toDisposable } from './lifecycle.ts';
 /** Subscribes a listener and returns the handle that ends the subscription. */
 export type Event<T> = (listener: (value: T) => void) => Disposable;
 
-/** Source of one kind of event. A listener that throws does not keep the others from being called. */
+/** Emits one kind of event. A listener that throws does not prevent the others from being called. */
 export class Emitter<T> implements Disposable {
   readonly #listeners = new Set<(value: T) => void>();
   readonly #onListenerError: (error: unknown) => void;
 
-  /** @param onListenerError receives what a listener threw; rethrown on a later turn when absent. */
+  /** @param onListenerError receives errors thrown by listeners. By default they are rethrown asynchronously. */
   constructor(onListenerError?: (error: unknown) => void) {
     this.#onListenerError =
       onListenerError ??

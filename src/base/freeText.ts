@@ -1,4 +1,5 @@
 import { redactText } from './redact.ts';
+import { redactionMessages } from './redactionMessages.ts';
 import { isSecretSetting, replaceValues, secretAtEnd } from './secretWords.ts';
 
 const mark = '[redacted]';
@@ -21,7 +22,10 @@ const tableRow = /^(\|[ *]*(?:[\w.-]+ )*([\w.-]+)[ *]*\|)[^|\n]+\|[ \t]*$/gm;
 /** Password hashes and the aggregator's own API keys. */
 const secretForms = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[\w-]{10,}/g;
 
-/** Removes secrets from a value of a guest's configuration. Unlike in {@link redactText}, every secret name counts. */
+/**
+ * Removes secrets from a value of a guest's configuration. Unlike {@link redactText}, it redacts every secret setting
+ * name.
+ */
 export function redactSettings(value: string): string {
   return replaceValues(
     redactText(value).replace(secretObject, `$1${mark}`),
@@ -53,7 +57,7 @@ export function restoreRedacted(sent: string, stored: string | null | undefined)
   if (shown === stored) return sent;
   if (sent.trim() === shown.trim()) return stored;
   const [storedLines, shownLines] = [stored.split('\n'), shown.split('\n')];
-  // A secret that spans lines leaves no way to match them up.
+  // If a secret spans several lines, the lines cannot be matched up.
   if (storedLines.length !== shownLines.length) return null;
   const lines = sent.split('\n').map((line) => {
     if (!isRedacted(line)) return line;
@@ -63,10 +67,10 @@ export function restoreRedacted(sent: string, stored: string | null | undefined)
   return lines.includes(undefined) ? null : lines.join('\n');
 }
 
-/** Why a text for which {@link restoreRedacted} returned `null` is refused. */
+/** The rejection for a text for which {@link restoreRedacted} returned `null`. */
 export const redactedTextRefusal = {
   code: 'text_redacted',
-  message: `The new text contains "${mark}", which would overwrite a secret that is hidden here. Replace the placeholder, or edit the text in Proxmox.`,
+  message: redactionMessages.placeholderOverwritesSecret({ placeholder: mark }),
 } as const;
 
 function isRedacted(text: string): boolean {

@@ -1,4 +1,4 @@
-/** Something that holds a resource until it is told to let go. Structural twin of the editor's own type. */
+/** An object that holds a resource until it is disposed. Structurally compatible with `vscode.Disposable`. */
 export interface Disposable {
   dispose(): void;
 }
@@ -16,8 +16,8 @@ export function toDisposable(release: () => void): Disposable {
 }
 
 /**
- * Owns disposables and lets them go in reverse order of registration. Registering after disposal disposes at once,
- * so that a late asynchronous start cannot leak.
+ * Disposes its members in reverse order of registration. A member added after disposal is disposed immediately, so
+ * that a late asynchronous start cannot leak.
  */
 export class DisposableStore implements Disposable {
   readonly #owned: Disposable[] = [];

@@ -1,6 +1,6 @@
 /**
- * Loads something when it is first asked for, and keeps it. A failed load is forgotten, so that whoever asks next tries
- * again.
+ * Returns a function that loads a value on first use and caches it. A failed load is not cached, so the next call
+ * retries.
  */
 export function loadOnce<T>(load: () => Promise<T>): () => Promise<T> {
   let loading: Promise<T> | null = null;

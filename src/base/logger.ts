@@ -1,4 +1,4 @@
-/** What every part writes its log through. Arguments are structured data; writers redact them. */
+/** The logging interface of all components. `data` is structured, and implementations redact it. */
 export interface Logger {
   trace(message: string, data?: Readonly<Record<string, unknown>>): void;
   debug(message: string, data?: Readonly<Record<string, unknown>>): void;

@@ -1,12 +1,12 @@
 import { plainText } from './text.ts';
 
-/** Longest text of a message; what the editor shows is cut earlier still. */
+/** Maximum length of a message line. VS Code truncates even earlier. */
 const longestMessage = 4_000;
 
 /**
- * Text for the editor's messages, modal dialogs, progress notes and input prompts. The editor makes a link of
- * `[text](target)` in them, also one that runs a command, and an icon of `$(name)`; names and errors from outside must
- * not be able to, so the two signs are pulled apart. Line breaks stay.
+ * Escapes text for VS Code's notifications, dialogs, progress messages and input prompts. VS Code renders
+ * `[text](target)` as a link, which can run a command, and `$(name)` as an icon. A space is inserted into both, so
+ * that untrusted names and errors cannot use them. Line breaks are preserved.
  */
 export function messageText(text: string): string {
   return text

@@ -1,4 +1,4 @@
-/** The value in a JSON text; `undefined` when it is none. */
+/** Parses JSON. Returns `undefined` if the text is invalid. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -1,8 +1,8 @@
 import type { Clock } from './clock.ts';
 
 /**
- * Measures time that passes, also while the machine sleeps, when its monotonic clock may stand still, and when its time is set
- * back.
+ * Measures elapsed time, including system sleep (when the monotonic clock may stop) and across backward changes of
+ * the system time.
  */
 export class PassedTime {
   readonly #clock: Clock;
@@ -16,7 +16,7 @@ export class PassedTime {
     this.#seenMonotonicMs = clock.monotonicMs();
   }
 
-  /** Since this began, milliseconds. */
+  /** Milliseconds since construction. */
   get ms(): number {
     const nowMs = this.#clock.now();
     const monotonicMs = this.#clock.monotonicMs();

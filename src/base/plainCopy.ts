@@ -1,4 +1,4 @@
-/** A copy of plain data (objects, lists, texts, numbers, flags) that shares nothing with it. */
+/** Returns a deep copy of plain data (objects, arrays and primitives). */
 export function plainCopy<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(plainCopy) as T;

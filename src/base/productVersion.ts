@@ -1,2 +1,2 @@
-/** Version of this product, as `GET /version` and `--version` answer. A unit test keeps it equal to package.json. */
+/** The version returned by `GET /version` and `--version`. A unit test keeps it equal to package.json. */
 export const productVersion = '0.3.0';

@@ -8,11 +8,11 @@ import {
 } from './secretWords.ts';
 
 /**
- * Credentials with a form of their own. Each pattern begins at a mark, or where a run of characters begins, and does not look
- * further than the next one: a text of any length is read once.
+ * Credentials with a recognizable format. Each pattern starts at a marker or at the start of a run of characters and
+ * stops at the next one, so matching takes linear time.
  */
 const secretForms: readonly (readonly [RegExp, string])[] = [
-  // A key that was cut off loses what follows.
+  // A truncated key is redacted to the end of the text.
   [
     /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
     '[redacted private key]',
@@ -20,7 +20,7 @@ const secretForms: readonly (readonly [RegExp, string])[] = [
   [/\b((?:proxy-)?authorization["']?\s*[:=]\s*["']?)(?:[A-Za-z][\w-]*\s+)?[^\s"',;]+/gi, '$1[redacted]'],
   [/\b((?:set-)?cookie\s*:\s*)[^\r\n]+/gi, '$1[redacted]'],
   [/\b(Bearer)\s+(?!(?:token|auth\w*|realm)\b)[\w.~+/=-]+/gi, '$1 [redacted]'],
-  // User and password as base64: characters in fours and not of small letters alone, which a word after "basic" is.
+  // Base64 credentials come in groups of four characters. A plain word after "basic" is not redacted.
   [
     /\b([Bb]asic)\s+(?!(?:[A-Z]?[a-z]+|[A-Z]+)\b)(?:[A-Za-z\d+/]{4}){2,}(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?(?![\w+/=])/g,
     '$1 [redacted]',
@@ -28,24 +28,24 @@ const secretForms: readonly (readonly [RegExp, string])[] = [
   [/PVEAPIToken=[^\s"',;]+/gi, 'PVEAPIToken=[redacted]'],
   [/PVEAuthCookie=[^\s"',;]+/gi, 'PVEAuthCookie=[redacted]'],
   [/PVE:[^\s:]+:[0-9A-F]{8}::[\w+/=]+/g, '[redacted ticket]'],
-  // A whole token as people paste it: user@realm!name=secret.
+  // A complete Proxmox token as users paste it: user@realm!name=secret.
   [/(?<![^\s@=!"'])([^\s@=!"']+@[^\s@=!"']+![^\s@=!"']+)=[\w-]{8,}/g, '$1=[redacted]'],
   [/(:\/\/)[^\s/?#"']+@/g, '$1[redacted]@'],
 ];
 
-/** Values behind a name. What is hidden already stays as it is. */
+/** Patterns for the value after a name. Values that are already redacted are skipped. */
 const kept = String.raw`(?!["']?\[redacted)`;
 const inQuery = new RegExp(`${kept}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
 const inQuotes = new RegExp(`${kept}(?:${quotedValue})`, 'y');
-/** A public key has a type in front. */
+/** A public key is prefixed with its type. */
 const behindColon = new RegExp(
   `${kept}(?:${quotedValue}|(?:(?:ssh|ecdsa|sk)-[\\w@.-]+\\s+)?[^\\s"',;]+)`,
   'y',
 );
-/** The word behind "token:" may go on with a sentence, so only what looks made up is hidden. */
+/** The word after "token:" may be part of a sentence, so it is redacted only if it looks randomly generated. */
 const madeUp = new RegExp(`${kept}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
 
-/** An option of a command line and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. */
+/** A command-line option and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. */
 const option = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
 const optionValue = new RegExp(`${kept}(?!--|<hidden>)(?:${quotedValue}|\\S+)`, 'y');
 
@@ -71,8 +71,8 @@ function patternOf({ name, isQuoted, separator }: Setting): RegExp | null {
 }
 
 /**
- * Removes credentials that are recognisable by their form from free text. Its cost grows with the text's length alone; of one
- * that is longer than a million characters the rest is left out.
+ * Removes credentials with a recognizable format from free text, in linear time. Text beyond one million characters
+ * is dropped.
  */
 export function redactText(text: string): string {
   const withoutForms = secretForms.reduce(
@@ -82,7 +82,7 @@ export function redactText(text: string): string {
   return replaceValues(withoutOptionValues(withoutForms), patternOf, '[redacted]');
 }
 
-/** Deep copy of plain data in which values under secret-sounding keys, and secrets inside texts, are replaced. */
+/** Returns a deep copy of plain data, with the values of secret keys and the secrets inside strings redacted. */
 export function redactData(value: unknown): unknown {
   if (typeof value === 'string') return redactText(value);
   if (Array.isArray(value)) return value.map(redactData);

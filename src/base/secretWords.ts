@@ -1,16 +1,16 @@
 /*
- * What makes a name the name of a secret: one list for logs, error texts, the journal and guests' configurations. Names come
- * from Proxmox, cloud-init, headers and settings.
+ * Recognizes the names of secrets. Logs, error messages, the audit log and guest configurations share this list. The
+ * names come from Proxmox, cloud-init, HTTP headers and settings.
  */
 
-/** Stand in names only. */
+/** Terms that occur only in setting names. */
 const names =
   'passw(?:or)?[dt]|passphrase|secret|api[-_]?key|private[-_]?key|ssh[-_]?(?:authorized[-_]?)?key';
-/** Stand in sentences as well: "invalid token: expired". */
+/** Terms that also occur in sentences: "invalid token: expired". */
 const spoken = 'token|credential';
-/** Names of headers and cookies, which are spoken of even more. */
+/** Header and cookie names, which are even more common in sentences. */
 const headers = 'authorization|cookie|ticket';
-/** Secret only as a whole name or as its last part: `db_pw`, not `passthrough`. */
+/** Terms that count only as a whole name or as its last part: `db_pw`, but not `passthrough`. */
 const short = 'pw|pwd|pass|otp';
 
 const anySecret = new RegExp(`${names}|${spoken}|${headers}|(?:^|[-_.])(?:${short})$`, 'i');
@@ -18,37 +18,43 @@ const anySetting = new RegExp(`${names}|${spoken}|(?:^|[-_.])(?:${short})$`, 'i'
 const endsInName = new RegExp(`(?:${names}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
 const endsInWord = new RegExp(`(?:${spoken}|${headers}|(?:^|[-_.])(?:pass|otp))s?$`, 'i');
 
-/** A shorter text is a word of the language: hiding it wherever it stands would black out what is around it. */
+/** A shorter secret could be an ordinary word, and redacting every occurrence would damage unrelated text. */
 export const shortestSecret = 8;
 
-/** Whether what stands under a name is secret. */
+/** Returns whether a value stored under this name is a secret. */
 export function isSecretName(name: string): boolean {
   return anySecret.test(name);
 }
 
-/** The same without the names of headers, which texts that people write are full of. */
+/** Like {@link isSecretName}, but ignores header names, which are common in text written by users. */
 export function isSecretSetting(name: string): boolean {
   return anySetting.test(name);
 }
 
-/** How sure it is that `name: value` inside a sentence gives a secret: a name, a word that may be one, or neither. */
+/**
+ * Classifies the `name` of a `name: value` pair in a sentence: a definite secret name, a word that may be one, or
+ * neither.
+ */
 export function secretAtEnd(name: string): 'name' | 'word' | null {
   if (endsInName.test(name)) return 'name';
   return endsInWord.test(name) ? 'word' : null;
 }
 
-/** Patterns need room for each character that they may have to give back. */
+/** Regular expressions need memory for each character that they may backtrack over. */
 const longestText = 1_000_000;
 
-/** A text as far as it is searched for secrets; what was not searched is not passed on. */
+/** Truncates a text to the length that is searched for secrets, so that unsearched text is never passed on. */
 export function cutText(text: string): string {
   return text.length <= longestText ? text : `${text.slice(0, longestText)}…`;
 }
 
-/** A name and what sets its value off. It begins where a name begins only, so that a long one is read once. Markdown may emphasize it. */
+/**
+ * A name and its separator, optionally with Markdown emphasis. It matches only at the start of a name, so a long name
+ * is scanned once.
+ */
 const setting = /(?<![\w.-])([\w.-]+)(?:(["'])|\*{1,2}|`)?\s*([:=])(?:\*{1,2}(?=[ \t]))?\s*/g;
 
-/** A name in a text and how its value is set off from it. */
+/** A name in a text and the separator before its value. */
 export interface Setting {
   readonly name: string;
   readonly isQuoted: boolean;
@@ -56,10 +62,9 @@ export interface Setting {
 }
 
 /**
- * Replaces values of settings inside a text (`name=value`, `name: value`, `"name": "value"`), in one pass whatever the text
- * holds.
+ * Replaces the values of settings in a text (`name=value`, `name: value`, `"name": "value"`) in a single pass.
  *
- * @param patternOf how the value of a setting is written, a sticky pattern; `null` where it stays.
+ * @param patternOf returns a sticky pattern for a setting's value, or `null` to keep the value.
  */
 export function replaceValues(
   text: string,
@@ -83,5 +88,5 @@ export function replaceValues(
   return result + text.slice(doneTo);
 }
 
-/** Text in quotes, for patterns of values. */
+/** A quoted string, for use in value patterns. */
 export const quotedValue = String.raw`"[^"\\]*(?:\\[\s\S][^"\\]*)*"|'[^'\\]*(?:\\[\s\S][^'\\]*)*'`;

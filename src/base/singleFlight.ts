@@ -1,9 +1,12 @@
 /**
- * Shares one running call between all who ask for the same key while it runs. Nothing but the keys is kept afterwards, of which
- * there should be few.
+ * Shares one running call between all callers that use the same key. Keys are never removed, so there should be few
+ * of them.
  */
 export class SingleFlight<T> {
-  /** Keys stay: a map that entries are removed from moves on to new tables, and V8 keeps what stood in the old ones for long. */
+  /**
+   * Keys are not deleted, because deleting makes a Map rehash, and V8 retains the contents of the old table for a
+   * long time.
+   */
   readonly #running = new Map<string, Promise<T> | null>();
 
   run(key: string, load: () => Promise<T>): Promise<T> {

@@ -1,8 +1,9 @@
 /**
- * Rounds a wandering figure to steps, and keeps the figure shown before while the new one is less than a whole step away:
- * an idle guest that wobbles around a step boundary must not cause a change every round. Zero is always reported as zero.
+ * Rounds a fluctuating value to steps, with hysteresis: the previous value is kept while the new one is less than a
+ * step away. This stops an idle guest near a step boundary from causing an update on every poll. Zero is always
+ * reported as zero.
  *
- * @param heldSteps that many steps in place of one
+ * @param heldSteps the width of the hysteresis, in steps.
  */
 export function steady(
   value: number | null,

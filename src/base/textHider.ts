@@ -1,13 +1,13 @@
 /**
- * Hides any of many texts inside another one, in one pass (the method of Aho and Corasick): the cost grows with what is read
- * and with what is looked for, not with their product.
+ * Replaces any of many strings in a text in one pass (Aho-Corasick). The cost is the sum of the text and pattern
+ * lengths, not their product.
  */
 export class TextHider {
-  /** The next state by state and character. A state is a beginning that one or more of the texts have. */
+  /** Transitions by state and character. A state is a prefix of one or more patterns. */
   readonly #next = new Map<number, number>();
-  /** By state: the longest other beginning that it ends with. */
+  /** For each state, its longest proper suffix that is also a state. */
   readonly #fallback: number[] = [0];
-  /** By state: length of the longest text that it ends with, 0 when none does. */
+  /** For each state, the length of the longest pattern that it ends with, or 0. */
   readonly #found: number[] = [0];
 
   constructor(texts: Iterable<string>) {
@@ -30,7 +30,7 @@ export class TextHider {
       }
       if (text.length > 0) this.#found[state] = text.length;
     }
-    // What a state falls back to is shorter than the state itself.
+    // A state's fallback is always shorter than the state itself.
     made.sort((a, b) => a.depth - b.depth);
     for (const { state, parent, unit, depth } of made) {
       const fallback = depth === 1 ? 0 : this.#step(this.#fallback[parent] ?? 0, unit);
@@ -39,7 +39,7 @@ export class TextHider {
     }
   }
 
-  /** The text with each of the others replaced; where they overlap, they are replaced as one. */
+  /** Replaces every pattern in the text. Overlapping matches are replaced as one. */
   hide(text: string, replacement: string): string {
     if (this.#next.size === 0) return text;
     const hidden: { from: number; readonly to: number }[] = [];

@@ -1,12 +1,14 @@
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
 import { fleetError } from '../contract/model/plainFleetError.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
+import { httpMessages } from '../http/httpMessages.ts';
+import { clientMessages } from './clientMessages.ts';
 import type { HttpReply } from './httpClient.ts';
 import { retryAfterS } from './retryAfter.ts';
 
 export { fleetError } from '../contract/model/plainFleetError.ts';
 
-/** A failed request to the aggregator, in the contract's form. */
+/** A failed request to the aggregator, with its details as a `FleetError`. */
 export class ClientError extends Error {
   readonly fleetError: FleetError;
 
@@ -17,7 +19,7 @@ export class ClientError extends Error {
   }
 }
 
-/** Any failure in the contract's form. */
+/** Converts any error to a `FleetError`. */
 export function toFleetError(error: unknown): FleetError {
   if (error instanceof ClientError) return error.fleetError;
   if (error instanceof HttpFailure) {
@@ -29,13 +31,13 @@ export function toFleetError(error: unknown): FleetError {
       expectedFingerprint: error.expectedFingerprint,
     });
   }
-  return fleetError('internal', error instanceof Error ? error.message : 'unexpected failure');
+  return fleetError('internal', error instanceof Error ? error.message : clientMessages.unexpectedError());
 }
 
-/** Longest Retry-After of a rate limit; a lockout asks for five minutes (wire contract, key check). */
+/** The longest Retry-After of a rate limit. A lockout uses five minutes. */
 const longestRateLimitS = 60;
 
-/** The failure that an HTTP reply stands for; `null` when it is a good one. */
+/** Returns the error for an HTTP response, or `null` if its status is 200. */
 export function replyFailure(
   reply: Omit<HttpReply, 'body'> & { readonly body?: string },
   endpoint: string,
@@ -46,9 +48,9 @@ export function replyFailure(
   const text = replyText(body) ?? `HTTP ${status}`;
   const details = { httpStatus: status, endpoint, retryAfterS: retryAfterS(reply.headers) };
   if (status >= 300 && status < 400)
-    return fleetError('redirected', `redirected to another address (${status})`, details);
+    return fleetError('redirected', httpMessages.redirected({ status }), details);
   if (status === 400 && saysPlainToTls(reply.body ?? ''))
-    return fleetError('plainToTlsPort', 'the port expects HTTPS', details);
+    return fleetError('plainToTlsPort', httpMessages.httpsExpected(), details);
   return fleetError(
     isPassedOn(body) ? 'httpError' : codeOf(status, text, details.retryAfterS),
     text,
@@ -61,28 +63,29 @@ function codeOf(status: number, text: string, waitS: number | null): FleetErrorC
   if (status === 403) return 'forbidden';
   if (status === 404) return 'notOffered';
   if (status !== 429) return 'httpError';
-  // Our own aggregator looks at the key first, so this one is wrong; the right one is taken at once.
+  // Our aggregator checks the key before the lockout, so this key is wrong. A correct key would be accepted
+  // immediately.
   if (ownLockout.test(text)) return 'unauthorized';
   return /failed/i.test(text) || (waitS ?? 0) > longestRateLimitS ? 'lockedOut' : 'rateLimited';
 }
 
-/** How our own aggregator words that an address sent too many wrong keys, since its first release. */
+/** The message that every release of our aggregator sends after too many wrong keys. */
 const ownLockout = /^Too many failed attempts\. Try again in \d+ s\.$/;
 
 /**
- * Whether a status is not the server's own, but what Proxmox answered it: the published server passes 401, 403 and 404 on
- * that way, and then gives the reason as an object. What it says of our key and its routes is text.
+ * Returns whether the status comes from Proxmox rather than from the server itself. proxbox-api forwards 401, 403 and
+ * 404 with an object as `detail`. For its own errors, `detail` is a string.
  */
 function isPassedOn(body: Readonly<Record<string, unknown>> | null): boolean {
   return isObject(body?.detail) && typeof body.detail.reason === 'string';
 }
 
-/** nginx's own text for plain HTTP on a TLS port, or the JSON that newer images send instead. */
+/** Detects nginx's error page for plain HTTP on a TLS port, or the JSON that newer images send instead. */
 function saysPlainToTls(body: string): boolean {
   return /plain HTTP request was sent to HTTPS port/i.test(body) || body.includes('plain_http_on_https_port');
 }
 
-/** The reason in a JSON error body: `detail`, else `message`. */
+/** Combines the `message` and `detail` of a JSON error body. */
 function replyText(body: Readonly<Record<string, unknown>> | null): string | null {
   if (body === null) return null;
   const message = typeof body.message === 'string' ? body.message : null;
@@ -91,10 +94,11 @@ function replyText(body: Readonly<Record<string, unknown>> | null): string | nul
   return reason === '' ? message : message === null ? reason : `${message} ${reason}`;
 }
 
-/** "proxmox session acquisition failed, Proxmox answered 401". */
+/** Formats the reason of a forwarded error: "(proxmox session acquisition failed, Proxmox returned HTTP 401)". */
 function reasonWords({ reason, upstream_status: status }: Readonly<Record<string, unknown>>): string {
   if (typeof reason !== 'string') return '';
-  return `(${reason.replaceAll('_', ' ')}${typeof status === 'number' ? `, Proxmox answered ${status}` : ''})`;
+  const text = reason.replaceAll('_', ' ');
+  return typeof status === 'number' ? clientMessages.upstreamReason({ reason: text, status }) : `(${text})`;
 }
 
 function parseBody(text: string): Readonly<Record<string, unknown>> | null {

@@ -8,26 +8,35 @@ import type { Route } from '../contract/routes.ts';
 import type { FleetSource } from '../domain/store/fleetSource.ts';
 import type { EventsFilter, EventsQuery } from './timelineClient.ts';
 
-/** A live connection to one aggregator, or the outcome of trying. */
+/** A connection to one aggregator, with its current state. */
 export interface FleetConnection extends FleetSource, Disposable {
-  /** Connects and keeps data flowing while at least one handle is held; pauses after the last one went. */
+  /** Connects and keeps the data updated while at least one handle is held. Pauses after the last one is disposed. */
   watch(): Disposable;
-  /** Asks the server to read Proxmox now, and reconnects at once when it is waiting or halted. */
+  /** Makes the server poll Proxmox now. Reconnects immediately if the connection is waiting or halted. */
   refresh(): Promise<void>;
-  /** Drops what runs and, when somebody watches, connects anew; the picture stays. For a changed key. */
+  /**
+   * Cancels current requests and reconnects if the connection is watched, for example after a key change. The data is
+   * kept.
+   */
   reconnect(): void;
   /** Rejects with a `FleetError` carried by `ClientError`. */
   guestDetail(cluster: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail>;
-  /** Asks for a row of the contract that is only read. Rejects with `ClientError`, `notOffered` by servers without it. */
+  /** Calls a read-only route. Rejects with `ClientError`, with the code `notOffered` if the server lacks the route. */
   read<Reply extends z.ZodType>(
     row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
     params?: Readonly<Record<string, string | number>>,
     query?: Readonly<Record<string, string>>,
   ): Promise<z.output<Reply>>;
-  /** Addresses and certificates of a cluster's nodes. Rejects with `ClientError`, `notOffered` by other servers. */
+  /**
+   * Returns the addresses and certificates of a cluster's nodes. Rejects with `ClientError` (`notOffered` on
+   * proxbox-api).
+   */
   addresses(cluster: string): Promise<ClusterAddresses>;
-  /** One page of the timeline, newest first. Rejects with `ClientError`, `notOffered` where the server keeps none. */
+  /**
+   * Returns one page of the timeline, newest first. Rejects with `ClientError` (`notOffered` if there is no
+   * timeline).
+   */
   events(query: EventsQuery): Promise<FleetEvents>;
-  /** The timeline as the text of a file. */
+  /** Returns the timeline as the contents of a file. */
   exportEvents(filter: EventsFilter, format: 'json' | 'csv'): Promise<string>;
 }

@@ -1,4 +1,4 @@
-/** The part of a connection that decides its URL. */
+/** The settings that determine a connection's URL. */
 export interface ConnectionAddress {
   readonly host: string;
   readonly port: number;
@@ -6,8 +6,8 @@ export interface ConnectionAddress {
 }
 
 /**
- * Base URL of a connection (wire contract, URL scheme and TLS): Use HTTPS alone decides the scheme; Verify SSL decides
- * only whether the certificate is checked, and means nothing without HTTPS.
+ * Returns a connection's base URL. Only Use HTTPS determines the scheme. Verify SSL controls certificate verification
+ * and has no effect without HTTPS.
  */
 export function connectionUrl({ host, port, useHttps }: ConnectionAddress): string {
   const bare = host.replace(/^\[|\]$/g, '');

@@ -7,18 +7,19 @@ import {
 } from '../contract/consoles.ts';
 import { routePath } from '../contract/routes.ts';
 import { toFleetError } from './clientError.ts';
+import { clientMessages } from './clientMessages.ts';
 import { contractCalls, longDeadlineMs, RefusedByServer } from './contractCalls.ts';
 import type { HttpClient, SocketEnd } from './httpClient.ts';
 
 export interface ConsoleListeners {
   readonly onBytes: (bytes: Uint8Array) => void;
-  /** Once, however it ended, with why; not after {@link JoinedConsole.close}. */
+  /** Called once with the reason when the console ends, but not after {@link JoinedConsole.close}. */
   readonly onEnd: (why: string) => void;
 }
 
-/** A console that is open. */
+/** An open guest or node console. */
 export interface JoinedConsole extends Omit<OpenedConsole, 'console_id' | 'join_within_s'> {
-  /** Hands over what came and what comes. Once only. */
+  /** Delivers buffered and future data to the listeners. Call it only once. */
   listen(listeners: ConsoleListeners): void;
   send(bytes: Uint8Array): void;
   close(): void;
@@ -26,11 +27,14 @@ export interface JoinedConsole extends Omit<OpenedConsole, 'console_id' | 'join_
 
 /** Opens consoles of guests and nodes on one aggregator. */
 export interface ConsoleClient {
-  /** Rejects with `RefusedByServer` when the server said no, and with `ClientError` when it could not be reached. */
+  /** Rejects with `RefusedByServer` if the server rejects the request, and with `ClientError` if it is unreachable. */
   open(request: ConsoleRequest): Promise<JoinedConsole>;
 }
 
-/** @param client made anew by its owner after a changed key or an ended server. */
+/**
+ * Creates a console client. `client` is called for each request, because the HTTP client is replaced after a key
+ * change or a restart.
+ */
 export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleClient {
   const { ask } = contractCalls(client);
   return {
@@ -55,11 +59,11 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
           onEnd: (end) => tell(({ onEnd }) => onEnd(reasonOf(end))),
         })
         .catch((error: unknown) => {
-          // The request before it got through, so mostly a proxy is in the way.
+          // The preceding request succeeded, so the most likely cause is a proxy.
           throw new RefusedByServer(
             502,
             'websocket_failed',
-            `The console is open, but its websocket did not get through (${toFleetError(error).message}). A proxy in front of the server has to let websockets through.`,
+            clientMessages.webSocketFailed({ reason: toFleetError(error).message }),
           );
         });
       return {
@@ -80,5 +84,7 @@ export function createConsoleClient(client: () => Promise<HttpClient>): ConsoleC
 
 function reasonOf({ code, reason }: SocketEnd): string {
   if (reason !== '') return reason;
-  return code === consoleCloseCodes.ended ? 'It was closed.' : 'The connection was lost.';
+  return code === consoleCloseCodes.ended
+    ? clientMessages.consoleClosed()
+    : clientMessages.consoleConnectionLost();
 }

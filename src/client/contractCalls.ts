@@ -1,10 +1,15 @@
 import type * as z from 'zod';
 import { plainText } from '../base/text.ts';
 import { type Route, routePath } from '../contract/routes.ts';
+import { httpMessages } from '../http/httpMessages.ts';
 import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
+import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply } from './httpClient.ts';
 
-/** The server was reached and refused. `reason` is a stable word, `null` when it gave none; the message is for people. */
+/**
+ * The server rejected a request. `reason` is a stable code, or `null` if the server sent none. The message is for
+ * display.
+ */
 export class RefusedByServer extends Error {
   readonly status: number;
   readonly reason: string | null;
@@ -17,7 +22,7 @@ export class RefusedByServer extends Error {
   }
 }
 
-/** A look into the store, and what asks Proxmox a lot, milliseconds. */
+/** Timeouts for database reads, and for requests that make many Proxmox calls. Milliseconds. */
 const shortDeadlineMs = 15_000;
 export const longDeadlineMs = 60_000;
 
@@ -30,15 +35,15 @@ interface Call {
   readonly deadlineMs?: number;
 }
 
-/** Whether a server has no such route: one of an earlier generation, or one without this part. */
+/** Returns whether an error means that the server lacks a route, because it is older or the feature is disabled. */
 export function isNotOffered(error: unknown): boolean {
   if (error instanceof RefusedByServer) return error.status === 404;
   return toFleetError(error).code === 'notOffered';
 }
 
-/** Asks for rows of the HTTP contract, see {@link contractCalls}. */
+/** Calls the routes of the HTTP contract. See {@link contractCalls}. */
 interface ContractCalls {
-  /** The body as it came. */
+  /** Returns the raw response body. */
   askText(row: AnyRoute, call: Call): Promise<string>;
   ask<Reply extends z.ZodType>(
     row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,
@@ -47,14 +52,14 @@ interface ContractCalls {
 }
 
 /**
- * Calls of one server by the rows of the contract. They reject with {@link RefusedByServer} when it said no, and with
- * `ClientError` when it could not be reached or not be understood.
+ * Returns functions that call one server's routes. They reject with {@link RefusedByServer} if the server rejects the
+ * request, and with `ClientError` if it is unreachable or its response is invalid.
  *
- * @param client made anew by its owner after a changed key or an ended server.
+ * @param client returns the current HTTP client, which is replaced after a key change or a restart.
  */
 export function contractCalls(client: () => Promise<HttpClient>): ContractCalls {
   const askText = async (row: AnyRoute, call: Call): Promise<string> => {
-    if (row.method === 'DELETE') throw new Error('this client deletes nothing');
+    if (row.method === 'DELETE') throw new Error('this client does not support DELETE routes');
     const http = await client();
     const reply = await http.request({
       method: row.method,
@@ -81,29 +86,38 @@ function textsOf(query: Call['query'] = {}): Record<string, string> {
   );
 }
 
+/** Parses a JSON response with a schema. Throws `ClientError` if it does not match. */
 export function parse<Schema extends z.ZodType>(schema: Schema, text: string): z.output<Schema> {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
-    throw new ClientError(fleetError('unexpectedShape', 'the reply is not JSON'));
+    throw new ClientError(fleetError('unexpectedShape', httpMessages.invalidJson()));
   }
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw new ClientError(fleetError('unexpectedShape', 'the reply has another form than expected'));
+  throw new ClientError(fleetError('unexpectedShape', clientMessages.unexpectedFormat()));
 }
 
-/** What a reply that is no good one means: a refusal in words, or a server that has no such route or is in trouble. */
+/**
+ * Converts an error response to a rejection with a message, or to a `ClientError` for a missing route or a server
+ * problem.
+ */
 function refusalOf(reply: HttpReply): Error {
   const { status, body } = reply;
   const said = wordsOf(body);
   if (said !== null && status >= 400 && status !== 401 && status !== 429)
     return new RefusedByServer(status, said.reason, plainText(said.detail, 600));
   const failure = replyFailure(reply, '');
-  return new ClientError(failure ?? fleetError('unexpectedShape', `unexpected status ${status}`));
+  return new ClientError(
+    failure ?? fleetError('unexpectedShape', clientMessages.unexpectedStatus({ status })),
+  );
 }
 
-/** `{reason, detail}` of a refusal, `{detail: […]}` of a request that does not fit, `{message, detail}` of the server. */
+/**
+ * Parses an error body: `{reason, detail}` for a rejection, `{detail: […]}` for a validation error, or `{message,
+ * detail}` for a server error.
+ */
 function wordsOf(body: string): { readonly reason: string | null; readonly detail: string } | null {
   let value: unknown;
   try {

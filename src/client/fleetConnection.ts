@@ -26,6 +26,7 @@ import { fleetSchemaVersion } from '../contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../domain/store/fleetSource.ts';
 import { FleetStore } from '../domain/store/fleetStore.ts';
 import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
+import { clientMessages } from './clientMessages.ts';
 import type { FleetConnection } from './connection.ts';
 import { EventStreamParser, type StreamEvent } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
@@ -35,20 +36,20 @@ import { pollReference, referenceGuestDetail } from './referencePolling.ts';
 import { longestRetryAfterS } from './retryAfter.ts';
 import { type EventsFilter, type EventsQuery, exportEvents, readEvents } from './timelineClient.ts';
 
-/** The break after a piece of the stream that took longer than this to take in, milliseconds. */
+/** If processing a stream chunk takes longer than this, reading pauses for the same time. Milliseconds. */
 const breakMs = 6;
 
 export interface FleetConnectionOptions {
-  /** Called with the first need and again after a failure; may start a server. */
+  /** Called on first use and again after a failure. It may start a server. */
   readonly client: () => Promise<HttpClient>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: () => number;
-  /** Interval for servers without a stream; asked before each poll. */
+  /** Returns the poll interval for servers without a stream. Called before each poll. */
   readonly pollIntervalMs: () => number;
 }
 
-/** Failures that do not go away by themselves; trying a wrong key again would lock the address for everybody. */
+/** Failures that do not resolve on their own. Retrying a wrong key would lock out everyone at this address. */
 const haltingCodes: ReadonlySet<FleetErrorCode> = new Set([
   'unauthorized',
   'tlsUntrusted',
@@ -63,19 +64,19 @@ const haltingCodes: ReadonlySet<FleetErrorCode> = new Set([
   'secretUnavailable',
 ]);
 
-/** Quiet time after which a stream counts as dead: three heartbeats. */
+/** A stream is considered dead after three missed heartbeats. */
 const silenceMs = 30_000;
-/** How long data keeps flowing after the last watcher went. */
+/** How long the stream stays open after the last watcher is disposed. */
 const lingerMs = 5_000;
 const requestDeadlineMs = 15_000;
 const backoff = { baseMs: 1_000, maxMs: 60_000 };
-/** For a server that was live and now answers as another program would, such as a proxy in front of it. */
+/** For a server that was live and now responds like a different program, such as a proxy in front of it. */
 const patientBackoff = { baseMs: 8_000, maxMs: 300_000 };
 
-/** Failures that halt a first attempt, but pass by themselves where the server was live a moment ago. */
+/** Failures that halt a first attempt, but are treated as temporary if the server was live before. */
 const passingCodes: ReadonlySet<FleetErrorCode> = new Set(['notOffered', 'redirected', 'htmlInsteadOfJson']);
 
-/** Makes a connection. It does nothing before it is watched. */
+/** Creates a connection, which stays idle until it is watched. */
 export function createFleetConnection(options: FleetConnectionOptions): FleetConnection {
   return new StreamedConnection(options);
 }
@@ -83,21 +84,21 @@ export function createFleetConnection(options: FleetConnectionOptions): FleetCon
 class StreamedConnection implements FleetConnection {
   readonly store = new FleetStore();
   readonly #options: FleetConnectionOptions;
-  /** Of a server that is polled. */
+  /** Used only for servers without a stream. */
   readonly #endpoints = new ReferenceEndpoints();
   readonly #stateChanged = new Emitter<ConnectionState>();
   readonly onDidChangeState = this.#stateChanged.event;
   #state: ConnectionState = { kind: 'idle' };
   #capabilities: ServerCapabilities | null = null;
   #watchers = 0;
-  /** Names the present attempt; what an older one still delivers is dropped. */
+  /** Identifies the current attempt. Results of older attempts are discarded. */
   #generation = 0;
   #failures = 0;
-  /** The server has shown that it is one; it is not taken for another program because of one reply. */
+  /** Whether the server has ever been live. If so, one unexpected response does not halt the connection. */
   #wasLive = false;
-  /** Set when the known position is of no use and a whole picture is needed. */
+  /** Set when the stream position is unusable and a full snapshot is needed. */
   #wantSnapshot = false;
-  /** A resumed stream repeats old deltas with their old times, until a heartbeat tells the present one. */
+  /** A resumed stream replays deltas with their original timestamps, until a heartbeat provides the current time. */
   #isReplaying = false;
   #stream: Disposable | null = null;
   #timer: Disposable | null = null;
@@ -195,7 +196,7 @@ class StreamedConnection implements FleetConnection {
     this.#setState({ kind: 'idle' });
   }
 
-  /** Ends whatever runs; late results of it are dropped by their generation. */
+  /** Stops the stream and the timer. Late results are discarded because of their generation. */
   #stop(): void {
     this.#generation += 1;
     this.#stream?.dispose();
@@ -230,7 +231,7 @@ class StreamedConnection implements FleetConnection {
       onOpen: () => {
         if (generation !== this.#generation) return;
         this.#awaitSignOfLife(generation);
-        // With a resumed position there may be nothing to send, so the open stream itself is the good news.
+        // A resumed stream may have nothing to send, so it counts as live once it is open.
         if (position !== null) this.#goLive('stream');
       },
       onText: (text) => {
@@ -243,7 +244,7 @@ class StreamedConnection implements FleetConnection {
         } catch (error) {
           this.#fail(generation, error);
         }
-        // Whoever else waits in this process has a turn between the parts of a large fleet, and between large changes.
+        // Yields to the event loop between the parts of a large snapshot and between large deltas.
         return delay(clock, clock.monotonicMs() - startedMs > breakMs ? breakMs : 0);
       },
       onEnd: (error) => this.#streamEnded(generation, error),
@@ -253,10 +254,10 @@ class StreamedConnection implements FleetConnection {
   #streamEnded(generation: number, error: unknown): void {
     if (generation !== this.#generation) return;
     const failure =
-      error === null ? fleetError('connectionReset', 'the server ended the stream') : toFleetError(error);
+      error === null ? fleetError('connectionReset', clientMessages.streamClosed()) : toFleetError(error);
     if (failure.code === 'notOffered' && this.#capabilities?.fleet !== true) {
       this.#capabilities = { version: null, fleet: false, ha: true };
-      this.#options.logger.info('the server has no fleet stream; its HA reference is polled');
+      this.#options.logger.info('the server has no fleet stream, so its proxbox-api routes will be polled');
       void this.#poll(generation);
     } else this.#fail(generation, new ClientError(failure));
   }
@@ -280,7 +281,7 @@ class StreamedConnection implements FleetConnection {
           unreadableIds(data, 'upserted', parsed.data.upserted),
         );
       if (!isNext) this.#startOver();
-      // The last cluster that was still to come is no longer read.
+      // The last cluster that the snapshot was waiting for has been removed.
       else if (this.#wantSnapshot && this.store.isWhole) this.#completeSnapshot();
     } else if (event.event === 'heartbeat') {
       const parsed = fleetHeartbeatSchema.safeParse(data);
@@ -307,7 +308,7 @@ class StreamedConnection implements FleetConnection {
     const parsed = fleetBeginSchema.safeParse(data);
     if (!this.#canRead(parsed.data, generation)) return;
     this.#capabilities = { version: parsed.data.aggregatorVersion, fleet: true, ha: true };
-    // A position in the middle of a snapshot is none to resume from.
+    // The stream cannot be resumed from the middle of a snapshot.
     this.#wantSnapshot = true;
     const known = { ...emptyRecords(), clusters: parsed.data.clusters };
     this.store.beginParts(parsed.data, nowMs, unreadableIds(data, null, known));
@@ -325,7 +326,7 @@ class StreamedConnection implements FleetConnection {
     if (this.store.isWhole) this.#completeSnapshot();
   }
 
-  /** Whether a snapshot is in a form and of a version that this console knows; else the connection fails. */
+  /** Returns whether a snapshot has a supported format and version. Fails the connection if it does not. */
   #canRead<Head extends { readonly schemaVersion: number }>(
     head: Head | undefined,
     generation: number,
@@ -333,8 +334,8 @@ class StreamedConnection implements FleetConnection {
     if (head !== undefined && head.schemaVersion <= fleetSchemaVersion) return true;
     const fault =
       head === undefined
-        ? 'the snapshot came in another form than expected'
-        : `the server speaks schema ${head.schemaVersion}, this console ${fleetSchemaVersion}`;
+        ? clientMessages.invalidSnapshot()
+        : clientMessages.newerSchema({ serverVersion: head.schemaVersion, ownVersion: fleetSchemaVersion });
     this.#fail(generation, new ClientError(fleetError('unexpectedShape', fault)));
     return false;
   }
@@ -345,7 +346,7 @@ class StreamedConnection implements FleetConnection {
     this.#goLive('stream');
   }
 
-  /** Something was missed: only a whole picture is right again. */
+  /** Reconnects for a full snapshot after an event was missed. */
   #startOver(): void {
     this.#wantSnapshot = true;
     this.#connect();
@@ -379,7 +380,7 @@ class StreamedConnection implements FleetConnection {
   #awaitSignOfLife(generation: number): void {
     this.#timer?.dispose();
     this.#timer = this.#options.clock.setTimeout(
-      () => this.#fail(generation, new ClientError(fleetError('timeout', 'the stream has gone silent'))),
+      () => this.#fail(generation, new ClientError(fleetError('timeout', clientMessages.streamTimedOut()))),
       silenceMs,
     );
   }
@@ -393,7 +394,10 @@ class StreamedConnection implements FleetConnection {
     const failure = sinceFirst(isPassing ? asPassing(reported) : reported, this.#state, nowMs);
     this.#failures += 1;
     if (!isPassing && haltingCodes.has(failure.code)) {
-      this.#options.logger.warn('reading has stopped', { code: failure.code, message: failure.message });
+      this.#options.logger.warn('the connection was halted', {
+        code: failure.code,
+        message: failure.message,
+      });
       this.#setState({ kind: 'halted', error: failure });
       return;
     }
@@ -412,25 +416,25 @@ class StreamedConnection implements FleetConnection {
   }
 }
 
-/** "Too old" is not what a 404 means where the route was there before. */
+/** A 404 for a route that worked before does not mean that the server is too old. */
 function asPassing(error: FleetError): FleetError {
   return error.code === 'notOffered'
     ? { ...error, code: 'httpError', httpStatus: error.httpStatus ?? 404 }
     : error;
 }
 
-/** A failure that goes on keeps the time it began. */
+/** Keeps the original start time if the same failure continues. */
 function sinceFirst(error: FleetError, before: ConnectionState, nowMs: number): FleetError {
   const known = before.kind === 'waiting' || before.kind === 'halted' ? before.error : null;
   return { ...error, sinceMs: known?.code === error.code ? known.sinceMs : nowMs };
 }
 
-/** Ids of records that were reported but left out, because their form is not understood. */
+/** Returns the IDs of the records that were dropped because they could not be parsed. */
 function unreadableIds(data: unknown, under: 'upserted' | 'records' | null, read: FleetRecords): string[] {
   const lists = under === null ? data : fieldOf(data, under);
   return fleetListNames.flatMap((name) => {
     const reported = fieldOf(lists, name);
-    // Nothing was left out of most messages, and then nothing is looked for.
+    // Most messages have no dropped records, so the search is usually skipped.
     if (!Array.isArray(reported) || reported.length === read[name].length) return [];
     const known = new Set<string>(read[name].map(({ id }) => id));
     return reported.flatMap((row: unknown) => {

@@ -7,7 +7,7 @@ export interface HttpRequest {
   readonly query?: Readonly<Record<string, string>>;
   /** JSON. */
   readonly body?: string;
-  /** Deadline over connecting, headers and body, milliseconds. */
+  /** Covers connecting, headers and body. Milliseconds. */
   readonly deadlineMs: number;
 }
 
@@ -18,39 +18,39 @@ export interface HttpReply {
   readonly body: string;
 }
 
-/** What a stream reader tells. `onEnd` comes exactly once, with the error that ended it or `null`. */
+/** Stream callbacks. `onEnd` is called exactly once, with the error that ended the stream or `null`. */
 export interface StreamHandlers {
   readonly onOpen: () => void;
-  /** Nothing more is read until what it returns has resolved. */
+  /** Reading pauses until the returned promise resolves. */
   readonly onText: (text: string) => void | Promise<void>;
   readonly onEnd: (error: unknown) => void;
 }
 
-/** How a websocket ended: its close code, 1006 when the connection broke. */
+/** A WebSocket's close code and reason. The code is 1006 if the connection broke. */
 export interface SocketEnd {
   readonly code: number;
   readonly reason: string;
 }
 
-/** What a websocket tells. `onEnd` comes exactly once after it was open. */
+/** WebSocket callbacks. `onEnd` is called exactly once after the socket has opened. */
 export interface SocketHandlers {
   readonly onBytes: (bytes: Uint8Array) => void;
   readonly onEnd: (end: SocketEnd) => void;
 }
 
-/** An open websocket; disposing closes it. */
+/** An open WebSocket. Disposing closes it. */
 export interface ByteSocket extends Disposable {
   send(bytes: Uint8Array): void;
 }
 
 /**
- * HTTP towards one aggregator: base URL, key header and TLS choices are already in it. Failures reject with a
- * `ClientError`. The only implementation with a network is `httpTransport.ts`.
+ * An HTTP client for one aggregator, with the base URL, API key and TLS settings already applied. Failures reject
+ * with a `ClientError`. The network implementation is in `httpTransport.ts`.
  */
 export interface HttpClient extends Disposable {
   request(request: HttpRequest): Promise<HttpReply>;
   /** Opens a server-sent event stream; a non-200 reply ends it with a `ClientError`. */
   stream(path: string, headers: Readonly<Record<string, string>>, handlers: StreamHandlers): Disposable;
-  /** Opens a websocket for bytes. Rejects with a `ClientError`. */
+  /** Opens a binary WebSocket. Rejects with a `ClientError`. */
   openSocket(path: string, protocol: string, handlers: SocketHandlers): Promise<ByteSocket>;
 }

@@ -11,8 +11,8 @@ const forms = [
 ].map((form) => new RegExp(form));
 
 /**
- * A date in one of the three forms of HTTP (RFC 9110, 5.6.7), epoch milliseconds; `null` for other text. All are in UTC, also the
- * one that names no zone, which `Date.parse` takes for local time.
+ * Parses any of the three HTTP date formats (RFC 9110, 5.6.7) to epoch milliseconds, or returns `null`. All three are
+ * in UTC, including the one without a zone, which `Date.parse` would treat as local time.
  */
 export function parseHttpDate(text: string): number | null {
   const parts = forms.map((form) => form.exec(text.trim())?.groups).find((groups) => groups !== undefined);

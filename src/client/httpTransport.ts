@@ -5,24 +5,26 @@ import { apiKeyHeader } from '../contract/routes.ts';
 import { NoAuthorities, readAuthorities } from '../http/authorities.ts';
 import { HttpConnection } from '../http/httpConnection.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
+import { httpMessages } from '../http/httpMessages.ts';
 import type { ProxyVariables } from '../http/proxyChoice.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
+import { clientMessages } from './clientMessages.ts';
 import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from './httpClient.ts';
 import { withDate } from './retryAfter.ts';
 
 export interface HttpTransportOptions {
   /** `http://host:port` or `https://host:port`. */
   readonly baseUrl: string;
-  /** Asked anew for every request, so that a changed key is used at once. */
+  /** Called for every request, so that a changed key takes effect immediately. */
   readonly apiKey: () => Promise<string>;
   readonly tls: {
     readonly verify: boolean;
     readonly fingerprint: string | null;
-    /** A file with the authorities to trust, in PEM or DER form. */
+    /** A PEM or DER file with the CAs to trust. */
     readonly caFile: { readonly name: string; readonly bytes: Uint8Array } | null;
   };
-  /** Left out: those of this process. */
+  /** Defaults to the environment of this process. */
   readonly proxy?: ProxyVariables;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -31,7 +33,10 @@ export interface HttpTransportOptions {
 const maxBodyBytes = 64 * 1_048_576;
 const streamOpenDeadlineMs = 10_000;
 
-/** HTTP towards one aggregator. Loaded with the first connection, because the network library is large. */
+/**
+ * Creates the HTTP client for one aggregator. This module is loaded with the first connection, because undici is
+ * large.
+ */
 export function createHttpTransport(options: HttpTransportOptions): HttpClient {
   const http = new HttpConnection({
     origin: options.baseUrl,
@@ -43,13 +48,13 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
   const secure = options.baseUrl.startsWith('https:');
   let requestNumber = 0;
 
-  /** A reset on plain HTTP may be a TLS port that does not understand us; asked once, without the key. */
+  /** A reset on plain HTTP can mean that the port expects TLS. This probes it once, without sending the key. */
   const explain = async (error: unknown): Promise<ClientError> => {
     const failure = toFleetError(error);
     if (secure || failure.code !== 'connectionReset') return new ClientError(failure);
     return new ClientError(
       (await speaksTls(options.baseUrl))
-        ? { ...failure, code: 'plainToTlsPort', message: 'the port expects HTTPS' }
+        ? { ...failure, code: 'plainToTlsPort', message: httpMessages.httpsExpected() }
         : failure,
     );
   };
@@ -128,7 +133,7 @@ function openStream(
           else if (!reply.contentType.startsWith('text/event-stream'))
             end(
               new ClientError(
-                fleetError('unexpectedShape', 'the server sent no event stream', { endpoint: http.endpoint }),
+                fleetError('unexpectedShape', clientMessages.notAnEventStream(), { endpoint: http.endpoint }),
               ),
             );
           else handlers.onOpen();
@@ -156,7 +161,7 @@ function openStream(
   };
 }
 
-/** A pin wins over the other choices: it is the strictest. */
+/** A pinned fingerprint takes precedence, because it is the strictest setting. */
 function trustOf(tls: HttpTransportOptions['tls']): TlsTrust {
   if (tls.fingerprint !== null) return { mode: 'pinned', fingerprint: normalizeFingerprint(tls.fingerprint) };
   if (!tls.verify) return { mode: 'notVerified' };
@@ -165,7 +170,12 @@ function trustOf(tls: HttpTransportOptions['tls']): TlsTrust {
     return { mode: 'customCa', caPem: readAuthorities(tls.caFile.bytes) };
   } catch (error) {
     if (!(error instanceof NoAuthorities)) throw error;
-    throw new ClientError(fleetError('tlsUntrusted', `the CA file ${tls.caFile.name} ${error.message}`));
+    throw new ClientError(
+      fleetError(
+        'tlsUntrusted',
+        httpMessages.invalidCaFile({ file: tls.caFile.name, reason: error.message }),
+      ),
+    );
   }
 }
 
@@ -174,13 +184,13 @@ function withQuery(request: HttpRequest): string {
   return query === '' ? request.path : `${request.path}?${query}`;
 }
 
-/** Whether a TLS handshake works on the port. Nothing but the handshake is sent. */
+/** Returns whether the port completes a TLS handshake. No request is sent. */
 async function speaksTls(baseUrl: string): Promise<boolean> {
   const probe = new HttpConnection({
     origin: baseUrl.replace(/^http:/, 'https:'),
-    // Nothing is trusted, so the handshake ends right after the certificate was seen.
+    // No certificate matches, so the connection closes right after the handshake.
     trust: { mode: 'pinned', fingerprint: '' },
-    // The plain request went directly.
+    // The plain HTTP request did not use a proxy either.
     proxy: {},
     maxSockets: 1,
     maxBodyBytes: 0,

@@ -42,9 +42,9 @@ import type { HttpClient } from './httpClient.ts';
 export interface RunListeners {
   readonly onRun: (run: IntentRun) => void;
   readonly onItem: (item: RunItem) => void;
-  /** Comes once, unless the caller let go before; `null` after a regular end. */
+  /** Called once unless the caller disposes first. The error is `null` after a normal end. */
   readonly onEnd: (error: unknown) => void;
-  /** Id of the newest event, for {@link IntentClient.followRun} to go on from. */
+  /** Receives the ID of the latest event, from which {@link IntentClient.followRun} can resume. */
   readonly onId: (id: string) => void;
 }
 
@@ -55,27 +55,28 @@ export interface Page<T> {
 }
 
 /**
- * What changes something on one aggregator, and who may. Promises reject with {@link RefusedByServer} when the server
- * said no, and with `ClientError` when it could not be reached or not be understood.
+ * The client for one aggregator's write API: plans, runs, approvals, settings and the audit log. Promises reject with
+ * {@link RefusedByServer} if the server rejects the request, and with `ClientError` if it is unreachable or its
+ * response is invalid.
  */
 export interface IntentClient {
   me(): Promise<Me>;
-  /** Quietens an alarm for everybody who looks at this server. */
+  /** Acknowledges an alarm for all users of this server. */
   acknowledge(
     cluster: string,
     alarm: Pick<SharedAcknowledgement, 'alarm' | 'guests'>,
   ): Promise<SharedAcknowledgement>;
-  /** Says that an alarm is over that was acknowledged at that moment. */
+  /** Removes the acknowledgment made at `atMs`, because the alarm has cleared. */
   endAcknowledgement(cluster: string, ended: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>): Promise<void>;
   settings(): Promise<IntentSettings>;
   changeSettings(patch: IntentSettingsPatch): Promise<IntentSettings>;
   plan(cluster: string, diffs: readonly IntentDiff[]): Promise<PlanReply>;
-  /** Begins a run and answers at once; the same `runUuid` again is the same run. */
+  /** Starts a run and returns immediately. Repeating a `runUuid` returns the same run. */
   apply(
     cluster: string,
     order: { readonly runUuid: string; readonly diffs: readonly IntentDiff[]; readonly planHash: string },
   ): Promise<IntentRun>;
-  /** Begins a run that does something to guests, and answers at once; the same `runUuid` again is the same run. */
+  /** Starts a run of operations and returns immediately. Repeating a `runUuid` returns the same run. */
   operate(
     cluster: string,
     order: {
@@ -86,7 +87,7 @@ export interface IntentClient {
       readonly drainNode?: string;
     },
   ): Promise<IntentRun>;
-  /** What an option of a verb can be for a guest, by those that were chosen before it. */
+  /** Returns the possible values of an operation's option for a guest, given the options chosen so far. */
   optionChoices(
     guest: { readonly cluster: string; readonly vmid: number },
     verb: GuestVerb,
@@ -95,18 +96,18 @@ export interface IntentClient {
   ): Promise<OptionChoices>;
   /** Checks the preconditions of steps without running them. */
   checkSteps(cluster: string, steps: readonly OperateStep[]): Promise<readonly StepCheck[]>;
-  /** What is to be done so that nothing runs on a node; nothing is changed. */
+  /** Returns the steps that would drain a node, without changing anything. */
   drainPlan(cluster: string, node: string): Promise<DrainPlan>;
-  /** `null` when the server knows no such run. */
+  /** Returns `null` if the server has no such run. */
   run(runUuid: string): Promise<IntentRun | null>;
   runs(query: { readonly before?: number; readonly limit: number }): Promise<Page<IntentRun>>;
   cancelRun(runUuid: string): Promise<IntentRun>;
-  /** Begins nothing more for now. */
+  /** Stops starting new steps until the run is resumed. */
   pauseRun(runUuid: string): Promise<IntentRun>;
   resumeRun(runUuid: string): Promise<IntentRun>;
-  /** @param afterId the last event that was seen, empty for all. */
+  /** @param afterId the ID of the last received event, or an empty string for all events. */
   followRun(runUuid: string, afterId: string, listeners: RunListeners): Disposable;
-  /** @param query `action` other than deletions only for servers that report it, see {@link Me.guarded_actions}. */
+  /** @param query `action` is supported only by servers that report it. See {@link Me.guarded_actions}. */
   deletionRequests(query: {
     readonly action?: 'any';
     readonly states?: readonly string[];
@@ -114,22 +115,25 @@ export interface IntentClient {
     readonly limit: number;
   }): Promise<Page<DeletionRequest>>;
   deletionRequest(id: number): Promise<DeletionRequest>;
-  /** Files a request; nothing is done before somebody else agreed. */
+  /** Creates an approval request. Nothing happens until a second person approves it. */
   askFor(wish: DeletionWish): Promise<DeletionRequest>;
   compareDeletion(id: number): Promise<DeletionComparison>;
   approveDeletion(id: number, target: DeletionTarget): Promise<DeletionRequest>;
   rejectDeletion(id: number, reason: string): Promise<DeletionRequest>;
-  /** Starts the destroy as a job; its end is seen in the request. */
+  /** Starts the deletion in the background. The result appears in the request. */
   executeDeletion(id: number, target: DeletionTarget): Promise<void>;
-  /** What a task of Proxmox wrote, read now. */
+  /** Fetches the log of a Proxmox task. */
   taskLog(cluster: string, upid: string): Promise<TaskLog>;
   audit(query: AuditQuery): Promise<Page<AuditEntry>>;
   verifyAudit(): Promise<AuditVerification>;
-  /** The whole journal as the text of a file. */
+  /** Returns the whole audit log as the contents of a file. */
   exportAudit(format: 'json' | 'csv'): Promise<string>;
 }
 
-/** @param client made anew by its owner after a changed key or an ended server. */
+/**
+ * Creates the client. `client` is called for each request, because the HTTP client is replaced after a key change or
+ * a restart.
+ */
 export function createIntentClient(client: () => Promise<HttpClient>): IntentClient {
   const { ask, askText } = contractCalls(client);
   return {

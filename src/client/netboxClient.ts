@@ -5,25 +5,28 @@ import { contractCalls, isNotOffered } from './contractCalls.ts';
 import type { HttpClient } from './httpClient.ts';
 
 /**
- * The NetBox that a server keeps. Promises reject with `RefusedByServer` when the server said no, and with
- * `ClientError` when it could not be reached or not be understood.
+ * The client for an aggregator's NetBox sync. Promises reject with `RefusedByServer` if the server rejects the
+ * request, and with `ClientError` if it is unreachable or its response is invalid.
  */
 export interface NetBoxClient {
-  /** `null` when the server keeps none. */
+  /** Returns `null` if the server has no NetBox configured. */
   state(): Promise<NetBoxState | null>;
-  /** What an update would write now; the server reads both sides for it. */
+  /** Returns what a sync would write now. The server reads both Proxmox and NetBox for this. */
   difference(): Promise<NetBoxReport>;
-  /** Clusters, nodes and guests as NetBox has them. */
+  /** Returns the clusters, nodes and guests stored in NetBox. */
   objects(): Promise<readonly NetBoxObject[]>;
-  /** Starts an update; how it goes is seen in {@link state}. */
+  /** Starts a sync. Its progress appears in {@link state}. */
   update(request: NetBoxUpdate): Promise<NetBoxState>;
 }
 
-/** Both sides of a large fleet are read for a comparison, milliseconds. */
+/** A comparison reads the whole fleet from both Proxmox and NetBox. Milliseconds. */
 const comparisonDeadlineMs = 600_000;
 const readDeadlineMs = 120_000;
 
-/** @param client made anew by its owner after a changed key or an ended server. */
+/**
+ * Creates the client. `client` is called for each request, because the HTTP client is replaced after a key change or
+ * a restart.
+ */
 export function createNetBoxClient(client: () => Promise<HttpClient>): NetBoxClient {
   const { ask } = contractCalls(client);
   return {

@@ -6,7 +6,10 @@ import type { HttpClient } from './httpClient.ts';
 
 const readDeadlineMs = 15_000;
 
-/** The body of a route that is only read, as it came. Rejects with `ClientError`, `notOffered` where there is no such route. */
+/**
+ * Returns the raw body of a GET route. Rejects with `ClientError`, with the code `notOffered` if the route does not
+ * exist.
+ */
 export async function readText(
   client: HttpClient,
   path: string,
@@ -19,7 +22,7 @@ export async function readText(
   return reply.body;
 }
 
-/** The same in the form that the contract promises. */
+/** Like {@link readText}, but parses the body with the route's schema. */
 export async function readRow<Reply extends z.ZodType>(
   client: HttpClient,
   row: Route<z.ZodType, z.ZodType, Reply, z.ZodType>,

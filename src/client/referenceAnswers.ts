@@ -10,22 +10,23 @@ import {
   haWireRuleSchema,
 } from '../contract/wire/ha.ts';
 import { fleetError } from './clientError.ts';
+import { clientMessages } from './clientMessages.ts';
 
-/** What was asked for and came, with how many of its rows nobody understands; or why it did not come. */
+/** The result of a proxbox-api request: the value with its number of unparsable rows, or the reason why there is none. */
 export type Answer<T> =
   | { readonly state: 'read'; readonly value: T; readonly dropped: number }
   | { readonly state: 'notOffered' }
   | { readonly state: 'failed'; readonly error: FleetError };
 
-/** The lists of the HA summary; `null` for one that the server does not have. */
+/** The lists of the HA summary. A list is `null` if the server does not provide it. */
 export type SummaryLists = {
   readonly [List in keyof typeof summaryRows]: ParsedRows<z.infer<(typeof summaryRows)[List]>> | null;
 };
 
-/** Rows of a cluster's resources under the cluster's name; `null` where they are no list. */
+/** Resource rows by cluster name. */
 export type ResourceEntry = Readonly<Record<string, ParsedRows<z.infer<typeof clusterResourceSchema>>>>;
 
-/** Answers of the reference routes, each by itself: one that fails leaves the others standing. */
+/** The results of the three proxbox-api routes. Each can fail independently. */
 export interface ReferenceAnswers {
   readonly summary: Answer<SummaryLists>;
   readonly status: Answer<readonly ClusterStatus[]>;
@@ -40,9 +41,9 @@ const summaryRows = {
   errors: haSectionErrorSchema,
 } as const;
 
-/** Body of the HA summary. */
+/** Parses the body of the HA summary. */
 export function readSummary(body: unknown): Answer<SummaryLists> {
-  if (!isMap(body) || !Array.isArray(body.status)) return unexpected('the HA summary');
+  if (!isMap(body) || !Array.isArray(body.status)) return unexpected(clientMessages.invalidHaSummary());
   const lists = Object.fromEntries(
     Object.entries(summaryRows).map(([list, schema]) => [
       list,
@@ -54,16 +55,16 @@ export function readSummary(body: unknown): Answer<SummaryLists> {
   return { state: 'read', value: lists as SummaryLists, dropped: 0 };
 }
 
-/** Body of the cluster status. */
+/** Parses the body of the cluster status. */
 export function readStatus(body: unknown): Answer<readonly ClusterStatus[]> {
-  if (!Array.isArray(body)) return unexpected('the cluster status');
+  if (!Array.isArray(body)) return unexpected(clientMessages.invalidClusterStatus());
   const { rows, dropped } = parseRows(clusterStatusSchema, body);
   return { state: 'read', value: rows, dropped };
 }
 
-/** Body of the cluster resources: one map per cluster. */
+/** Parses the body of the cluster resources, which has one map per cluster. */
 export function readResources(body: unknown): Answer<readonly ResourceEntry[]> {
-  if (!Array.isArray(body)) return unexpected('the cluster resources');
+  if (!Array.isArray(body)) return unexpected(clientMessages.invalidClusterResources());
   const entries = body.filter(isMap);
   return {
     state: 'read',
@@ -76,10 +77,10 @@ export function readResources(body: unknown): Answer<readonly ResourceEntry[]> {
   };
 }
 
-function unexpected(what: string): Answer<never> {
+function unexpected(message: string): Answer<never> {
   return {
     state: 'failed',
-    error: fleetError('unexpectedShape', `${what} came in another form than expected`),
+    error: fleetError('unexpectedShape', message),
   };
 }
 

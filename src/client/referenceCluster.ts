@@ -14,9 +14,10 @@ import { ageWords } from './referenceNodes.ts';
 import { type ReferenceParts, rowsIn, toSection } from './referenceParts.ts';
 
 /**
- * The record of a cluster. Votes and the quorum device stay unreported; quorum is what the HA quorum row says.
+ * Builds a cluster record from proxbox-api responses. Votes and the quorum device are unknown, and quorum comes from
+ * the HA quorum row.
  *
- * @param known What was reported last; it stands for every part that could not be read this time.
+ * @param known the previous record, which supplies the parts that failed to load.
  */
 export function toCluster(
   name: string,
@@ -88,7 +89,7 @@ export function toCluster(
   };
 }
 
-/** One that was seen as a cluster is not called standalone because of one odd reply. */
+/** One unexpected response does not turn a known cluster into a standalone node. */
 function modeOf({ status }: ReferenceParts, known: Cluster | undefined): Cluster['mode'] {
   if (status.state !== 'read') return known?.mode ?? 'undefined';
   const { mode, node_list } = status.value;
@@ -97,7 +98,10 @@ function modeOf({ status }: ReferenceParts, known: Cluster | undefined): Cluster
   return known?.mode === 'cluster' ? 'undefined' : 'standalone';
 }
 
-/** Without what HA reports (or membership, on servers without HA routes) a cluster cannot be judged. */
+/**
+ * Freshness follows the HA status, or the cluster status on servers without HA routes, because health cannot be
+ * evaluated without it.
+ */
 function freshnessOf(vital: Section, known: Cluster | undefined, nowMs: number): Cluster['freshness'] {
   const before = known?.freshness;
   return vital.state === 'failed'
@@ -132,7 +136,10 @@ const unreportedMaster: HaMaster = {
   rawStatus: null,
 };
 
-/** The flag of the quorum row; a lone node has no votes to count, but bad news wins there as well. */
+/**
+ * Reads quorum from the quorum row. A standalone node has no votes, but a reported loss of quorum takes precedence
+ * even there.
+ */
 function quorumOf(ha: readonly HaStatusItem[], mode: Cluster['mode']): Quorum {
   const row = ha.find(({ type }) => type === 'quorum');
   const provenance = {
@@ -146,7 +153,7 @@ function quorumOf(ha: readonly HaStatusItem[], mode: Cluster['mode']): Quorum {
   return row?.quorate === true ? { ...reported, state: 'quorate' } : reported;
 }
 
-/** Without a master row HA was never used, but only a whole list can prove that. */
+/** A missing master row means that HA was never used, but only if the list is complete. */
 function toMaster(row: HaStatusItem | undefined, isWhole: boolean): HaMaster {
   if (row === undefined) return isWhole ? { ...unreportedMaster, state: 'never' } : unreportedMaster;
   const text = parseHaStatusText(row.status ?? '');
@@ -161,7 +168,7 @@ function toMaster(row: HaStatusItem | undefined, isWhole: boolean): HaMaster {
   };
 }
 
-/** The original drops the armed state; its row's text still begins with the word. */
+/** proxbox-api omits the armed state, but the row's status text starts with it. */
 function toFencing(row: HaStatusItem | undefined, known: Cluster | undefined, nowMs: number): HaFencing {
   if (row === undefined)
     return { state: 'notOffered', resourceMode: null, rawStatus: null, sinceMs: null, lastArmedMs: null };

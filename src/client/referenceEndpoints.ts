@@ -5,30 +5,30 @@ import { routes } from '../contract/routes.ts';
 import { ClientError, replyFailure, toFleetError } from './clientError.ts';
 import type { HttpClient, HttpReply } from './httpClient.ts';
 
-/** An endpoint row of the published server; only its number counts for asking. */
+/** An endpoint of proxbox-api. Requests select it by ID. */
 const endpointSchema = z.object({ id: z.number(), name: lenientText, enabled: lenientFlag });
 
-/** What newer releases of the published server add to a cluster's status: the endpoint that it came over. */
+/** Newer releases of proxbox-api add the source endpoint to a cluster's status. */
 const originSchema = z.object({ name: z.string(), db_endpoint_id: lenientNumber });
 
 const endpointsPath = '/proxmox/endpoints';
 const deadlineMs = 15_000;
-/** How many endpoints are tried at once; each costs the server a new login. */
+/** Number of endpoints probed concurrently. Each probe makes the server log in again. */
 const atOnce = 4;
 
-/** An endpoint that the server cannot log in to, which is the trouble of the cluster behind it. */
+/** An endpoint that the server cannot log in to. The error is attributed to its cluster. */
 export interface LostEndpoint {
   readonly id: number;
   readonly name: string;
-  /** Name of its cluster; `null` where the server never said which one it is. */
+  /** The cluster's name, or `null` if the server never reported it. */
   readonly cluster: string | null;
   readonly error: FleetError;
 }
 
 /**
- * The published server logs in to all its endpoints for every request, and answers nothing when one of them refuses or is
- * away. This finds out which, so that the others are asked by their numbers. Those that are lost are tried again beside the
- * polls.
+ * Tracks the failing endpoints of a proxbox-api server. That server logs in to all endpoints for every request and
+ * fails entirely if one of them does. This class identifies the failing ones, so that polls can select the others by
+ * ID, and retries them in the background.
  */
 export class ReferenceEndpoints {
   readonly #lost = new Map<number, FleetError>();
@@ -36,20 +36,20 @@ export class ReferenceEndpoints {
   readonly #clusters = new Map<number, string>();
   #isLooking = false;
 
-  /** The query that leaves out what is lost; `undefined` when nothing is. */
+  /** The query that excludes the failing endpoints, or `undefined` if there are none. */
   get query(): Readonly<Record<string, string>> | undefined {
     if (this.#lost.size === 0) return undefined;
     return { proxmox_endpoint_ids: [...this.#names.keys()].filter((id) => !this.#lost.has(id)).join(',') };
   }
 
-  /** Whether any endpoint can be asked. */
+  /** Whether at least one endpoint is working. */
   get hasUsable(): boolean {
     return this.#lost.size === 0 || this.#lost.size < this.#names.size;
   }
 
   get lost(): readonly LostEndpoint[] {
     return [...this.#lost].map(([id, error]) => {
-      // The NetBox plugin adds the number of its own row: "lab (nb:3)".
+      // The NetBox plugin appends its own row ID: "lab (nb:3)".
       const name = this.#names.get(id)?.replace(/ \(nb:\d+\)$/, '') ?? '';
       return {
         id,
@@ -60,26 +60,26 @@ export class ReferenceEndpoints {
     });
   }
 
-  /** Learns from a cluster status which cluster is behind which endpoint. */
+  /** Records which cluster each endpoint belongs to, from a cluster status response. */
   note(status: unknown): void {
     for (const { name, db_endpoint_id: id } of parseRows(originSchema, status).rows)
       if (id !== null) this.#clusters.set(id, name);
   }
 
-  /** Tries those that are lost or new, unless that is under way. Never rejects. */
+  /** Probes failing and new endpoints, unless a probe is already running. Never rejects. */
   async lookForLost(client: HttpClient): Promise<void> {
     if (this.#isLooking || this.#lost.size === 0) return;
     this.#isLooking = true;
     try {
       await this.#look(client, (id) => this.#lost.has(id) || !this.#names.has(id));
     } catch {
-      // Whoever asks for data next hears of it.
+      // The next poll will report the error.
     } finally {
       this.#isLooking = false;
     }
   }
 
-  /** Tries all endpoints by themselves. Rejects where the server has no list of them, and when it refuses the key. */
+  /** Probes every endpoint individually. Rejects if the server cannot list them or rejects the key. */
   lookAtAll(client: HttpClient): Promise<void> {
     return this.#look(client, () => true);
   }
@@ -110,7 +110,7 @@ export class ReferenceEndpoints {
       this.note(parseJson(reply));
     } catch (error) {
       const failure = toFleetError(error);
-      // Without a status nothing was heard of the endpoint, unless the server waits for it in vain.
+      // An error without an HTTP status is not the endpoint's, unless the server timed out waiting for it.
       const isOfEndpoint = failure.httpStatus !== null || failure.code === 'timeout';
       if (!isOfEndpoint || refusals.has(failure.code)) throw error;
       this.#lost.set(id, ofCluster(failure));
@@ -118,10 +118,10 @@ export class ReferenceEndpoints {
   }
 }
 
-/** Refusals of the key or address: asking on with it would only make things worse. */
+/** Rejections of the key or the client address. Further requests would make them worse. */
 export const refusals: ReadonlySet<FleetErrorCode> = new Set(['unauthorized', 'lockedOut', 'rateLimited']);
 
-/** The server passes on what Proxmox answered it, and puts its own words for an address that does not answer. */
+/** The server forwards Proxmox's status, and uses gateway statuses for an endpoint that does not respond. */
 function ofCluster(error: FleetError): FleetError {
   const codes: Readonly<Record<number, FleetErrorCode>> = {
     401: 'unauthorized',

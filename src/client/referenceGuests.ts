@@ -5,8 +5,8 @@ import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { type ReferenceParts, rowsIn } from './referenceParts.ts';
 
 /**
- * HA resources of a cluster: what runs, from the status rows, joined with what is configured. Where the configuration
- * could not be read, what it reported last stays.
+ * Builds a cluster's HA resources by joining the status rows with the configuration. If the configuration failed to
+ * load, the previous values are kept.
  */
 export function toResources(
   cluster: string,
@@ -51,7 +51,7 @@ export function toResources(
       rawStatus: row?.status ?? null,
       node: row?.node === '---' ? null : (row?.node ?? entry?.node ?? null),
       group: entry?.group ?? last?.group ?? null,
-      // The original loses zeros in the resource rows but keeps them in the status rows.
+      // proxbox-api drops zeros in the resource rows but keeps them in the status rows.
       maxRestart: row?.max_restart ?? entry?.max_restart ?? last?.maxRestart ?? null,
       maxRelocate: row?.max_relocate ?? entry?.max_relocate ?? last?.maxRelocate ?? null,
       failback: row?.failback ?? entry?.failback ?? last?.failback ?? null,
@@ -65,9 +65,9 @@ export function toResources(
 }
 
 /**
- * Guests of a cluster.
+ * Builds a cluster's guests.
  *
- * @param haKnown Whether the HA rows were read; without them, nobody can say that a guest is not managed.
+ * @param haKnown whether the HA rows were loaded. Without them, a guest cannot be reported as unmanaged.
  */
 export function toGuests(
   cluster: string,

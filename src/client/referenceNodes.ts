@@ -4,7 +4,7 @@ import { parseHaStatusText } from '../contract/wire/haStatusText.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { type ReferenceParts, rowsIn } from './referenceParts.ts';
 
-/** Words by which Proxmox marks the report of a master or LRM that cannot be trusted in time. */
+/** The texts with which Proxmox marks a master or LRM status whose timestamp is too old or in the future. */
 export const ageWords: ReadonlyMap<string, 'silent' | 'clockDrift'> = new Map([
   ['old timestamp - dead?', 'silent'],
   ['detected time drift!', 'clockDrift'],
@@ -40,8 +40,8 @@ function toLrm(row: HaStatusItem | undefined): Lrm | null {
 }
 
 /**
- * Nodes of a cluster: membership, with figures of the resource rows and LRM rows of the HA status. Where one of those
- * could not be read, what it reported last stays.
+ * Builds a cluster's nodes from the member list, the resource rows and the LRM rows. If one of the latter failed to
+ * load, the previous values are kept.
  */
 export function toNodes(
   cluster: string,
@@ -96,8 +96,8 @@ export function toNodes(
 }
 
 /**
- * Nodes as reported last, while membership cannot be read. Where the resource rows can, what they tell counts: a node that died
- * meanwhile would otherwise vouch for its guests.
+ * Returns the previous nodes while the member list is unavailable. They are updated from the resource rows if
+ * possible, because the guests of a node that has since failed would otherwise look healthy.
  */
 export function rememberedNodes(
   known: readonly ClusterNode[],

@@ -3,9 +3,10 @@ import type { FleetError } from '../contract/model/fleetError.ts';
 import type { ClusterResource, ClusterStatus } from '../contract/wire/cluster.ts';
 import type { HaStatusItem, HaWireGroup, HaWireResource, HaWireRule } from '../contract/wire/ha.ts';
 import { fleetError } from './clientError.ts';
+import { clientMessages } from './clientMessages.ts';
 import type { Answer, ReferenceAnswers, SummaryLists } from './referenceAnswers.ts';
 
-/** What the reference reports of one cluster, part by part. */
+/** The proxbox-api data of one cluster, by section. */
 export interface ReferenceParts {
   readonly status: Answer<ClusterStatus>;
   readonly resources: Answer<readonly ClusterResource[]>;
@@ -13,11 +14,11 @@ export interface ReferenceParts {
   readonly haResources: Answer<readonly HaWireResource[]>;
   readonly haGroups: Answer<readonly HaWireGroup[]>;
   readonly haRules: Answer<readonly HaWireRule[]>;
-  /** Several clusters have the name: even what was reported last may have been the other one's. */
+  /** Whether several clusters have this name. Even the previous data may then belong to another one. */
   readonly isAmbiguous: boolean;
 }
 
-/** Names of all clusters that any answer mentions. */
+/** Returns the names of all clusters that appear in any response. */
 export function namesIn({ summary, status, resources }: ReferenceAnswers): Set<string> {
   const names = new Set<string>();
   const add = (name: string | null): void => {
@@ -33,12 +34,12 @@ export function namesIn({ summary, status, resources }: ReferenceAnswers): Set<s
 }
 
 /**
- * The rows of one cluster. The reference knows clusters by their name alone: where several have the same, whose row is
- * whose cannot be known, and then nothing of either is.
+ * Extracts the rows of one cluster. proxbox-api identifies clusters only by name, so all sections fail if the name is
+ * not unique.
  */
 export function partsOf(name: string, answers: ReferenceAnswers): ReferenceParts {
   if (isAmbiguous(name, answers)) {
-    const why = `the server has several clusters called ${name}, so their rows cannot be told apart`;
+    const why = clientMessages.ambiguousCluster({ name });
     return { ...failedParts(fleetError('unexpectedShape', why)), isAmbiguous: true };
   }
   const haStatus = haStatusOf(name, answers.summary);
@@ -53,7 +54,7 @@ export function partsOf(name: string, answers: ReferenceAnswers): ReferenceParts
   };
 }
 
-/** A cluster of which nothing was read, for one reason. */
+/** Returns sections that have all failed with the same error. */
 export function failedParts(error: FleetError): ReferenceParts {
   const part = { state: 'failed', error } as const;
   return {
@@ -82,10 +83,10 @@ function isAmbiguous(name: string, { summary, status, resources }: ReferenceAnsw
 function statusOf(name: string, status: ReferenceAnswers['status']): Answer<ClusterStatus> {
   if (status.state !== 'read') return status;
   const row = status.value.find((candidate) => candidate.name === name);
-  if (row === undefined) return failed('internal', 'the server reported no status of it');
+  if (row === undefined) return failed('internal', clientMessages.statusMissing());
   if (row.error !== null) return failed('internal', row.error);
-  // The original's word for a credential that may not read the status.
-  if (row.mode === 'restricted') return failed('forbidden', 'its status may not be read');
+  // proxbox-api reports this mode if the credential cannot read the status.
+  if (row.mode === 'restricted') return failed('forbidden', clientMessages.statusForbidden());
   const nameless = row.node_list.filter((member) => member.name === null).length;
   return { state: 'read', value: row, dropped: status.dropped + nameless };
 }
@@ -96,7 +97,7 @@ function resourcesOf(
 ): Answer<readonly ClusterResource[]> {
   if (resources.state !== 'read') return resources;
   const own = resources.value.flatMap((entry) => (Object.hasOwn(entry, name) ? (entry[name] ?? []) : []))[0];
-  if (own === undefined) return failed('internal', 'the server reported no guests of it');
+  if (own === undefined) return failed('internal', clientMessages.guestsMissing());
   for (const row of own.rows) {
     if (row.type !== null) continue;
     if (typeof row.error === 'string') return failed('internal', row.error);
@@ -115,8 +116,8 @@ function haStatusOf(name: string, summary: ReferenceAnswers['summary']): Answer<
   const rows = rowsOf(summary.value.status?.rows ?? [], name);
   const bad = rows.find((row) => row.type === null && row.status?.startsWith('error: ') === true);
   if (bad?.status) return failed('internal', bad.status.slice('error: '.length));
-  // Proxmox reports at least of quorum, so no row at all means that nothing was read.
-  if (rows.length === 0) return failed('internal', 'the server reported no HA status of it');
+  // Proxmox always returns a quorum row, so an empty list means that the request failed.
+  if (rows.length === 0) return failed('internal', clientMessages.haStatusMissing());
   const unclear = rows.filter((row) => row.type === null).length;
   return { state: 'read', value: rows, dropped: (summary.value.status?.dropped ?? 0) + unclear };
 }
@@ -124,7 +125,7 @@ function haStatusOf(name: string, summary: ReferenceAnswers['summary']): Answer<
 type HaListName = 'resources' | 'groups' | 'rules';
 type HaRow<List extends HaListName> = NonNullable<SummaryLists[List]>['rows'][number];
 
-/** A server without error entries tells a list that failed as an empty one; its failed status gives that away. */
+/** A server without error entries returns an empty list on failure. A failed HA status reveals that case. */
 function haListOf<List extends HaListName>(
   list: List,
   name: string,
@@ -166,7 +167,10 @@ function failed(code: 'internal' | 'unexpectedShape' | 'forbidden', message: str
   return { state: 'failed', error: fleetError(code, message) };
 }
 
-/** A part as the record of a cluster reports it. A failing one keeps when it was read and since when it fails. */
+/**
+ * Converts a result to a cluster section. A failing section keeps its last read time and the time when it started
+ * failing.
+ */
 export function toSection(part: Answer<unknown>, known: Section | undefined, nowMs: number): Section {
   if (part.state === 'read')
     return { state: 'read', readAtMs: nowMs, error: null, droppedRows: part.dropped };
@@ -182,7 +186,7 @@ export function toSection(part: Answer<unknown>, known: Section | undefined, now
   };
 }
 
-/** Rows of a part that was read, else none. */
+/** Returns a section's rows, or none if it was not loaded. */
 export function rowsIn<T>(part: Answer<readonly T[]>): readonly T[] {
   return part.state === 'read' ? part.value : [];
 }

@@ -1,7 +1,7 @@
 import type { HaGroup, HaRule, PrioritizedNode } from '../contract/model/placement.ts';
 import type { HaWireGroup, HaWireRule } from '../contract/wire/ha.ts';
 
-/** HA groups of a cluster. */
+/** Converts proxbox-api rows to a cluster's HA groups. */
 export function toGroups(name: string, groups: readonly HaWireGroup[]): HaGroup[] {
   return groups.flatMap((group): HaGroup[] => {
     if (group.group === null) return [];
@@ -20,7 +20,7 @@ export function toGroups(name: string, groups: readonly HaWireGroup[]): HaGroup[
   });
 }
 
-/** HA rules of a cluster. The reference reports neither their order nor their faults. */
+/** Converts proxbox-api rows to a cluster's HA rules. proxbox-api reports neither their order nor their errors. */
 export function toRules(name: string, rules: readonly HaWireRule[]): HaRule[] {
   return rules.flatMap((rule): HaRule[] => {
     if (rule.rule === null) return [];
@@ -44,7 +44,7 @@ export function toRules(name: string, rules: readonly HaWireRule[]): HaRule[] {
               : 'unknown',
         nodes: prioritized(rule.nodes),
         resources: (rule.resources ?? '').split(',').filter((sid) => sid !== ''),
-        // Proxmox reports the flag only where it is set.
+        // Proxmox reports the flag only if it is set.
         strict: rule.type === 'node-affinity' ? (rule.strict ?? false) : null,
         disabled: rule.disable ?? false,
         comment: rule.comment,

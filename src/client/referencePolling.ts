@@ -7,7 +7,9 @@ import { routes } from '../contract/routes.ts';
 import type { ServerCapabilities } from '../domain/store/fleetSource.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { looksLikeHtml } from '../http/html.ts';
+import { httpMessages } from '../http/httpMessages.ts';
 import { ClientError, fleetError, replyFailure, toFleetError } from './clientError.ts';
+import { clientMessages } from './clientMessages.ts';
 import type { HttpClient } from './httpClient.ts';
 import {
   type Answer,
@@ -27,9 +29,9 @@ export interface PollResult {
 }
 
 /**
- * Reads a server that has only the published reference routes. Each of its answers stands by itself: the HA summary alone
- * tells quorum and HA, and one broken cluster, which turns some answers of older servers into errors, hides no other.
- * Only when nothing could be read, or the key is refused, it is a failure of the connection.
+ * Polls a server that has only the proxbox-api routes. Each response is used independently: the HA summary alone
+ * provides quorum and HA, and one broken cluster, which makes some routes of older servers fail, does not hide the
+ * others. The connection fails only if every request fails or the key is rejected.
  */
 export async function pollReference(
   client: HttpClient,
@@ -58,13 +60,13 @@ export async function pollReference(
 
 interface Round {
   readonly answers: ReferenceAnswers;
-  /** Endpoints that the answers leave out. */
+  /** The failing endpoints that the responses exclude. */
   readonly lost: readonly LostEndpoint[];
 }
 
-/** Asks for everything, and once more without the endpoints that keep the server from answering. */
+/** Requests everything, and retries once without the endpoints that make the server fail. */
 async function readAll(client: HttpClient, endpoints: ReferenceEndpoints): Promise<Round> {
-  // Beside what is asked now, so that nobody waits for those that are lost.
+  // Runs in the background, so that the poll does not wait for failing endpoints.
   void endpoints.lookForLost(client);
   const first = await readOnce(client, endpoints);
   const failure = failureOf(first.answers);
@@ -101,17 +103,20 @@ async function readOnce(client: HttpClient, endpoints: ReferenceEndpoints): Prom
   return { answers: { summary, status, resources }, lost };
 }
 
-/** Why nothing can be shown; `null` when anything was read. */
+/** Returns the error if nothing can be shown, or `null` if any request succeeded. */
 function failureOf({ summary, status, resources }: ReferenceAnswers): FleetError | null {
   const answers: readonly Answer<unknown>[] = [summary, status, resources];
   const errors = answers.flatMap((answer) => (answer.state === 'failed' ? [answer.error] : []));
   const refusal = errors.find(({ code }) => refusals.has(code));
   if (refusal !== undefined) return refusal;
   if (answers.some(({ state }) => state === 'read')) return null;
-  return errors[0] ?? fleetError('notOffered', 'the server has none of the routes that this console needs');
+  return errors[0] ?? fleetError('notOffered', clientMessages.noSupportedRoutes());
 }
 
-/** What a server without guest routes can tell of a guest: its records; the rest says that it is not offered. */
+/**
+ * Builds guest details from the stored records, for a server without guest routes. The other parts are marked as
+ * `notOffered`.
+ */
 export function referenceGuestDetail(
   store: FleetStore,
   cluster: string,
@@ -119,7 +124,7 @@ export function referenceGuestDetail(
   timeframe: LoadTimeframe,
   clock: Clock,
 ): GuestDetail {
-  const notOffered = fleetError('notOffered', 'this server does not tell it');
+  const notOffered = fleetError('notOffered', clientMessages.notProvided());
   const resources = [...store.idsOf(cluster, 'resources')].map((id) => store.list('resources').get(id));
   const resource = resources.find((candidate) => candidate?.vmid === vmid) ?? null;
   const rules = [...store.idsOf(cluster, 'rules')].flatMap((id) => store.list('rules').get(id) ?? []);
@@ -178,8 +183,8 @@ async function get(client: HttpClient, { path, query }: Question): Promise<unkno
   } catch {
     throw new ClientError(
       looksLikeHtml(reply.contentType, reply.body)
-        ? fleetError('htmlInsteadOfJson', 'got a web page instead of data')
-        : fleetError('invalidJson', 'the answer is not valid JSON'),
+        ? fleetError('htmlInsteadOfJson', httpMessages.htmlResponse())
+        : fleetError('invalidJson', httpMessages.invalidJson()),
     );
   }
 }

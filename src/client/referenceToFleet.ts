@@ -13,11 +13,11 @@ import { failedParts, namesIn, partsOf, rowsIn } from './referenceParts.ts';
 import { toGroups, toRules } from './referencePlacement.ts';
 
 /**
- * Fleet records from the published reference. What the reference does not report stays unreported: votes and the quorum device
- * are `null`; quorum is taken from the HA quorum row alone, because the original's cluster status reads a missing flag as
- * "has nodes, so it is quorate". What could not be read this time keeps what was reported last.
+ * Converts proxbox-api responses to fleet records. Votes and the quorum device are `null`, because proxbox-api does
+ * not report them. Quorum comes only from the HA quorum row, because the cluster status of proxbox-api treats a
+ * missing flag as quorate. Sections that failed keep their previous data.
  *
- * @param lostEndpoints what the answers leave out, because the server cannot log in there.
+ * @param lostEndpoints the endpoints that the responses exclude, because the server cannot log in to them.
  */
 export function referenceToFleet(
   answers: ReferenceAnswers,
@@ -74,7 +74,7 @@ export function referenceToFleet(
   };
 }
 
-/** A cluster that no answer mentions is gone only when every answer came. */
+/** A cluster that appears in no response is removed only if all requests succeeded. */
 function clusterNames(answers: ReferenceAnswers, store: FleetStore): Set<string> {
   const names = namesIn(answers);
   const isWhole = Object.values(answers).every(({ state }) => state !== 'failed');
@@ -83,8 +83,8 @@ function clusterNames(answers: ReferenceAnswers, store: FleetStore): Set<string>
 }
 
 /**
- * Names of the clusters behind endpoints that are lost, with the reason. Where the server never said which cluster an
- * endpoint leads to, one that is known and that no answer mentions is taken for it.
+ * Maps the clusters of failing endpoints to their errors. An endpoint whose cluster was never reported is matched
+ * with a known cluster that appears in no response.
  */
 function lostClusters(
   endpoints: readonly LostEndpoint[],
@@ -103,12 +103,12 @@ function lostClusters(
   return lost;
 }
 
-/** Whether a guest that no HA row names is surely not managed. */
+/** Returns whether the HA lists are complete, so that a guest missing from them is certainly unmanaged. */
 function isHaWhole({ haStatus, haResources }: ReturnType<typeof partsOf>): boolean {
   return [haStatus, haResources].every((part) => part.state === 'read' && part.dropped === 0);
 }
 
-/** Records of a list as they were reported last. */
+/** Returns a cluster's stored records from one list. */
 function knownOf<List extends MemberListName>(
   store: FleetStore,
   name: string,

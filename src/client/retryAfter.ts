@@ -1,14 +1,14 @@
 import { parseHttpDate } from './httpDate.ts';
 
-/** Longest wait that a server may ask for, seconds: the time for which the published one locks an address out. */
+/** The maximum accepted Retry-After, in seconds. It equals the lockout time of proxbox-api. */
 export const longestRetryAfterS = 300;
 
 type Headers = Readonly<Record<string, string | undefined>>;
 
 /**
- * Seconds until another try makes sense, by the `Retry-After` header: whole seconds, or a date, which counts from the
- * reply's `Date`, see {@link withDate}. `null` for anything else. Never more than {@link longestRetryAfterS}, so that a slip of
- * the server does not end the reading.
+ * Parses the `Retry-After` header to seconds. A date is relative to the response's `Date` header (see {@link
+ * withDate}). Returns `null` if the header is invalid. The result is capped at {@link longestRetryAfterS}, so that a
+ * bad value cannot stop polling.
  */
 export function retryAfterS(headers: Headers): number | null {
   const text = headers['retry-after']?.trim() ?? '';
@@ -19,7 +19,7 @@ export function retryAfterS(headers: Headers): number | null {
   return Math.min(Math.max(0, (untilMs - sentMs) / 1000), longestRetryAfterS);
 }
 
-/** Headers of a reply, dated with the moment it came where the server gave no date that can be read (RFC 9110, 6.6.1). */
+/** Adds the time of receipt as the `Date` header if the server sent no valid one (RFC 9110, 6.6.1). */
 export function withDate(headers: Headers, receivedMs: number): Headers {
   return parseHttpDate(headers.date ?? '') === null
     ? { ...headers, date: new Date(receivedMs).toUTCString() }

@@ -1,13 +1,12 @@
-/*
- * What Proxmox's terminal process takes (contract, websocket of a console). Bytes of a character may lie in two frames.
- */
+/* Input frames of Proxmox's termproxy protocol. The bytes of one character can span two frames. */
 
-/** Longest piece of what is typed, bytes: a pasted text goes in several. */
+/** Maximum payload of an input frame, in bytes. Pasted text is split into several frames. */
 const longestPiece = 4_096;
 
-/** Keeps the connection open when nothing else is sent for half a minute. */
+/** Keeps the connection open after half a minute without input. */
 export const keepOpenFrame: Uint8Array = Buffer.from('2');
 
+/** Encodes keyboard input as frames. */
 export function typedFrames(text: string): Uint8Array[] {
   const bytes = Buffer.from(text);
   const frames: Uint8Array[] = [];
@@ -18,6 +17,7 @@ export function typedFrames(text: string): Uint8Array[] {
   return frames;
 }
 
+/** Encodes a terminal resize as a frame. */
 export function sizeFrame(columns: number, rows: number): Uint8Array {
   return Buffer.from(`1:${columns}:${rows}:`);
 }

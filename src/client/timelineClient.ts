@@ -3,7 +3,7 @@ import { routes } from '../contract/routes.ts';
 import type { HttpClient } from './httpClient.ts';
 import { readRow, readText } from './readings.ts';
 
-/** Which events are asked for; times are epoch milliseconds on the server's clock. */
+/** Selects timeline events. Times are epoch milliseconds on the server's clock. */
 export interface EventsFilter {
   readonly cluster?: string;
   readonly vmid?: number;
@@ -14,13 +14,16 @@ export interface EventsFilter {
 
 export interface EventsQuery extends EventsFilter {
   readonly limit?: number;
-  /** `next` of the page before. */
+  /** The `next` value of the previous page. */
   readonly before?: string;
 }
 
 const exportDeadlineMs = 60_000;
 
-/** One page of a server's timeline, newest first. Rejects with `ClientError`, `notOffered` where there is no timeline. */
+/**
+ * Returns one page of a server's timeline, newest first. Rejects with `ClientError` (`notOffered` if there is no
+ * timeline).
+ */
 export async function readEvents(client: HttpClient, query: EventsQuery): Promise<FleetEvents> {
   const { limit, before } = query;
   return readRow(
@@ -35,7 +38,7 @@ export async function readEvents(client: HttpClient, query: EventsQuery): Promis
   );
 }
 
-/** All events of a filter as the text of a file. */
+/** Returns all matching events as the contents of a file. */
 export function exportEvents(
   client: HttpClient,
   filter: EventsFilter,

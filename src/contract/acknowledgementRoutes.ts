@@ -4,13 +4,13 @@ import { noQuery, route, segment, vmid } from './routes.ts';
 
 const alarm = z.string().min(1).max(600);
 
-/** Who has taken notice of which alarm. It changes nothing on Proxmox, so whoever may see an alarm may acknowledge it. */
+/** Routes for acknowledging alarms. They change nothing in Proxmox, so the `view` permission is enough. */
 export const acknowledgementRoutes = {
   acknowledge: route({
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements',
     keyless: false,
-    summary: 'Quietens an alarm for every console, in the name of the key',
+    summary: "Acknowledges an alarm for all clients, on behalf of the key's actor",
     params: z.strictObject({ cluster: segment }),
     query: noQuery,
     body: z.strictObject({ alarm, guests: z.array(vmid).max(10_000) }),
@@ -20,7 +20,7 @@ export const acknowledgementRoutes = {
     method: 'POST',
     path: '/fleet/clusters/{cluster}/acknowledgements/end',
     keyless: false,
-    summary: 'Forgets who acknowledged an alarm that is over; one from another moment stays',
+    summary: 'Removes the acknowledgment of a cleared alarm, if it was made at the given time',
     params: z.strictObject({ cluster: segment }),
     query: noQuery,
     body: z.strictObject({ alarm, atMs: z.number().int().min(0) }),

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { configSchemaMessages } from './configSchemaMessages.ts';
 import { fingerprintSchema } from './fingerprint.ts';
 import { actorSchema, permissionListSchema } from './intent/permissions.ts';
 import { netboxConfigSchema } from './netboxConfig.ts';
@@ -8,26 +9,28 @@ import { parsePveToken, pveTokenText } from './pveToken.ts';
 export const pveTokenSchema = z.string().transform((text, context) => {
   const token = parsePveToken(text);
   if (token !== null) return pveTokenText(token);
-  context.addIssue({ code: 'custom', message: 'expected a token of the form user@realm!tokenid=secret' });
+  context.addIssue({ code: 'custom', message: configSchemaMessages.invalidToken() });
   return z.NEVER;
 });
 
-/** Whether a URL has nothing that would be dropped without a word: no user, password, path, query or fragment. */
+/** Returns whether a URL has only a scheme, host and port. Any other part would be silently ignored. */
 function isOrigin(url: string): boolean {
   return /^https?:\/\/[^/?#@]+\/?$/i.test(url);
 }
 
-/** One address of a cluster. Exactly one of `token`, `tokenEnv`, `username` with a password, or `noCredential`. */
+/**
+ * One endpoint of a cluster. It needs exactly one of `token`, `tokenEnv`, `username` with a password, or
+ * `noCredential`.
+ */
 export const endpointConfigSchema = z
   .strictObject({
-    /** `https://host:port`; port 8006 when left out. `http://` is accepted for a plain test listener. */
+    /** `https://host:port`. The default port is 8006. `http://` is accepted for test listeners. */
     url: z
       .url({ protocol: /^https?$/ })
       .refine(isOrigin, {
-        error:
-          'give scheme, host and port only; credentials have fields of their own, and paths are not used',
+        error: configSchemaMessages.urlNotOrigin(),
       })
-      .refine((url) => !/:0+\/?$/.test(url), { error: 'nothing listens on port 0' }),
+      .refine((url) => !/:0+\/?$/.test(url), { error: configSchemaMessages.portZero() }),
     token: pveTokenSchema.optional(),
     /** Environment variable that holds the token. */
     tokenEnv: z.string().min(1).optional(),
@@ -35,13 +38,13 @@ export const endpointConfigSchema = z
     username: z.string().min(1).optional(),
     password: z.string().min(1).optional(),
     passwordEnv: z.string().min(1).optional(),
-    /** Whoever starts the aggregator has no credential for this address: nothing is sent there, and the lack is reported. */
+    /** Marks an endpoint whose credential is missing. No requests are sent to it, and it is reported as failing. */
     noCredential: z.literal(true).optional(),
-    /** Check the certificate against the system's (or `caFile`'s) authorities. Default true. */
+    /** Verifies the certificate against the system's CAs or `caFile`. Default true. */
     verifyTls: z.boolean().optional(),
-    /** Accept exactly this certificate, whoever signed it. */
+    /** Accepts exactly this certificate, regardless of its issuer. */
     fingerprint: fingerprintSchema.optional(),
-    /** PEM file with the authorities to trust for this endpoint. */
+    /** A PEM file with the CAs to trust for this endpoint. */
     caFile: z.string().min(1).optional(),
   })
   .refine(
@@ -49,125 +52,122 @@ export const endpointConfigSchema = z
       [endpoint.token, endpoint.tokenEnv, endpoint.username, endpoint.noCredential].filter(
         (value) => value !== undefined,
       ).length === 1,
-    { error: 'give exactly one of token, tokenEnv, username or noCredential' },
+    { error: configSchemaMessages.oneCredential() },
   )
   .refine(
     (endpoint) =>
       (endpoint.username !== undefined) ===
       ([endpoint.password, endpoint.passwordEnv].filter((value) => value !== undefined).length === 1),
-    { error: 'username goes with exactly one of password or passwordEnv' },
+    { error: configSchemaMessages.onePassword() },
   )
-  // Somebody who pinned a certificate wants no other server to get the credential; over HTTP any server would.
+  // A pin is meant to keep the credential from other servers, which plain HTTP cannot do.
   .refine((endpoint) => endpoint.fingerprint === undefined || !/^http:/i.test(endpoint.url), {
     path: ['fingerprint'],
-    error: 'a certificate can only be pinned with https',
+    error: configSchemaMessages.pinRequiresHttps(),
   });
 export type EndpointConfig = z.infer<typeof endpointConfigSchema>;
 
 export const clusterConfigSchema = z.strictObject({
   /** Key of the cluster in ids and routes. */
-  name: z
-    .string()
-    .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, 'use letters, digits, dot, dash and underscore, at most 63'),
+  name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, configSchemaMessages.invalidClusterName()),
   endpoints: z.array(endpointConfigSchema).min(1),
   /**
-   * Authority that signs the certificates of the cluster's nodes, as PEM text: `/etc/pve/pve-root-ca.pem`. Endpoints without
-   * trust settings of their own are believed when it signed their certificate, under whatever name they are asked.
+   * The cluster CA as PEM text (`/etc/pve/pve-root-ca.pem`). Endpoints without their own TLS settings are trusted
+   * under any host name if this CA signed their certificate.
    */
   ca: z.string().min(1).optional(),
 });
 
 export const apiKeyConfigSchema = z
   .strictObject({
-    /** At least 32 characters, as the wire contract asks for registered keys. */
+    /** At least 32 characters, as proxbox-api requires for registered keys. */
     key: z.string().min(32).optional(),
     keyEnv: z.string().min(1).optional(),
     label: z.string().max(80).optional(),
-    /** Who acts with this key; two keys of one person carry the same name. Left out: the label, or the key's number. */
+    /** The user of this key. Two keys of one person have the same actor. Defaults to the label or the key's number. */
     actor: actorSchema.optional(),
-    /** Left out: `view` alone. */
+    /** Defaults to `view`. */
     permissions: permissionListSchema.optional(),
   })
   .refine((entry) => (entry.key === undefined) !== (entry.keyEnv === undefined), {
-    error: 'give exactly one of key or keyEnv',
+    error: configSchemaMessages.oneKey(),
   });
 
 /**
- * Where keys, settings, journal, runs and deletion requests are kept. Without a store the aggregator only reads. Exactly
- * one of the three.
+ * The database for keys, settings, the audit log, runs and approval requests. Without a store, the aggregator is
+ * read-only. Exactly one location must be set.
  */
 export const storeConfigSchema = z
   .strictObject({
-    /** Path of a SQLite file; made when it is not there. */
+    /** Path of a SQLite file, which is created if it does not exist. */
     sqlite: z.string().min(1).optional(),
-    /** Connection string of PostgreSQL, for several aggregators over one store. */
+    /** A PostgreSQL connection string. Several aggregators can share this store. */
     postgres: z.string().min(1).optional(),
     /** Environment variable that holds the connection string. */
     postgresEnv: z.string().min(1).optional(),
-    /** Refuse to start when there is no store at that place, instead of making a new one. */
+    /** Fails at startup if the store does not exist, instead of creating it. */
     mustExist: z.boolean().optional(),
   })
   .refine(
     ({ mustExist: _, ...places }) =>
       Object.values(places).filter((value) => value !== undefined).length === 1,
     {
-      error: 'give exactly one of sqlite, postgres or postgresEnv',
+      error: configSchemaMessages.oneStore(),
     },
   );
 
-/** The timeline. Events are kept in the store; without one the newest are kept in memory. */
+/** Timeline settings. Events are saved in the store, or only the newest ones in memory if there is none. */
 export const historyConfigSchema = z.strictObject({
   /** Older events are removed. */
   retentionDays: z.number().int().min(1).max(3_650).default(30),
-  /** With more events than that the oldest are removed, however young they are. */
+  /** Beyond this number, the oldest events are removed regardless of their age. */
   maxRows: z.number().int().min(100).max(10_000_000).default(200_000),
-  /** Reads the clusters all the time, so that the timeline has no hole while nobody looks. */
+  /** Polls the clusters even when no client is connected, so that the timeline has no gaps. */
   readAlways: z.boolean().default(false),
 });
 export type HistoryConfig = z.infer<typeof historyConfigSchema>;
 
-/** NetBox's plugin as a client. Exactly one of the two. */
+/** Settings for the NetBox plugin as a client. Exactly one of the two must be set. */
 export const netboxPluginConfigSchema = z
   .strictObject({
-    /** Encrypts the credentials that NetBox sends, for the store. Long and random, like a key. */
+    /** Encrypts the stored credentials that NetBox sends. It must be long and random. */
     encryptionKey: z.string().min(32).optional(),
     /** Environment variable that holds it. */
     encryptionKeyEnv: z.string().min(1).optional(),
   })
   .refine((plugin) => (plugin.encryptionKey === undefined) !== (plugin.encryptionKeyEnv === undefined), {
-    error: 'give exactly one of encryptionKey or encryptionKeyEnv',
+    error: configSchemaMessages.oneEncryptionKey(),
   });
 
 /** Limits on the two-person rule. They are in the configuration file so that no key can change them. */
 export const approvalsConfigSchema = z.strictObject({
-  /** Turns self-approval off for good, and accepts requests and approvals only from keys that were issued on the server. */
+  /**
+   * Disables self-approval permanently, and accepts requests and approvals only from keys that were issued on the
+   * server.
+   */
   strict: z.boolean().default(false),
-  /** Actors of the plugin keys whose deletions NetBox has already had approved. Default: those with `netbox` in their name. */
+  /**
+   * Actors of the plugin keys whose deletions are already approved in NetBox. Default: those with `netbox` in their
+   * name.
+   */
   trustedNetBoxActors: z.array(actorSchema).optional(),
 });
 export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;
 
-/** Names under which the aggregator is asked for. */
+/** The host names under which the aggregator is reached. */
 const siteConfig = {
-  /** Address that consoles use when a proxy with TLS stands in front, such as `https://aggregator.example.net`. */
-  publicUrl: z
-    .url({ protocol: /^https?$/, error: 'expected an address such as https://aggregator.example.net' })
-    .optional(),
-  /** Further host names under which requests are answered, without scheme and port. */
+  /** The URL of a TLS reverse proxy in front of the aggregator, such as `https://aggregator.example.net`. */
+  publicUrl: z.url({ protocol: /^https?$/, error: configSchemaMessages.invalidPublicUrl() }).optional(),
+  /** Additional host names to accept, without a scheme or port. */
   allowedHosts: z
     .array(
-      z
-        .string()
-        .regex(
-          /^([A-Za-z0-9_.-]{1,253}|\[[0-9a-fA-F:.]+\])$/,
-          'give the host name alone, without scheme and port',
-        ),
+      z.string().regex(/^([A-Za-z0-9_.-]{1,253}|\[[0-9a-fA-F:.]+\])$/, configSchemaMessages.invalidHost()),
     )
     .default([]),
 };
 export const siteConfigSchema = z.object(siteConfig);
 
-/** The aggregator's configuration file (YAML or JSON). Unknown keys are refused with their path. */
+/** The aggregator's configuration file (YAML or JSON). Unknown keys are rejected with their path. */
 export const aggregatorConfigSchema = z
   .strictObject({
     clusters: z.array(clusterConfigSchema),
@@ -178,11 +178,11 @@ export const aggregatorConfigSchema = z
     approvals: approvalsConfigSchema.prefault({}),
     netbox: netboxConfigSchema.optional(),
     netboxPlugin: netboxPluginConfigSchema.optional(),
-    /** How often a cluster is read while somebody watches, milliseconds. */
+    /** The poll interval while a client is watching, in milliseconds. */
     pollIntervalMs: z.number().int().min(500).max(600_000).default(5_000),
-    /** Deadline of one call to Proxmox, milliseconds. */
+    /** Timeout of one Proxmox call, in milliseconds. */
     callDeadlineMs: z.number().int().min(100).max(120_000).default(5_000),
-    /** Requests per client address in a sliding minute (wire contract: 300). */
+    /** Requests per client address in a sliding minute. proxbox-api also allows 300. */
     rateLimitPerMinute: z.number().int().min(1).default(300),
   })
   .superRefine(({ clusters, netbox }, context) => {
@@ -193,7 +193,7 @@ export const aggregatorConfigSchema = z
           context.addIssue({
             code: 'custom',
             path: ['netbox', key, name],
-            message: 'there is no cluster of this name',
+            message: configSchemaMessages.unknownCluster(),
           });
     for (const [index, name] of names.entries()) {
       const first = names.indexOf(name);
@@ -201,10 +201,10 @@ export const aggregatorConfigSchema = z
         context.addIssue({
           code: 'custom',
           path: ['clusters', index, 'name'],
-          message: `cluster names must differ, and clusters[${first}] has this one`,
+          message: configSchemaMessages.duplicateCluster({ index: first }),
         });
     }
   });
 export type AggregatorConfig = z.infer<typeof aggregatorConfigSchema>;
-/** What may be written into a configuration; defaults are left out. */
+/** The configuration before defaults are applied. */
 export type AggregatorConfigInput = z.input<typeof aggregatorConfigSchema>;

@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { configSchemaMessages } from './configSchemaMessages.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from './lenient.ts';
 import { noParams, noQuery, route, segment, vmid } from './routes.ts';
 
-/** What a console shows: a terminal, or the screen of a virtual machine. */
+/** The kinds of console: a terminal, or the screen of a VM. */
 export const consoleDisplays = ['terminal', 'screen'] as const;
 export type ConsoleDisplay = (typeof consoleDisplays)[number];
 
@@ -10,29 +11,29 @@ export const consoleRequestSchema = z
   .strictObject({
     cluster: z.string().min(1).max(63).optional(),
     endpoint_id: z.number().int().min(1).optional(),
-    /** The guest that is meant; without it, `node` is. */
+    /** The target guest. Without it, the target is `node`. */
     vmid: vmid.optional(),
-    /** Name of that guest: no console is opened of one that has another name by now. */
+    /** The guest's expected name. The request is rejected if the name has changed. */
     name: z.string().max(255).nullable().optional(),
     node: segment.optional(),
-    /** Left out: the screen of virtual machines that have one, else a terminal. */
+    /** Defaults to the screen for VMs that have one, and to a terminal otherwise. */
     display: z.enum(consoleDisplays).optional(),
   })
   .refine((body) => (body.vmid === undefined) !== (body.node === undefined), {
-    error: 'name either a guest (vmid) or a node',
+    error: configSchemaMessages.guestOrNode(),
   });
 export type ConsoleRequest = z.input<typeof consoleRequestSchema>;
 
 export const openedConsoleSchema = z.object({
-  /** Names it in the path of its websocket, which has to be opened within `join_within_s`. */
+  /** Identifies the console in its WebSocket path. The WebSocket must be opened within `join_within_s`. */
   console_id: z.string().min(1),
   join_within_s: lenientNumber,
   display: openEnum(consoleDisplays),
-  /** Where the guest runs, or the node itself. */
+  /** The guest's node, or the node itself. */
   node: lenientText,
-  /** Of a screen: password of its RFB login, good for this console alone. */
+  /** For a screen, the VNC password, which is valid only for this console. */
   password: lenientText,
-  /** Whether a virtual machine with a screen has a terminal, too. */
+  /** Whether a VM with a screen also has a terminal. */
   has_terminal: lenientFlag,
 });
 export type OpenedConsole = z.output<typeof openedConsoleSchema>;
@@ -41,20 +42,20 @@ export type OpenedConsole = z.output<typeof openedConsoleSchema>;
 export const consoleProtocol = 'binary';
 
 /**
- * Starts the subprotocol by which a web page shows its key: pages can set no other header of a websocket. The key follows in
- * base64url. The server never chooses it.
+ * Prefix of the subprotocol in which a web page sends its API key, encoded as base64url. Browsers cannot set other
+ * WebSocket headers. The server never selects this subprotocol.
  */
 export const keyProtocolPrefix = 'proxbox.key.';
 
-/** Why a console's websocket closes, as its close code. */
+/** The close codes of a console's WebSocket. */
 export const consoleCloseCodes = {
   /** The guest or node ended it. */
   ended: 1000,
-  /** The server stops. */
+  /** The server is shutting down. */
   goingAway: 1001,
   /** The key was revoked. */
   keyRevoked: 4001,
-  /** Writing to the cluster was switched off. */
+  /** Write access to the cluster was disabled. */
   writesOff: 4002,
 } as const;
 
@@ -77,7 +78,7 @@ export const consoleRoutes = {
     keyless: false,
     permission: 'open_console',
     summary:
-      'Websocket of a console, for the key that opened it. A screen speaks RFB. A terminal takes 0:LENGTH:DATA for what is typed, 1:COLUMNS:ROWS: for its size and 2 to stay open, and answers with what it writes',
+      'WebSocket of a console, available to the key that opened it. A screen uses RFB. A terminal accepts 0:LENGTH:DATA for input, 1:COLUMNS:ROWS: to resize and 2 as a keep-alive, and sends raw output',
     params: z.strictObject({ console_id: z.uuid() }),
     query: noQuery,
     statuses: [101],

@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import { configSchemaMessages } from './configSchemaMessages.ts';
 
-/** Upper-case or lower-case SHA-256 in hex, with or without colons. */
+/** A SHA-256 fingerprint in uppercase or lowercase hex, with or without colons. */
 export const fingerprintSchema = z
   .string()
-  .regex(/^([0-9a-fA-F]{2}:?){31}[0-9a-fA-F]{2}$/, 'expected a SHA-256 fingerprint: 32 hex pairs');
+  .regex(/^([0-9a-fA-F]{2}:?){31}[0-9a-fA-F]{2}$/, configSchemaMessages.invalidFingerprint());

@@ -1,25 +1,25 @@
 import * as z from 'zod';
 
 /**
- * An enum of ours as read from another version of ours: a value this version does not know becomes `unknown`, so that
- * one new word on the other side cannot take a whole reply down.
+ * An enum that tolerates other versions of the product. An unrecognized value becomes `unknown`, so that one new
+ * value cannot invalidate a whole response.
  */
 export function openEnum<const Values extends readonly string[]>(values: Values) {
   return z.enum([...values, 'unknown'] as [...Values, 'unknown']).catch('unknown');
 }
 
-/** A number, text or flag that may be missing or of the wrong type: both read as `null` ("not reported"). */
+/** Scalars that become `null` ("not reported") if they are missing or have the wrong type. */
 export const lenientNumber = z.number().nullable().catch(null).default(null);
 export const lenientText = z.string().nullable().catch(null).default(null);
 export const lenientFlag = z.boolean().nullable().catch(null).default(null);
 
-/** Rows that could be read, and how many could not. */
+/** The valid rows, and the number of invalid ones. */
 export interface ParsedRows<T> {
   readonly rows: T[];
   readonly dropped: number;
 }
 
-/** Reads a list row by row: a row that does not fit costs that row only. Anything but a list reads as no rows. */
+/** Parses a list row by row, dropping invalid rows. A value that is not a list yields no rows. */
 export function parseRows<T>(schema: z.ZodType<T>, value: unknown): ParsedRows<T> {
   if (!Array.isArray(value)) return { rows: [], dropped: value === undefined || value === null ? 0 : 1 };
   const rows: T[] = [];
@@ -48,7 +48,7 @@ export function outputSchemaOf(schema: object): z.ZodType | undefined {
   return outputSchemas.get(schema);
 }
 
-/** A list field read row by row, see {@link parseRows}. */
+/** A list field that is parsed with {@link parseRows}. */
 export function lenientRows<T>(schema: z.ZodType<T>) {
   const rows = z
     .unknown()

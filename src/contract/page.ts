@@ -13,33 +13,33 @@ import {
 import type { StateView, Tone } from './stateView.ts';
 
 /*
- * What a page shows, and the messages between it and the extension host. Every page is made of these blocks; what is
- * special about one are its words, which the host sends finished.
+ * The content of a webview page, and the messages between the page and the extension host. Every page is built from
+ * these blocks, and the host supplies all of the text.
  */
 
-/** Part of a line: plain text, or something with a meaning of its own. */
+/** A part of a line: plain text or a styled element. */
 export type Word =
   | string
   | { readonly strong: string }
   | { readonly quiet: string }
   | { readonly code: string }
-  /** Icon, words and ticking age. */
+  /** An icon, a label and a live elapsed time. */
   | { readonly state: StateView }
-  /** In a frame, coloured by its tone. */
+  /** A badge in the color of its tone. */
   | { readonly badge: string; readonly tone: Tone }
-  /** Time since then as a running stopwatch. */
+  /** A live elapsed time. */
   | { readonly sinceMs: number }
-  /** The next of these moments, ticking down; screen readers are told when one has come, and of what. */
+  /** A countdown to the next of these deadlines. Screen readers announce each one when it is reached. */
   | { readonly marks: readonly CountdownMark[]; readonly about: string }
-  /** Time left until then, ticking; epoch milliseconds, console clock, like all times here. */
+  /** A live countdown. Like all times here, it is in epoch milliseconds on the extension's clock. */
   | { readonly untilMs: number }
-  /** Day and time. */
+  /** A date and time. */
   | { readonly atMs: number }
-  /** How far something is, 0…1; the label says what. */
+  /** A labeled progress bar, from 0 to 1. */
   | { readonly ratio: number; readonly label: string }
-  /** A further sentence, on a line of its own. */
+  /** An additional sentence on its own line. */
   | { readonly note: string }
-  /** `about` says to screen readers what the link is of. */
+  /** `about` describes the link's target for screen readers. */
   | { readonly link: string; readonly about?: string; readonly action: PageAction };
 
 export type Line = string | readonly Word[];
@@ -50,7 +50,7 @@ export interface TextBlock {
   readonly line: Line;
 }
 
-/** Lines that belong together, with a mark or number before each. */
+/** A bulleted or numbered list. */
 export interface LinesBlock {
   readonly kind: 'lines';
   readonly lines: readonly Line[];
@@ -62,10 +62,10 @@ export interface ButtonsBlock {
   readonly buttons: readonly ActionButton[];
 }
 
-/** A short table that is read and not worked with; long ones are a `table`. */
+/** A short, static table. Long tables use `table`. */
 export interface ListBlock {
   readonly kind: 'list';
-  /** What it lists, for those who do not see what stands above it. */
+  /** The table's accessible name. */
   readonly caption: string;
   readonly columns: readonly ListColumn[];
   readonly rows: readonly ListRow[];
@@ -73,23 +73,23 @@ export interface ListBlock {
 
 export interface ListColumn {
   readonly title: string;
-  /** The value says nothing without this title, so it is repeated where a row has no room for columns. */
+  /** Repeats the title next to the value in narrow layouts, because the value is unclear without it. */
   readonly isNeeded?: boolean;
 }
 
 export interface ListRow {
   readonly tone?: Tone;
-  /** In the order of the columns; the first one names the row. */
+  /** In column order. The first cell is the row header. */
   readonly cells: readonly Line[];
 }
 
-/** A long table that lives: sorted, filtered, folded and read by keyboard in the page, and patched row by row. */
+/** A long, live table. The page sorts, filters and groups it, supports keyboard navigation, and applies row patches. */
 export interface TableBlock {
   readonly kind: 'table';
   readonly table: TableModel;
 }
 
-/** What differs in a table that the page has. */
+/** A patch to a table that the page already has. */
 export interface TableChange {
   readonly kind: 'tableChange';
   readonly id: string;
@@ -101,7 +101,7 @@ export interface StripsBlock {
   readonly kind: 'strips';
   readonly fromMs: number;
   readonly toMs: number;
-  /** Marks of the time axis. */
+  /** Ticks of the time axis. */
   readonly marks: readonly { readonly atMs: number; readonly label: string }[];
   readonly strips: readonly Strip[];
 }
@@ -111,29 +111,29 @@ export interface Strip {
   /** "pve3", "vm:105 db-01". */
   readonly label: string;
   readonly segments: readonly StripSegment[];
-  /** All of it in words, for those who do not see it. */
+  /** A text alternative for screen readers. */
   readonly text: string;
-  /** What its label does. */
+  /** The action of its label. */
   readonly action: PageAction | null;
 }
 
-/** A state that held for a while. */
+/** A period in one state. */
 export interface StripSegment {
   readonly fromMs: number;
   readonly toMs: number;
   /** "started on pve1". */
   readonly label: string;
   readonly tone: Tone;
-  /** Label with its times. */
+  /** The label with the start and end times. */
   readonly hint: string;
 }
 
-/** Things to choose from; the choice goes to the page's own handling, under this name. */
+/** A selection control. The selected value is sent to the page's controller under `name`. */
 export interface ChoicesBlock {
   readonly kind: 'choices';
   readonly name: string;
   readonly legend: string;
-  /** All of them beside each other, or in a list that opens. */
+  /** Radio buttons, checkboxes or a drop-down list. */
   readonly form: 'one' | 'several' | 'list';
   readonly options: readonly Choice[];
 }
@@ -144,10 +144,10 @@ export interface Choice {
   readonly isChosen: boolean;
 }
 
-/** Things side by side with what they hold before and after. Whoever does not see it has the words of the page. */
+/** A before-and-after diagram in columns. The page's text serves as its alternative for screen readers. */
 export interface PictureBlock {
   readonly kind: 'picture';
-  /** What stands side by side, in a word: "Nodes". */
+  /** A heading for the columns, such as "Nodes". */
   readonly caption: string;
   readonly columns: readonly PictureColumn[];
 }
@@ -155,7 +155,7 @@ export interface PictureBlock {
 export interface PictureColumn {
   readonly title: string;
   readonly state: StateView;
-  /** Drawn as something that is not there any more. */
+  /** Draws the column as offline. */
   readonly isGone: boolean;
   readonly before: readonly PictureCell[];
   readonly after: readonly PictureCell[];
@@ -173,38 +173,38 @@ export interface FactsBlock {
   readonly facts: readonly Fact[];
 }
 
-/** Up to two figures in per cent over time. Who does not see it needs them in words as well. */
+/** A chart of up to two percentages over time. The page must also give the values as text, for screen readers. */
 export interface ChartBlock {
   readonly kind: 'chart';
   /** Epoch seconds. */
   readonly timesS: readonly number[];
   readonly series: readonly {
     readonly label: string;
-    /** A figure for each time; `null` leaves a gap. */
+    /** One value per time. `null` leaves a gap. */
     readonly percent: readonly (number | null)[];
   }[];
 }
 
-/** Headlines side by side, each with its facts. */
+/** A row of cards, each with a headline and facts. */
 export interface CardsBlock {
   readonly kind: 'cards';
   readonly perRow: 2 | 3 | 4;
   readonly cards: readonly Card[];
 }
 
-/** Blocks under a title of their own. */
+/** A titled group of blocks. */
 export interface SectionBlock {
   readonly kind: 'section';
   readonly title: Line;
-  /** The title only says to screen readers what everybody else sees. */
+  /** Shows the title only to screen readers. */
   readonly isTitleHidden?: boolean;
-  /** Record for which its context menu is. */
+  /** The record that its context menu applies to. */
   readonly record?: string;
-  /** What this menu leaves out, as {@link TableRow.unfit}. */
+  /** Operations to hide from that menu. See {@link TableRow.unfit}. */
   readonly unfit?: string;
-  /** Puts it in a frame with this edge. */
+  /** Draws a border in this tone. */
   readonly tone?: Tone;
-  /** Whether it is closed at first; without it, it cannot be folded. */
+  /** Whether it starts collapsed. If omitted, the section cannot be collapsed. */
   readonly isFolded?: boolean;
   readonly blocks: readonly Block[];
 }
@@ -223,58 +223,58 @@ export type Block =
   | PictureBlock
   | SectionBlock;
 
-/** A block of the page itself; by its id the next one like it is put in its place. */
+/** A top-level block. Updates replace the block with the same ID. */
 export type PageBlock = Block & { readonly id: string };
 
 export interface PageHead {
-  /** Title of its tab, and of the document for those who hear it read. */
+  /** The title of the editor tab and of the document. */
   readonly tab: string;
   readonly title: string;
   readonly subtitle: string;
-  /** How it stands, beside the title. */
+  /** The status shown next to the title. */
   readonly state: Line;
   readonly choices?: readonly ChoicesBlock[];
   readonly buttons: readonly ActionButton[];
   readonly banners: readonly Banner[];
-  /** Record for which the page's context menu is. */
+  /** The record that the page's context menu applies to. */
   readonly record?: string;
-  /** Verbs that this menu leaves out, as {@link TableRow.unfit}. */
+  /** Operations to hide from that menu. See {@link TableRow.unfit}. */
   readonly unfit?: string;
-  /** The page in a sentence, told to screen readers whenever it is another one. */
+  /** A one-sentence summary, which screen readers announce when it changes. */
   readonly summary: string;
 }
 
-/** What the host sends: the whole page, or what differs from what it sent before. */
+/** A message from the host with the whole page, or with the changes since the last message. */
 export interface ToPage {
   readonly type: 'show';
-  /** The host's clock, so that ages tick right in a browser with another one. */
+  /** The host's time, so that elapsed times are correct if the browser's clock differs. */
   readonly nowMs: number;
-  /** What the page is about, kept by it over a reload of the window. */
+  /** Identifies the page's subject. The webview saves it across window reloads. */
   readonly about: string;
-  /** `null`: as it was. */
+  /** `null` if unchanged. */
   readonly head: PageHead | null;
   /** Every block of the page, in order. */
   readonly blocks: readonly (PageBlock | SameBlock | TableChange)[];
-  /** There are more rows, for which the page asks once it has drawn these. */
+  /** Whether more rows follow. The page requests them after it has rendered these. */
   readonly hasMore: boolean;
 }
 
-/** Stands for a block that is as it was. */
+/** A placeholder for an unchanged block. */
 export interface SameBlock {
   readonly kind: 'same';
   readonly id: string;
 }
 
-/** Everything that a page may say to its host, which checks it. */
+/** The messages that a page can send. The host validates them. */
 export const fromPageSchema = z.discriminatedUnion('type', [
-  /** It is drawn and waits for its content. */
+  /** The page has loaded and is waiting for content. */
   z.strictObject({ type: z.literal('ready') }),
-  /** It could not draw what it was sent. */
+  /** The page failed to render its content. */
   z.strictObject({ type: z.literal('undrawn'), why: z.string().max(400) }),
   z.strictObject({ type: z.literal('more') }),
   z.strictObject({ type: z.literal('action'), action: pageActionSchema }),
 ]);
 export type FromPage = z.infer<typeof fromPageSchema>;
 
-/** What a page's own controls ask for; everything else is done by the host alone. */
+/** An input from one of the page's own controls, which its controller handles. */
 export type PageInput = Extract<PageAction, { kind: 'input' }>;

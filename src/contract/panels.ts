@@ -2,42 +2,43 @@ import * as z from 'zod';
 import type { CountdownMark } from './countdown.ts';
 import { verbNames } from './operate/verbs.ts';
 import type { StateView, Tone } from './stateView.ts';
+import type { TimedText } from './timedText.ts';
 
 /*
- * Parts of pages: what they ask for, banners, tables, cards. The host sends finished words; a page draws them and keeps no
- * facts of its own. `page.ts` has the messages.
+ * Building blocks of pages: actions, banners, tables and cards. The host sends the final text, and a page only
+ * renders it. The messages are in `page.ts`.
  */
 
-/** What a page may ask the host to do. Ids are fleet record ids of the console (`guest:<connection>.<cluster>/105`). */
+/** The actions that a page can request. IDs are the extension's record IDs (`guest:<connection>.<cluster>/105`). */
 export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('open'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('reveal'), id: z.string().max(400) }),
-  /** What happened, of a cluster or guest; `all` for every cluster. */
+  /** Opens the timeline of a cluster or guest, or of every cluster for `all`. */
   z.strictObject({ kind: z.literal('timeline'), id: z.string().max(400) }),
-  /** What happens when nodes of this cluster fail. */
+  /** Opens What If for this cluster. */
   z.strictObject({ kind: z.literal('whatIf'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('openInProxmox'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('openInNetBox'), id: z.string().max(400) }),
-  /** What a task of Proxmox wrote; `id` is that of its cluster. */
+  /** Opens the log of a Proxmox task. `id` is its cluster. */
   z.strictObject({ kind: z.literal('taskLog'), id: z.string().max(400), upid: z.string().max(255) }),
-  /** Does something to guests or nodes, after its question. */
+  /** Runs an operation on guests or nodes, after confirmation. */
   z.strictObject({
     kind: z.literal('operate'),
     verb: z.enum(verbNames),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
   }),
-  /** Moves everything off a node that can go elsewhere, after saying what becomes of each guest. */
+  /** Drains a node, after showing the plan for each guest. */
   z.strictObject({ kind: z.literal('drain'), id: z.string().max(400) }),
-  /** Gets guests out of the error state of HA, after saying what failed. */
+  /** Clears the HA error state of guests, after showing what failed. */
   z.strictObject({ kind: z.literal('recover'), ids: z.array(z.string().max(400)).min(1).max(1_000) }),
   z.strictObject({ kind: z.literal('copy'), text: z.string().max(200_000) }),
   z.strictObject({ kind: z.literal('refresh') }),
   z.strictObject({ kind: z.literal('openLog') }),
-  /** Takes the simulated clusters away. */
+  /** Removes the demo clusters. */
   z.strictObject({ kind: z.literal('removeDemo') }),
-  /** Quietens an alarm, by its id. */
+  /** Acknowledges the alarm with this ID. */
   z.strictObject({ kind: z.literal('acknowledge'), id: z.string().max(600) }),
-  /** Asks for the phrase that lets the server change this cluster. */
+  /** Prompts for the confirmation phrase that enables write access to this cluster. */
   z.strictObject({ kind: z.literal('turnOnWrites'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('manageTrust') }),
   z.strictObject({
@@ -52,31 +53,31 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
       'disableHttps',
       'disableVerify',
     ]),
-    /** `host:port` whose failure the button is to mend; of a connection with several, only this one is changed. */
+    /** The failing `host:port`. If the connection has several endpoints, only this one is changed. */
     endpoint: z.string().max(300).optional(),
   }),
-  /** Something that only this page knows: the name of a control, and what was chosen with it. */
+  /** A page-specific input: the name of a control and its value. */
   z.strictObject({ kind: z.literal('input'), name: z.string().max(40), value: z.string().max(400) }),
 ]);
 export type PageAction = z.infer<typeof pageActionSchema>;
 
-/** A button with what it does. */
+/** A button and its action. */
 export interface ActionButton {
   readonly label: string;
   readonly action: PageAction;
-  /** Why it cannot be pressed now. */
+  /** If set, the button is disabled for this reason. */
   readonly off?: string | null;
-  /** Whether the page says why elsewhere, so that this button tells it only to those who point at it or listen. */
+  /** Whether the page shows the reason elsewhere, so that the button exposes it only on hover and to screen readers. */
   readonly isOffSaid?: boolean;
-  /** What most come for. */
+  /** Whether this is the primary action. */
   readonly isMain?: boolean;
-  /** What cannot be undone. */
+  /** Whether the action cannot be undone. */
   readonly isDanger?: boolean;
-  /** Whether what it unfolds is shown. */
+  /** Whether the content that it toggles is expanded. */
   readonly isExpanded?: boolean;
 }
 
-/** One sentence what, one why, one next step, at most three buttons. */
+/** A banner with a statement, a reason, a next step and at most three buttons. */
 export interface Banner {
   readonly id: string;
   readonly tone: Tone;
@@ -85,24 +86,28 @@ export interface Banner {
   readonly why: string | null;
   readonly next: string | null;
   readonly buttons: readonly ActionButton[];
-  /** Age that ticks behind the first fact. */
+  /** Start time of the elapsed-time label. */
   readonly sinceMs: number | null;
-  /** Of an alarm: the guests that suffer, each leading to its page, and how many more there are. */
+  /** `what` with the time since `sinceMs`. Defaults to `defaultTimedText(what)`. */
+  readonly timedWhat?: TimedText;
+  /** For an alarm: links to the affected guests, and the number of further ones. */
   readonly guests?: { readonly named: readonly ActionButton[]; readonly more: number };
 }
 
-/** A cell of a table: words first, icon and tone beside them. */
+/** A table cell: text with an optional icon and tone. */
 export interface Cell {
   readonly text: string;
   readonly icon?: string;
   readonly tone?: Tone;
-  /** Longer explanation, shown on hover and told to screen readers. */
+  /** A longer explanation, shown on hover and to screen readers. */
   readonly hint?: string;
   /** Sort key when it is not the text. */
   readonly sort?: number;
-  /** Age that ticks behind the first fact of the text. */
+  /** Start time of the elapsed-time label. */
   readonly sinceMs?: number;
-  /** Countdowns that tick behind it; the next one is shown. */
+  /** `text` with the time since `sinceMs`. Defaults to `defaultTimedText(text)`. */
+  readonly timedText?: TimedText;
+  /** Deadlines. A countdown to the next one is shown. */
   readonly marks?: readonly CountdownMark[];
   readonly action?: PageAction;
   /** 0…1, drawn as a bar behind the text. */
@@ -120,22 +125,22 @@ export interface Column {
 export interface TableRow {
   /** Fleet record id, or that of an event. */
   readonly id: string;
-  /** Record that the row's menu is for, where that is not the row itself; `null` when there is none. */
+  /** The record that the row's menu applies to, if it differs from `id`. `null` if there is none. */
   readonly about?: string | null;
-  /** Verbs that make no sense for it as it is, which its menu leaves out: "start resume". */
+  /** Operations that do not apply in the record's current state and are hidden from its menu: "start resume". */
   readonly unfit?: string;
-  /** Id of the row that this one unfolds from, as one of the steps it sums up. */
+  /** The ID of the parent row that summarizes this one. */
   readonly partOf?: string;
-  /** Worst tone of the row, for sorting and for the edge mark. */
+  /** The row's most severe tone, used for sorting and for the border color. */
   readonly tone: Tone;
-  /** Group keys by which the reader may group the table: cluster, node, state. */
+  /** The row's value for each grouping: cluster, node, state. */
   readonly groups: Readonly<Record<string, string>>;
-  /** Cells by column id; a missing one reads as empty. */
+  /** Cells by column ID. A missing cell is empty. */
   readonly cells: Readonly<Record<string, Cell>>;
-  /** What Enter and click open. */
+  /** The action for Enter and click. */
   readonly open?: PageAction;
   readonly problem: boolean;
-  /** Text that the filter looks in, lower case. */
+  /** Lowercase text that the filter searches. */
   readonly haystack: string;
 }
 
@@ -144,15 +149,15 @@ export interface TableModel {
   readonly title: string;
   readonly columns: readonly Column[];
   readonly rows: readonly TableRow[];
-  /** Sentence for an empty table. */
+  /** The text shown when the table is empty. */
   readonly empty: string;
-  /** Why the rows may be old or incomplete; `null` when they are current. */
+  /** Why the rows may be stale or incomplete, or `null` if they are current. */
   readonly notice: string | null;
-  /** Number of rows that follow, because a long table is sent in parts; missing when all are here. */
+  /** The number of rows still to come, because a long table is sent in parts. Omitted if it is complete. */
   readonly awaited?: number;
-  /** Column by which it is sorted at first, the greatest on top; without it, the worst rows come first. */
+  /** The initial sort column, descending. By default the most severe rows come first. */
   readonly sortedBy?: string;
-  /** Names of groupings offered, keys of {@link TableRow.groups}. */
+  /** The available groupings, as keys of {@link TableRow.groups}. */
   readonly groupings: readonly { readonly key: string; readonly label: string }[];
 }
 
@@ -163,7 +168,7 @@ export interface Fact {
   readonly state?: StateView;
   readonly hint?: string;
   readonly action?: PageAction;
-  /** Written as a machine writes it. */
+  /** Shows the value in a monospace font. */
   readonly isCode?: boolean;
 }
 
@@ -172,17 +177,17 @@ export interface Card {
   readonly title: string;
   /** Its headline. */
   readonly state?: StateView;
-  /** What it means, in whole sentences. */
+  /** A description in whole sentences. */
   readonly text?: string;
   readonly facts: readonly Fact[];
   readonly buttons?: readonly ActionButton[];
 }
 
-/** Change of a table: new or changed rows, and ids of gone ones. */
+/** A change to a table: new or changed rows, and the IDs of removed ones. */
 export interface TablePatch {
   readonly upserted: readonly TableRow[];
   readonly removed: readonly string[];
-  /** The removed rows did not end, they only are no longer asked for: they go once nobody is in the table. */
+  /** The removed rows still exist but are no longer requested. They are removed once the user leaves the table. */
   readonly isQuiet?: boolean;
   readonly empty: string;
   readonly notice: string | null;

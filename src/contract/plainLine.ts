@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import { configSchemaMessages } from './configSchemaMessages.ts';
 
-/** One line without control characters and without those that are not seen or turn the direction of what follows. */
+/** A single line without control, invisible or bidirectional formatting characters. */
 export const plainLine = z
   .string()
-  .regex(/^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]*$/u, 'must be one line of visible characters');
+  .regex(/^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]*$/u, configSchemaMessages.notOneLine());

@@ -1,23 +1,23 @@
-/** A Proxmox API token, taken apart. */
+/** A parsed Proxmox API token. */
 export interface PveToken {
   /** `user@realm!name`. */
   readonly id: string;
   readonly secret: string;
 }
 
-/** The user's name may hold "@" itself, as mail addresses do: the realm begins at the last one. */
+/** A user name can contain "@", as email addresses do, so the realm starts at the last one. */
 const idPattern = /^\S+@[^\s@!=]+![^\s@!=]+$/;
-/** Blanks are looked for first, so that it does not come upon one from every "=". */
+/** The lookahead rejects whitespace first, which avoids backtracking from every "=". */
 const wholePattern = /^(?=\S+$)(\S+?@[^\s@!=]+![^\s@!=]+)=(\S+)$/;
 
-/** Whether a text is the id of a token: `user@realm!name`. */
+/** Returns whether a text is a token ID: `user@realm!name`. */
 export function isPveTokenId(text: string): boolean {
   return idPattern.test(text) && !wholePattern.test(text);
 }
 
 /**
- * Takes a whole token apart, `user@realm!name=secret`, also with what stands around it where people copy it from: quotes,
- * `PVEAPIToken=`, the name of the header. `null` for anything else.
+ * Parses a complete token, `user@realm!name=secret`. It also accepts what users often copy along with it: quotes,
+ * `PVEAPIToken=` and the header name. Returns `null` for anything else.
  */
 export function parsePveToken(text: string): PveToken | null {
   const bare = text
@@ -28,7 +28,7 @@ export function parsePveToken(text: string): PveToken | null {
   return id === undefined || secret === undefined ? null : { id, secret };
 }
 
-/** The token as Proxmox takes it in its header. */
+/** Formats a token for Proxmox's Authorization header. */
 export function pveTokenText({ id, secret }: PveToken): string {
   return `${id}=${secret}`;
 }

@@ -30,7 +30,7 @@ import {
 /** Header that carries the key on every route but the keyless ones. */
 export const apiKeyHeader = 'x-proxbox-api-key';
 
-/** One row of the HTTP contract; server, client, OpenAPI document and tests read the same row. */
+/** A route definition. The server, the client, the OpenAPI document and the tests all use the same one. */
 export interface Route<
   Params extends z.ZodType,
   Query extends z.ZodType,
@@ -41,29 +41,29 @@ export interface Route<
   /** Path with `{name}` for parameters. */
   readonly path: string;
   readonly keyless: boolean;
-  /** What the key must permit. Left out: `view`; `null`: any valid key. */
+  /** The required permission. Defaults to `view`. `null` allows any valid key. */
   readonly permission?: Permission | null;
-  /** What the key must permit besides: one of these, by what the request is about. */
+  /** Additional permissions, one of which is required depending on the request. */
   readonly oneOf?: readonly Permission[];
   /** A sentence that says which permission applies when, where `oneOf` alone would mislead. */
   readonly permissionRule?: string;
   readonly summary: string;
-  /** Strict: unknown keys are refused with their path. */
+  /** Strict: unknown keys are rejected with their path. */
   readonly params: Params;
   readonly query: Query;
-  /** Strict, as JSON. A route without it ignores whatever body is sent. */
+  /** A strict JSON schema. A route without one ignores the body. */
   readonly body?: Body;
-  /** Longest body that is read at all, bytes. Left out: enough for a form, not for a document. */
+  /** Maximum body size, in bytes. The default is enough for a form but not for a document. */
   readonly maxBodyBytes?: number;
-  /** Status codes of success. Left out: 200. */
+  /** Success status codes. Defaults to 200. */
   readonly statuses?: readonly (101 | 200 | 201 | 202 | 204)[];
-  /** Media types of the reply. Left out: JSON. */
+  /** Media types of the response. Defaults to JSON. */
   readonly mediaTypes?: readonly ('application/json' | 'text/csv' | 'text/event-stream')[];
-  /** Lenient: read by clients with an unknown arm. */
+  /** Lenient: clients map unrecognized values to `unknown`. */
   readonly reply: Reply;
 }
 
-/** Checks a row of a route table against {@link Route} and keeps its exact types. */
+/** Checks a definition against {@link Route} while preserving its exact types. */
 export function route<
   Params extends z.ZodType,
   Query extends z.ZodType,
@@ -77,12 +77,12 @@ export function route<
 export const noParams = z.strictObject({});
 export const noQuery = z.strictObject({});
 
-/** Text form of a list of endpoint ids: comma list, at most 255 characters and 100 parts, empty means no filter. */
+/** Comma-separated endpoint IDs: at most 255 characters and 100 items. Empty means no filter. */
 const endpointIds = z.string().max(255).optional();
 
 /**
- * The endpoint selectors of the wire contract. `port` is accepted and ignored, as published. Values are checked again by
- * the server, which answers 400 for malformed id lists and for selectors that match nothing.
+ * The endpoint selectors of proxbox-api. As there, `port` is accepted and ignored. The server also returns 400 for a
+ * malformed ID list and for selectors that match nothing.
  */
 export const selectorQuery = z.strictObject({
   source: z.string().optional(),
@@ -97,13 +97,13 @@ export type SelectorQuery = z.infer<typeof selectorQuery>;
 
 /** Path parameter of a guest. */
 export const vmid = z.coerce.number().int().min(1).max(999_999_999);
-/** The same where the wire contract takes any integer; one that no guest can have is found nowhere. */
+/** For proxbox-api routes, which accept any integer. An invalid VMID is simply not found. */
 const anyVmid = z.coerce.number().int();
 /** Path parameter of a name. */
 export const segment = z.string().min(1).max(255);
 
 const storeStates = ['ok', 'unwritable', 'unreachable', 'none'] as const;
-/** State of the store in `GET /health`. An aggregator that only reads has `none`. */
+/** The store's state in `GET /health`. A read-only aggregator reports `none`. */
 export type StoreState = (typeof storeStates)[number];
 
 export const routes = {
@@ -111,7 +111,7 @@ export const routes = {
     method: 'GET',
     path: '/',
     keyless: true,
-    summary: 'What this server is',
+    summary: 'Identifies the server',
     params: noParams,
     query: noQuery,
     reply: z.object({ message: z.string() }),
@@ -120,7 +120,7 @@ export const routes = {
     method: 'GET',
     path: '/health',
     keyless: true,
-    summary: 'Whether the server is up and its store accepts writes; always 200',
+    summary: 'Reports whether the server is up and its store accepts writes (always 200)',
     params: noParams,
     query: noQuery,
     reply: z.object({
@@ -133,7 +133,7 @@ export const routes = {
     method: 'GET',
     path: '/openapi.json',
     keyless: false,
-    summary: 'This contract as OpenAPI 3.1',
+    summary: 'Returns the OpenAPI 3.1 document',
     params: noParams,
     query: noQuery,
     reply: z.looseObject({
@@ -145,7 +145,7 @@ export const routes = {
     method: 'GET',
     path: '/version',
     keyless: false,
-    summary: 'Version of the server',
+    summary: 'Returns the server version',
     params: noParams,
     query: noQuery,
     reply: z.object({ version: z.string() }),
@@ -154,7 +154,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/ha/status',
     keyless: false,
-    summary: 'HA status rows of every cluster',
+    summary: 'Lists the HA status rows of all clusters',
     params: noParams,
     query: selectorQuery,
     reply: lenientRows(haStatusItemSchema),
@@ -163,7 +163,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/ha/resources',
     keyless: false,
-    summary: 'Configured HA resources with their runtime state',
+    summary: 'Lists the configured HA resources with their runtime state',
     params: noParams,
     query: selectorQuery,
     reply: lenientRows(haWireResourceSchema),
@@ -172,7 +172,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/ha/resources/by-vm/{vmid}',
     keyless: false,
-    summary: 'HA resource of one guest, null when it is not HA-managed',
+    summary: 'Returns the HA resource of a guest, or null if it is not managed by HA',
     params: z.strictObject({ vmid: anyVmid }),
     query: selectorQuery,
     reply: haWireResourceSchema.nullable(),
@@ -181,7 +181,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/ha/groups',
     keyless: false,
-    summary: 'HA groups of every cluster',
+    summary: 'Lists the HA groups of all clusters',
     params: noParams,
     query: selectorQuery,
     reply: lenientRows(haWireGroupSchema),
@@ -190,7 +190,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/ha/groups/{group}',
     keyless: false,
-    summary: 'One HA group, null when no cluster has it',
+    summary: 'Returns an HA group, or null if no cluster has it',
     params: z.strictObject({ group: segment }),
     query: selectorQuery,
     reply: haWireGroupSchema.nullable(),
@@ -199,7 +199,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/ha/rules',
     keyless: false,
-    summary: 'HA rules of every cluster',
+    summary: 'Lists the HA rules of all clusters',
     params: noParams,
     query: selectorQuery,
     reply: lenientRows(haWireRuleSchema),
@@ -208,7 +208,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/ha/summary',
     keyless: false,
-    summary: 'Status, groups, resources and rules in one reply',
+    summary: 'Returns the HA status, groups, resources and rules in one response',
     params: noParams,
     query: selectorQuery,
     reply: haSummarySchema,
@@ -217,7 +217,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/status',
     keyless: false,
-    summary: 'Mode, quorum and members of every cluster',
+    summary: 'Returns the mode, quorum and nodes of all clusters',
     params: noParams,
     query: selectorQuery,
     reply: lenientRows(clusterStatusSchema),
@@ -226,7 +226,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/cluster/resources',
     keyless: false,
-    summary: 'Guests, nodes and storage of every cluster',
+    summary: 'Lists the guests, nodes and storages of all clusters',
     params: noParams,
     query: selectorQuery.extend({ type: z.enum(['vm', 'storage', 'node', 'sdn']).optional() }),
     reply: clusterResourcesSchema,
@@ -235,7 +235,7 @@ export const routes = {
     method: 'GET',
     path: '/proxmox/nodes/',
     keyless: false,
-    summary: 'Nodes of every cluster with their load',
+    summary: 'Lists the nodes of all clusters with their load',
     params: noParams,
     query: selectorQuery,
     reply: wireNodesSchema,
@@ -244,7 +244,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet',
     keyless: false,
-    summary: 'Typed snapshot of the whole fleet',
+    summary: 'Returns a snapshot of the whole fleet',
     params: noParams,
     query: noQuery,
     reply: fleetSnapshotSchema,
@@ -253,7 +253,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/stream',
     keyless: false,
-    summary: 'Server-sent events: snapshot, then deltas and heartbeats',
+    summary: 'Streams a snapshot, then deltas and heartbeats, as server-sent events',
     params: noParams,
     query: noQuery,
     mediaTypes: ['text/event-stream'],
@@ -263,7 +263,7 @@ export const routes = {
     method: 'POST',
     path: '/fleet/refresh',
     keyless: false,
-    summary: 'Reads Proxmox now and answers when every cluster answered or failed',
+    summary: 'Polls Proxmox now and returns when every cluster has responded or failed',
     params: noParams,
     query: z.strictObject({ cluster: segment.optional() }),
     reply: z.object({ refreshed: z.array(z.string()).catch([]) }),
@@ -272,7 +272,7 @@ export const routes = {
     method: 'POST',
     path: '/fleet/what-if',
     keyless: false,
-    summary: 'What happens when nodes of a cluster die; nothing is changed',
+    summary: 'Predicts the effect of node failures, without changing anything',
     params: noParams,
     query: noQuery,
     body: whatIfRequestSchema,
@@ -282,7 +282,7 @@ export const routes = {
     method: 'POST',
     path: '/fleet/maintenance-readiness',
     keyless: false,
-    summary: 'What happens when a node is drained and switched off; nothing is changed',
+    summary: 'Predicts the effect of draining and powering off a node, without changing anything',
     params: noParams,
     query: noQuery,
     body: maintenanceRequestSchema,
@@ -292,7 +292,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/events',
     keyless: false,
-    summary: 'What happened in the clusters, newest first',
+    summary: 'Lists timeline events, newest first',
     params: noParams,
     query: fleetEventsQuerySchema,
     reply: fleetEventsSchema,
@@ -301,7 +301,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/events/export',
     keyless: false,
-    summary: 'What happened in the clusters as a file, newest first: JSON or CSV',
+    summary: 'Exports timeline events as JSON or CSV, newest first',
     params: noParams,
     query: fleetEventsExportQuerySchema,
     mediaTypes: ['application/json', 'text/csv'],
@@ -311,7 +311,7 @@ export const routes = {
     method: 'POST',
     path: '/fleet/placement',
     keyless: false,
-    summary: 'Why an HA resource is on its node, and whether it would move; nothing is changed',
+    summary: 'Explains why an HA resource is on its node and whether it will move, without changing anything',
     params: noParams,
     query: noQuery,
     body: placementRequestSchema,
@@ -321,7 +321,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guests/{vmid}',
     keyless: false,
-    summary: 'One guest: HA, configuration, run state, tasks and load series',
+    summary: "Returns a guest's HA state, configuration, run state, tasks and load history",
     params: z.strictObject({ cluster: segment, vmid }),
     query: z.strictObject({ timeframe: z.enum(loadTimeframes).optional() }),
     reply: guestDetailSchema,
@@ -330,7 +330,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guests/{vmid}/facts',
     keyless: false,
-    summary: 'Addresses, guest agent and replication of one guest',
+    summary: "Returns a guest's addresses, guest agent state and replication jobs",
     params: z.strictObject({ cluster: segment, vmid }),
     query: noQuery,
     reply: guestFactsSchema,
@@ -339,7 +339,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guests/{vmid}/backups',
     keyless: false,
-    summary: 'The newest backups of one guest on all storages',
+    summary: "Lists a guest's latest backups on all storages",
     params: z.strictObject({ cluster: segment, vmid }),
     query: noQuery,
     reply: guestBackupsSchema,
@@ -348,7 +348,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/clusters/{cluster}/guests/{vmid}/snapshots/{snapshot}',
     keyless: false,
-    summary: 'Configuration of one guest as a snapshot keeps it',
+    summary: 'Returns the guest configuration stored in a snapshot',
     params: z.strictObject({ cluster: segment, vmid, snapshot: segment }),
     query: noQuery,
     reply: guestSnapshotSchema,
@@ -357,7 +357,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/clusters/{cluster}/storages/{storage}',
     keyless: false,
-    summary: 'One storage: use, thin pool, growth and the guests with disks there',
+    summary: "Returns a storage's usage, thin pool, usage history and the guests with disks on it",
     params: z.strictObject({ cluster: segment, storage: segment }),
     query: z.strictObject({ node: segment.optional(), timeframe: z.enum(loadTimeframes).optional() }),
     reply: storageDetailSchema,
@@ -366,7 +366,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/guests',
     keyless: false,
-    summary: 'Guests by their IP or MAC address, which are read while somebody asks',
+    summary: 'Searches guests by IP or MAC address, indexing them on demand',
     params: noParams,
     query: guestSearchQuerySchema,
     reply: guestSearchSchema,
@@ -375,7 +375,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/failed-tasks',
     keyless: false,
-    summary: 'Tasks that did not end well, as the nodes remember them',
+    summary: "Lists the tasks in the nodes' history that failed or had warnings",
     params: noParams,
     query: failedTasksQuerySchema,
     reply: failedTasksSchema,
@@ -384,7 +384,7 @@ export const routes = {
     method: 'GET',
     path: '/fleet/clusters/{cluster}/addresses',
     keyless: false,
-    summary: 'Addresses and certificates of all nodes of a cluster, and the authority that signs them',
+    summary: "Returns the addresses and certificates of a cluster's nodes, and the cluster CA",
     params: z.strictObject({ cluster: segment }),
     query: noQuery,
     reply: clusterAddressesSchema,

@@ -1,18 +1,18 @@
 import * as z from 'zod';
 
 /*
- * Between the page with the screen of a virtual machine and its host: pages have no network, so the host passes on what the machine
- * and the viewer say to each other.
+ * Messages between the VNC page and the extension host. Webviews have no network access, so the host relays the
+ * traffic between the VM and the viewer.
  */
 
-/** What the host tells the page. */
+/** Messages from the host to the page. */
 export type ToScreen =
-  /** A console is open; its bytes follow. */
+  /** The console has opened, and its data follows. */
   | {
       readonly type: 'opened';
       readonly title: string;
       readonly password: string;
-      /** Whether there is a terminal beside the screen. */
+      /** Whether the VM also has a terminal. */
       readonly hasTerminal: boolean;
     }
   | { readonly type: 'bytes'; readonly bytes: Uint8Array }
@@ -21,11 +21,11 @@ export type ToScreen =
 
 const bytes = z.custom<Uint8Array>((value) => ArrayBuffer.isView(value));
 
-/** What the page asks the host for. */
+/** Messages from the page to the host. */
 export const fromScreenSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('ready') }),
   z.strictObject({ type: z.literal('bytes'), bytes }),
-  /** Open the console again. */
+  /** Reconnects the console. */
   z.strictObject({ type: z.literal('reopen') }),
   z.strictObject({ type: z.literal('openTerminal') }),
 ]);

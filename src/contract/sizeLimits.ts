@@ -2,7 +2,7 @@ import * as z from 'zod';
 
 type JsonSchema = z.core.JSONSchema.JSONSchema;
 
-/** Items of a list whose schema sets no maximum, and fields of any object. */
+/** The default limit for list items, and the limit for the fields of any object. */
 export const defaultMaxEntries = 1_000;
 
 /** The maximum lengths of a value and of the values inside it, as a schema declares them. */
@@ -29,7 +29,7 @@ export class SizeLimits {
     this.#others = others.length === 0 ? null : new SizeLimits(others);
   }
 
-  /** Returns whether the schema will refuse a field of this name. */
+  /** Returns whether the schema will reject a field with this name. */
   refuses(field: string): boolean {
     return this.#isStrict && !this.#fields.has(field);
   }
@@ -53,12 +53,12 @@ export function sizeLimitsOf(schema: z.ZodType): SizeLimits {
   return limits;
 }
 
-/** The message for a list or an object that exceeds its limit. */
+/** Returns the message for a list or an object that exceeds its limit, in the same form as zod's own. */
 export function tooManyText(what: 'items' | 'fields', maximum: number): string {
   return `Too big: expected at most ${maximum} ${what}`;
 }
 
-/** Like `safeParse`, but refuses an oversized list by its length. Zod alone would validate every item first. */
+/** Like `safeParse`, but rejects an oversized list by its length. Zod alone would validate every item first. */
 export function parseWithinLimits<T>(schema: z.ZodType<T>, value: unknown): z.ZodSafeParseResult<T> {
   const issue = oversizedList(value, sizeLimitsOf(schema), []);
   if (issue === null) return schema.safeParse(value);

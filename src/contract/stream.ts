@@ -1,31 +1,32 @@
 import type { FleetBegin, FleetDelta, FleetHeartbeat, FleetPart, FleetSnapshot } from './model/fleet.ts';
 
 /**
- * Events of `GET /fleet/stream`. Each carries `id: <epoch>.<seq>`; a client that reconnects with `Last-Event-ID` gets
- * the deltas it missed when the server still has them, else a new snapshot. Comments (`: keepalive`) may come between.
+ * The events of `GET /fleet/stream`. Each has `id: <epoch>.<seq>`. A client that reconnects with `Last-Event-ID`
+ * receives the missed deltas if the server still has them, and otherwise a new snapshot. Comments (`: keepalive`) can
+ * occur between events.
  */
 export interface FleetStreamEvents {
   readonly snapshot: FleetSnapshot;
-  /** These two take the place of `snapshot` for a client that asks for it with {@link snapshotHeader}. */
+  /** `begin` and `part` replace `snapshot` for a client that requests them with {@link snapshotHeader}. */
   readonly begin: FleetBegin;
   readonly part: FleetPart;
   readonly delta: FleetDelta;
   readonly heartbeat: FleetHeartbeat;
 }
 
-/** Header by which a client of the stream says in which form it takes a snapshot; servers that do not know it send it whole. */
+/** The header with which a client selects the snapshot format. Older servers ignore it and send a single snapshot. */
 export const snapshotHeader = 'x-proxbox-snapshot';
-/** Its value for a snapshot that comes cluster by cluster. */
+/** The header value that requests a snapshot cluster by cluster. */
 export const snapshotInParts = 'parts';
 
 export type FleetStreamEventName = keyof FleetStreamEvents;
 
-/** Position in the stream as written into the `id:` field. */
+/** Formats a stream position for the `id:` field. */
 export function formatEventId(epoch: string, seq: number): string {
   return `${epoch}.${seq}`;
 }
 
-/** Reads what {@link formatEventId} wrote; `null` for anything else. */
+/** Parses an ID from {@link formatEventId}. Returns `null` if it is invalid. */
 export function parseEventId(text: string | undefined): { epoch: string; seq: number } | null {
   const match = /^([\w-]{1,64})\.(\d{1,15})$/.exec(text ?? '');
   if (match?.[1] === undefined || match[2] === undefined) return null;

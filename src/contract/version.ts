@@ -1,5 +1,5 @@
-/** Version of the shape of fleet records and stream events. A client refuses a newer major with a clear message. */
+/** The schema version of fleet records and stream events. A client rejects a newer version with an error. */
 export const fleetSchemaVersion = 1;
 
-/** First version of the original aggregator that offers the HA reference routes (product documents, HA pages). */
+/** The first version of proxbox-api that has the HA routes. */
 export const haRoutesFloor = '0.0.11';

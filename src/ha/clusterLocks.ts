@@ -1,19 +1,25 @@
-/** Lock of the node that is master. */
+/** The lock that the HA master holds. */
 export const managerLock = 'ha_manager_lock';
 
-/** Lock that a node's local manager holds while services are active on it; the master takes it to prove the node dead. */
+/**
+ * Returns the lock that a node's LRM holds while it has active services. The master acquires it to prove that the
+ * node is down.
+ */
 export function agentLock(node: string): string {
   return `ha_agent_${node}_lock`;
 }
 
-/** How long a lock of the cluster filesystem lasts without being renewed, seconds. */
+/** A cluster filesystem lock expires after this many seconds without renewal. */
 const lockLifeS = 120;
 
-/** Locks of the cluster filesystem: each has one holder, who keeps it by renewing it. Times are seconds of any clock. */
+/**
+ * Simulates the locks of the cluster filesystem. Each has one holder, which must renew it. Times are seconds on any
+ * clock.
+ */
 export class ClusterLocks {
   readonly #locks = new Map<string, { readonly holder: string; timeS: number }>();
 
-  /** Takes or renews a lock: `taken` when it was free or had run out. */
+  /** Acquires or renews a lock. Returns `taken` if it was free or had expired. */
   acquire(name: string, holder: string, nowS: number): 'taken' | 'renewed' | 'refused' {
     const lock = this.#locks.get(name);
     if (lock !== undefined && nowS - lock.timeS <= lockLifeS) {

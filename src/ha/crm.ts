@@ -5,10 +5,13 @@ import { Manager } from './manager/manager.ts';
 
 export type CrmState = 'startup' | 'wait_for_quorum' | 'slave' | 'master' | 'lost_manager_lock';
 
-/** Rounds without anything to do after which a master steps down. */
+/** The master steps down after this many idle rounds. */
 const idleRounds = 90;
 
-/** Cluster resource manager of one node: waits for quorum, wants to be master, and as master runs the manager. */
+/**
+ * The cluster resource manager (CRM) of one node. It waits for quorum, competes for the master lock, and runs the
+ * manager as master.
+ */
 export class Crm {
   readonly #env: HaEnvironment;
   readonly #newUid: () => string;
@@ -30,12 +33,12 @@ export class Crm {
     return this.#state;
   }
 
-  /** Asks it to end; it does so in its next iteration. */
+  /** Makes the daemon exit in its next iteration. */
   requestExit(): void {
     this.#wantsExit = true;
   }
 
-  /** One iteration; true when the daemon ends. */
+  /** Runs one iteration. Returns true when the daemon exits. */
   iterate(): boolean {
     const isUpdated = this.#env.isClusterUpdated();
     this.#transition(isUpdated);
@@ -111,7 +114,7 @@ export class Crm {
     this.#become('wait_for_quorum');
   }
 
-  /** The stored record when this node may act on it; `null` when it may not. */
+  /** Returns the stored manager record, or `null` if this node must not act on it. */
   #healthyRecord(isUpdated: boolean): StoredManagerRecord | null {
     let record: StoredManagerRecord;
     try {
@@ -145,7 +148,7 @@ export class Crm {
     const count = this.#serviceCount();
     if (count === null) return false;
     if (count > 0) return true;
-    // Without services somebody is needed only to finish what was begun, and only if nobody else is at it.
+    // Without services, a master is needed only to finish pending work, and only if no other node is doing so.
     const { master_node: master, node_status: views, node_request: requests } = record;
     const isLeft = master === undefined || views[master] !== 'online' || master === this.#env.node;
     if (!isLeft) return false;

@@ -5,13 +5,13 @@ import type { Section } from './rules/sections.ts';
 /** The cluster filesystem could not be read or written. */
 export class StoreFailure extends Error {}
 
-/** A round of the manager met something it cannot go on with; the rest of the round is abandoned. */
+/** An error that aborts the rest of a manager round. */
 export class RoundFailure extends Error {}
 
-/** The daemon did something that no daemon may; the simulation cannot go on. */
+/** A daemon violated an invariant, so the simulation cannot continue. */
 export class SimulationAbort extends Error {}
 
-/** Settings of the cluster as `datacenter.cfg` holds them. */
+/** The cluster settings from `datacenter.cfg`. */
 export interface Datacenter {
   readonly crs: Readonly<Record<string, string | number>>;
   readonly shutdownPolicy: string | null;
@@ -33,48 +33,51 @@ export interface ServiceLoad {
   readonly mem?: number;
 }
 
-/** What the load schedulers want to know of nodes and services, and where they complain. */
+/** The node and service metrics that the load schedulers need, and their error reporting. */
 export interface LoadFigures {
   capacityOf(node: string): NodeCapacity;
-  /** What a service is configured with, and what it uses now; `undefined` when nothing is known of it. */
+  /** A service's configured size and current usage. `undefined` if the service is unknown. */
   staticStatsOf(sid: string): ServiceCapacity | undefined;
   dynamicStatsOf(sid: string): ServiceLoad | undefined;
   isRunning(sid: string, node: string): boolean;
-  /** An error, or a warning, that is no event of its own. */
+  /** Logs an error or a warning that has no event of its own. */
   err(): void;
   warn(): void;
 }
 
-/** What one daemon sees and does; every node has its own, because sight, clock and stores differ from node to node. */
+/**
+ * The environment of one HA daemon. Each node has its own, because membership, time and storage access differ between
+ * nodes.
+ */
 export interface HaEnvironment extends LoadFigures {
   readonly node: string;
   /** The daemon's clock, whole seconds. */
   now(): number;
   emit(event: string, fields?: HaEventFields): void;
 
-  /** Every node of the cluster and whether it is online, as the quorate part sees it. */
+  /** Returns every node of the cluster and whether it is online, as seen by the quorate partition. */
   onlineNodes(): ReadonlyMap<string, boolean>;
   isQuorate(): boolean;
-  /** Whether the cluster filesystem brought news lately. */
+  /** Returns whether the cluster filesystem was updated recently. */
   isClusterUpdated(): boolean;
 
   /**
-   * The record as it is; whoever changes it works on a copy.
+   * Returns the shared manager record. Callers must copy it before changing it.
    *
-   * @throws StoreFailure, as every reading and writing below.
+   * @throws StoreFailure, like all of the read and write methods below.
    */
   readManager(): StoredManagerRecord;
   writeManager(record: ManagerRecord): void;
   readLrm(node: string): LrmRecord;
   writeLrm(record: LrmRecord): void;
-  /** The configuration as it is, also after later changes; whoever needs it as it was takes a copy. */
+  /** Returns a live view of the configuration. Callers that need a stable version must copy it. */
   readServices(): Readonly<Record<string, ServiceConfig>>;
   /** Works even while the record cannot be read. */
   setServiceState(sid: string, state: string): void;
   setServiceFailback(sid: string, failback: boolean): void;
   removeServiceGroup(sid: string): void;
   removeServiceLock(sid: string): void;
-  /** Changes the configured node. @throws RoundFailure when it is not `from` any more. */
+  /** Changes the configured node. @throws RoundFailure if the current node is no longer `from`. */
   moveService(sid: string, from: string, to: string): void;
   readRules(): Section[];
   writeRules(rules: readonly Section[]): void;
@@ -85,18 +88,21 @@ export interface HaEnvironment extends LoadFigures {
   datacenter(): Datacenter;
   nodeVersion(node: string): string | null;
 
-  /** Takes or renews a lock. */
+  /** Acquires or renews a lock. */
   acquire(lock: string): boolean;
   release(lock: string): void;
   openWatchdog(): number;
   refreshWatchdog(id: number): void;
   closeWatchdog(id: number): void;
 
-  /** Simulated services of this node. `startService` and the others tell nothing; whether it worked is seen afterwards. */
+  /**
+   * Controls the simulated services of this node. These methods return no result, so the caller checks the state
+   * afterward.
+   */
   startService(sid: string): void;
   stopService(sid: string): void;
-  /** False when the move could not even begin. */
+  /** Returns false if the move could not be started. */
   transferService(sid: string, target: string, mode: 'migrate' | 'relocate'): boolean;
-  /** Whether what was begun on a service takes its time and goes on. */
+  /** Returns whether an operation on a service is still in progress. */
   isUnderWay(sid: string): boolean;
 }

@@ -1,4 +1,7 @@
-/** One thing that happened, with its virtual second and who tells it (`node1/crm`, `node1/lrm`, `hardware`, …). */
+/**
+ * An event of the HA simulation, with its virtual time in seconds and its source (`node1/crm`, `node1/lrm`,
+ * `hardware`, …).
+ */
 export interface HaEvent {
   readonly t: number;
   readonly source: string;
@@ -6,5 +9,5 @@ export interface HaEvent {
   readonly [field: string]: string | number;
 }
 
-/** Further fields of an event. */
+/** The additional fields of an event. */
 export type HaEventFields = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 /*
- * What the HA daemons keep. Field names are Proxmox's own, so that records of a real cluster (manager_status,
- * lrm_status) can be taken as they are.
+ * The persistent records of the HA daemons. The field names match Proxmox's, so that the records of a real cluster
+ * (manager_status, lrm_status) can be used unchanged.
  */
 
 /** States of a service as the manager sees it. */
@@ -22,26 +22,29 @@ export type ServiceState = (typeof serviceStates)[number];
 /** The manager's view of a node; a node without entry is `unknown`. */
 export type NodeView = 'online' | 'maintenance' | 'unknown' | 'fence' | 'gone';
 
-/** What a local manager is up to, besides working. */
+/** The mode of a local resource manager (LRM). */
 export type LrmMode = 'active' | 'restart' | 'shutdown' | 'maintenance' | 'disarm';
 
-/** A waiting order: a move with its target, or a stop with its timeout. */
+/** A pending command: a move with its target, or a stop with its timeout. */
 export type ServiceCommand = readonly [action: string, argument: string];
 
-/** What the manager knows of one service. */
+/** The manager's record of one service. */
 export interface ServiceRecord {
   state: ServiceState;
   /** Absent for a moment when the service is no longer configured. */
   node?: string;
-  /** Names this state of affairs; a result counts only for the uid it was made for. Empty: no work is done for it. */
+  /**
+   * Identifies this version of the record. A job result applies only to the uid that requested it. If empty, no job
+   * is run.
+   */
   uid: string;
   target?: string;
   timeout?: string;
   cmd?: ServiceCommand;
-  /** The last start is known to have worked. */
+  /** Set if the last start is known to have succeeded. */
   running?: 1;
   failed_nodes?: readonly string[];
-  /** Where the service comes back to after the node's maintenance. */
+  /** The node that the service returns to after maintenance. */
   maintenance_node?: string;
 }
 
@@ -50,7 +53,7 @@ export interface DisarmEntry {
   state: 'disarming' | 'disarmed';
 }
 
-/** The one record of the cluster, written by the manager. */
+/** The cluster-wide record that the manager writes. */
 export interface ManagerRecord {
   master_node?: string;
   node_status: Record<string, NodeView>;
@@ -62,10 +65,10 @@ export interface ManagerRecord {
 
 type Fixed<T> = T extends object ? { readonly [Key in keyof T]: Fixed<T[Key]> } : T;
 
-/** The manager's record as others read it: one object for all readers, so nobody may change it. */
+/** The manager record as other daemons read it. All readers share one object, so it is read-only. */
 export type StoredManagerRecord = Fixed<ManagerRecord>;
 
-/** How a job ended: 0 done, 1 failed, 2 tried again, 3 wrong node, 7 not configured, 8 ignored, −1 broke off. */
+/** A job's result: 0 success, 1 failure, 2 retry, 3 wrong node, 7 not configured, 8 ignored, −1 aborted. */
 export type ExitCode = number;
 
 export interface JobResult {
@@ -74,11 +77,11 @@ export interface JobResult {
   readonly exit_code: ExitCode;
 }
 
-/** Record of a node's local manager. Without a state nobody ever wrote it. */
+/** The record of a node's LRM. It has no state if it was never written. */
 export interface LrmRecord {
   readonly state?: string;
   readonly mode?: LrmMode;
-  /** By the uid of the record that asked for the job. */
+  /** Keyed by the uid of the record that requested the job. */
   readonly results: ReadonlyMap<string, JobResult>;
   readonly timestamp?: number;
 }
@@ -87,7 +90,7 @@ export interface LrmRecord {
 export interface ServiceConfig {
   readonly type: string;
   readonly node: string;
-  /** `started`, `stopped`, `disabled`, `ignored`, or a word nobody knows. */
+  /** `started`, `stopped`, `disabled`, `ignored`, or an unrecognized value. */
   readonly state: string;
   readonly group: string | null;
   readonly failback: boolean;
@@ -96,17 +99,17 @@ export interface ServiceConfig {
   readonly lock: string | null;
 }
 
-/** An empty record. */
+/** Returns an empty manager record. */
 export function newManagerRecord(): ManagerRecord {
   return { node_status: {}, service_status: {}, node_request: {} };
 }
 
-/** Keys in ascending order of their code units, the order in which the manager does everything. */
+/** Returns the keys in ascending code unit order, which is the manager's processing order. */
 export function sortedKeys(of: Readonly<Record<string, unknown>>): string[] {
   return Object.keys(of).sort(byCodeUnit);
 }
 
-/** Configured services that the manager keeps no record of, in its order. */
+/** Returns the configured services that have no manager record, in processing order. */
 export function unrecordedServices(
   services: Readonly<Record<string, unknown>>,
   records: Readonly<Record<string, unknown>>,
@@ -121,8 +124,8 @@ export function byCodeUnit(a: string, b: string): number {
 }
 
 /**
- * Services that keep a node's local manager busy: those on it or on their way to it, except in states that need nothing
- * done (Proxmox HA manager, active services of a node).
+ * Returns whether a node's LRM has active services: any on the node or moving to it, except those in idle states
+ * (Proxmox HA manager).
  */
 export function hasActiveServices(services: StoredManagerRecord['service_status'], node: string): boolean {
   return Object.values(services).some(

@@ -5,17 +5,20 @@ import { JobQueue } from './lrmJobs.ts';
 
 export type LrmState = 'startup' | 'wait_for_agent_lock' | 'active' | 'maintenance' | 'lost_agent_lock';
 
-/** What a node is shut down for. */
+/** The reason why a node shuts down. */
 export type ShutdownKind = 'shutdown' | 'reboot';
 
-/** Rounds without a service after which the lock is let go. */
+/** The lock is released after this many rounds without a service. */
 const idleRounds = 60;
-/** How long a restarting local manager waits for its lost lock before it gives up, seconds. */
+/** How long a restarting LRM tries to regain its lock before it exits, in seconds. */
 const restartPatienceS = 90;
 
 const noJobStates = new Set<ServiceState>(['recovery', 'freeze', 'request_start']);
 
-/** Local resource manager of one node: does what the manager's record says, guarded by a watchdog. */
+/**
+ * The local resource manager (LRM) of one node. It executes the states in the manager's record, guarded by a
+ * watchdog.
+ */
 export class Lrm {
   readonly #env: HaEnvironment;
   readonly #jobs: JobQueue;
@@ -29,7 +32,7 @@ export class Lrm {
   #wantsExit = false;
   #stateSinceS = 0;
 
-  /** @param hasAnyWritten whether any local manager of the cluster ever wrote its record. */
+  /** @param hasAnyWritten returns whether any LRM in the cluster has ever written its record. */
   constructor(env: HaEnvironment, hasAnyWritten: () => boolean) {
     this.#env = env;
     this.#hasAnyWritten = hasAnyWritten;
@@ -46,8 +49,8 @@ export class Lrm {
   }
 
   /**
-   * Asks it to end, for a restart of the daemon (`null`) or because its node goes down. What becomes of the services is
-   * the shutdown policy's choice.
+   * Makes the daemon exit, for its own restart (`null`) or because the node is shutting down. The shutdown policy
+   * determines what happens to the services.
    */
   requestShutdown(kind: ShutdownKind | null): void {
     if (this.#wantsExit) return;
@@ -65,7 +68,7 @@ export class Lrm {
     if (!this.#write()) this.#env.err();
   }
 
-  /** One iteration; true when the daemon ends. */
+  /** Runs one iteration. Returns true when the daemon exits. */
   iterate(): boolean {
     const isUpdated = this.#env.isClusterUpdated();
     if (!this.#hasAnyWritten() && !this.#write()) return this.#wantsExit;
@@ -81,7 +84,7 @@ export class Lrm {
     return 'conditional';
   }
 
-  /** Reads what the manager wants; false when that cannot be read, and then the last reading stands. */
+  /** Reloads the manager's record. Returns false and keeps the previous one if that fails. */
   #refresh(): boolean {
     let record: StoredManagerRecord;
     try {
@@ -168,7 +171,7 @@ export class Lrm {
       this.#become('wait_for_agent_lock');
       return;
     }
-    // As long as services are here or on their way it stays as it is, even when maintenance was called off meanwhile.
+    // The state does not change while services are active here, even if maintenance has been canceled.
     if (this.#isBusy()) {
       if (!this.#takeLock()) this.#become('lost_agent_lock');
       return;
@@ -217,7 +220,7 @@ export class Lrm {
       this.#letGo();
       return true;
     }
-    // Something still runs: the watchdog stays, so that the node is reset for sure.
+    // If a service is still running, the watchdog stays open so that the node is certain to be reset.
     if (!this.#jobs.hasFailedStop) this.#letGo();
     return true;
   }
@@ -246,7 +249,7 @@ export class Lrm {
     return ends;
   }
 
-  /** Queues a job for every service of this node and works them off. */
+  /** Queues and runs a job for every service on this node. */
   #manageResources(): void {
     this.#jobs.forget(this.#services);
     for (const [sid, record] of Object.entries(this.#services))
@@ -255,7 +258,7 @@ export class Lrm {
     this.#jobs.run(this.#services);
   }
 
-  /** Writes the record; false when that could not be done. */
+  /** Writes the LRM record. Returns false if that is not possible. */
   #write(): boolean {
     if (this.#state === 'lost_agent_lock' || !this.#env.isQuorate()) return false;
     try {

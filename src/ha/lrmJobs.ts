@@ -13,7 +13,7 @@ import {
 interface Job {
   readonly sid: string;
   readonly state: ServiceState;
-  /** `null` for the stop of a service whose node goes down. */
+  /** `null` for a stop caused by the node's shutdown. */
   readonly uid: string | null;
   readonly target: string | null;
   readonly timeout: string | null;
@@ -21,11 +21,14 @@ interface Job {
 
 const knownType = /^(?:vm|ct|fa):/;
 
-/** Jobs of a local manager: one per service, worked off in order, with restarts as often as configured. */
+/**
+ * The job queue of an LRM. It holds one job per service, runs them in order, and retries starts up to the configured
+ * limit.
+ */
 export class JobQueue {
   readonly #env: HaEnvironment;
   readonly #jobs = new Map<string, Job>();
-  /** Begun and not at their end: a service has one job at a time. */
+  /** Jobs that have started but not finished. A service has one job at a time. */
   readonly #underWay = new Map<string, Job>();
   readonly #retries = new Map<string, number>();
   readonly #results = new Map<string, JobResult>();
@@ -36,17 +39,17 @@ export class JobQueue {
     this.#env = env;
   }
 
-  /** Results as they are now. */
+  /** A copy of the current results. */
   get results(): LrmRecord['results'] {
     return new Map(this.#results);
   }
 
-  /** Something that was begun goes on. */
+  /** Whether any job is in progress. */
   get isWorking(): boolean {
     return this.#underWay.size > 0;
   }
 
-  /** Queues what the record asks for; what was done already is done again only for stopped services. */
+  /** Queues the job for a record. A completed job is repeated only for stopped services. */
   queue(sid: string, { state, uid, target, timeout }: ServiceRecord): void {
     if (this.#underWay.has(sid)) return;
     if (this.#results.has(uid) && state !== 'stopped') return;
@@ -63,13 +66,13 @@ export class JobQueue {
   }
 
   /**
-   * Takes the results of what came to its end and works off all jobs.
+   * Collects the results of finished jobs and runs all queued ones.
    *
-   * @param records services by the last reading: results for any other are dropped.
-   * @throws StoreFailure when the configuration cannot be read.
+   * @param records the latest service records. Results for other services are dropped.
+   * @throws StoreFailure if the configuration cannot be read.
    */
   run(records: StoredManagerRecord['service_status']): void {
-    // Read even when nothing is queued: that the configuration can be read is part of the round.
+    // Read even if the queue is empty, because a read failure must abort the round.
     const services = this.#env.readServices();
     let hasFinished = false;
     const finish = (job: Job, code: ExitCode): void => {
@@ -89,7 +92,7 @@ export class JobQueue {
       if (code === null) this.#underWay.set(sid, job);
       else finish(job, code);
     }
-    // A daemon that did nothing keeps what it reported, even of services that are gone.
+    // If no job finished, old results are kept, even for removed services.
     if (!hasFinished) return;
     for (const [uid, { sid }] of this.#results) if (records[sid]?.uid !== uid) this.#results.delete(uid);
   }
@@ -103,7 +106,7 @@ export class JobQueue {
     if (final !== 2) this.#results.set(uid, { sid, state, exit_code: final });
   }
 
-  /** A start that failed is tried again here until the limit; then the manager decides. */
+  /** Retries a failed start on this node up to the limit. After that, the manager decides. */
   #restartPolicy(sid: string, code: ExitCode, config: ServiceConfig | undefined): ExitCode {
     if (code === 0) {
       this.#retries.delete(sid);
@@ -121,7 +124,7 @@ export class JobQueue {
     return 2;
   }
 
-  /** Does a job, or begins it: `null` while it goes on. */
+  /** Runs or starts a job. Returns `null` while it is in progress. */
   #execute(job: Job, config: ServiceConfig | undefined): ExitCode | null {
     const { sid, state } = job;
     const env = this.#env;
@@ -149,7 +152,7 @@ export class JobQueue {
     return code;
   }
 
-  /** How a job that took its time ended. */
+  /** Returns the result of a long-running job that has finished. */
   #outcome({ sid, state, target }: Job, config: ServiceConfig | undefined): ExitCode {
     switch (state) {
       case 'started':

@@ -2,7 +2,7 @@ import { byCodeUnit, type ServiceConfig, type ServiceRecord } from './haRecords.
 import type { CompiledRules } from './rules/compileRules.ts';
 import type { UsageModel } from './usage/usageModel.ts';
 
-/** What a placement is made for: to stay if possible, for the best node, or for another than those that failed. */
+/** The goal of a placement: stay if possible, find the best node, or try a node that has not failed. */
 export type PlacementPreference = 'none' | 'best-score' | 'try-next';
 
 export interface PlacementInput {
@@ -14,13 +14,16 @@ export interface PlacementInput {
   readonly records: Readonly<Record<string, ServiceRecord>>;
 }
 
-/** Nodes a service may use now, and those of them it should. */
+/** The nodes that a service is allowed to use, and the preferred ones among them. */
 export interface NodeChoice {
   readonly allowed: readonly string[];
   readonly preferred: readonly string[];
 }
 
-/** Nodes by the node affinity of a service: allowed are all online ones of its rule, preferred the best class present. */
+/**
+ * Applies a service's node affinity. All online nodes of its rule are allowed, and those with the highest priority
+ * are preferred.
+ */
 export function nodeChoice(sid: string, rules: CompiledRules, online: readonly string[]): NodeChoice {
   const priorities = rules.nodes.get(sid);
   if (priorities === undefined) return { allowed: online, preferred: online };
@@ -29,13 +32,16 @@ export function nodeChoice(sid: string, rules: CompiledRules, online: readonly s
   return { allowed, preferred: allowed.filter((node) => priorities.get(node) === best) };
 }
 
-/** Where others are that a service must be near to, with their number, and where those are that it must not meet. */
+/**
+ * The nodes of a service's colocated services, with their count, and the nodes of services that it must be kept apart
+ * from.
+ */
 export interface AffinityNodes {
   readonly together: ReadonlyMap<string, number>;
   readonly separate: ReadonlySet<string>;
 }
 
-/** Nodes where services are that must be near, with their number, and where those are that must not. */
+/** Applies a service's resource affinity rules to the current placement. */
 export function affinityNodes({ sid, rules, usage, records }: PlacementInput): AffinityNodes {
   const together = new Map<string, number>();
   for (const other of rules.together.get(sid) ?? []) {
@@ -53,7 +59,10 @@ export function affinityNodes({ sid, rules, usage, records }: PlacementInput): A
   return { together, separate };
 }
 
-/** Nodes of the best class that nothing rules out, and of those near to others only the one with most of them. */
+/**
+ * Returns the preferred nodes that are not excluded. If some have colocated services, returns only the one with the
+ * most.
+ */
 export function candidateNodes(
   { preferred }: NodeChoice,
   { together, separate }: AffinityNodes,
@@ -67,8 +76,8 @@ export function candidateNodes(
 }
 
 /**
- * The node for a service; `null` when none will do. Node affinity decides first and by its best class only, then nodes
- * that failed, then services to keep apart, then services to keep together, and among what is left the score.
+ * Selects the node for a service, or `null` if none is eligible. The criteria are, in order: the highest node
+ * affinity priority, failed nodes, negative resource affinity, positive resource affinity, and the scheduler's score.
  */
 export function selectNode(input: PlacementInput, preference: PlacementPreference): string | null {
   const { sid, record, config, rules, usage } = input;
@@ -90,7 +99,7 @@ export function selectNode(input: PlacementInput, preference: PlacementPreferenc
   if (home !== undefined && nodes.includes(home)) return home;
   if (preference === 'none' && present !== null && nodes.includes(present)) return present;
 
-  // Figures that are missing are reported even when no node is left to be scored.
+  // Missing metrics are logged even if there is no node to score.
   const scores = usage.scheduler.scores(sid);
   const sorted = [...nodes].sort((a, b) => (scores.get(a) ?? 0) - (scores.get(b) ?? 0) || byCodeUnit(a, b));
   const at = present === null ? -1 : sorted.indexOf(present);

@@ -1,9 +1,9 @@
 /**
- * How many voters may go, whichever they are: a node or device with several votes takes all of them along, so the heaviest
- * are counted first. Negative, as far as votes are missing already.
+ * Returns how many voters can fail in the worst case, counting those with the most votes first. If quorum is already
+ * lost, returns the number of missing votes, negated.
  *
- * @param present votes of each node and device that is there.
- * @param spareVotes how many votes there are more than needed.
+ * @param present the votes of each online node and quorum device.
+ * @param spareVotes the number of votes above the quorum threshold.
  */
 export function quorumMargin(present: readonly number[], spareVotes: number): number {
   if (spareVotes < 0) return spareVotes;

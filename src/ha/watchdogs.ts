@@ -1,19 +1,22 @@
-/** How long a watchdog waits for its daemon before it resets the node, seconds. */
+/** A watchdog resets its node after this many seconds without a refresh. */
 const watchdogLifeS = 60;
 
-/** Watchdogs of all nodes: a daemon that cannot renew its lock does not refresh its own, and the node is reset. */
+/**
+ * Simulates the watchdogs of all nodes. A daemon that cannot renew its lock stops refreshing its watchdog, which
+ * resets the node.
+ */
 export class Watchdogs {
   readonly #open = new Map<number, { readonly node: string; timeS: number }>();
   #count = 0;
 
-  /** Answers with the id by which it is refreshed and closed. */
+  /** Opens a watchdog and returns its ID. */
   open(node: string, nowS: number): number {
     this.#count += 1;
     this.#open.set(this.#count, { node, timeS: nowS });
     return this.#count;
   }
 
-  /** False when it ran out before. */
+  /** Returns false if the watchdog has already expired. */
   refresh(id: number, nowS: number): boolean {
     const watchdog = this.#open.get(id);
     if (watchdog === undefined) return false;
@@ -21,17 +24,17 @@ export class Watchdogs {
     return true;
   }
 
-  /** False when it ran out before. */
+  /** Returns false if the watchdog has already expired. */
   close(id: number): boolean {
     return this.#open.delete(id);
   }
 
-  /** A node without power has none. */
+  /** Removes the watchdogs of a node that lost power. */
   drop(node: string): void {
     for (const [id, watchdog] of this.#open) if (watchdog.node === node) this.#open.delete(id);
   }
 
-  /** Removes the watchdogs of a node that ran out; true when there was one. */
+  /** Removes a node's expired watchdogs. Returns true if there were any. */
   expire(node: string, nowS: number): boolean {
     let isExpired = false;
     for (const [id, watchdog] of this.#open) {

@@ -1,26 +1,26 @@
 import { X509Certificate } from 'node:crypto';
 import tls from 'node:tls';
 import { createClientContext } from './clientContext.ts';
+import { httpMessages } from './httpMessages.ts';
 
-/** A file that was named as one with authorities and holds none. The message ends a sentence that begins with its name. */
+/** A CA file that contains no usable certificate. The message is a clause that gives the reason. */
 export class NoAuthorities extends Error {}
 
 /**
- * The certificates of a file, as PEM: it may be PEM with any line ends and any text around, saved as UTF-8 or UTF-16, or one
- * certificate in DER form.
+ * Returns the certificates in a file as PEM. The file can be PEM with any line endings and surrounding text, in UTF-8
+ * or UTF-16, or a single DER certificate.
  *
- * @throws NoAuthorities when the file holds something else.
+ * @throws NoAuthorities if the file contains no valid certificate.
  */
 export function readAuthorities(bytes: Uint8Array): string {
   const text = decode(bytes);
   const blocks = text.match(/-----BEGIN (X509 )?CERTIFICATE-----[^-]+-----END (X509 )?CERTIFICATE-----/g);
   const certificates = (blocks ?? [bytes]).map(toPem);
   if (certificates.every((certificate) => certificate !== null)) return certificates.join('');
-  if (blocks !== null) throw new NoAuthorities('holds a certificate that is damaged');
-  if (bytes.length === 0) throw new NoAuthorities('is empty');
-  if (/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(text))
-    throw new NoAuthorities('holds a private key and no certificate');
-  throw new NoAuthorities('holds no certificate in PEM or DER form');
+  if (blocks !== null) throw new NoAuthorities(httpMessages.caCorrupt());
+  if (bytes.length === 0) throw new NoAuthorities(httpMessages.caEmpty());
+  if (/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(text)) throw new NoAuthorities(httpMessages.caIsPrivateKey());
+  throw new NoAuthorities(httpMessages.caHasNoCertificate());
 }
 
 function toPem(certificate: string | Uint8Array): string | null {
@@ -44,8 +44,8 @@ function decode(bytes: Uint8Array): string {
 let ofSystem: tls.SecureContext | null | undefined;
 
 /**
- * Context with the authorities that the machine trusts beyond Node's own list, such as a company's; `null` when there are
- * none. Reading them takes a moment, so it waits until a certificate needs them.
+ * Returns a context with the CAs that the system trusts in addition to Node's built-in list, or `null` if there are
+ * none. Loading them is slow, so it is deferred until a certificate needs them.
  */
 export function systemContext(): tls.SecureContext | null {
   if (ofSystem === undefined) {

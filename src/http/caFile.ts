@@ -1,13 +1,17 @@
 import { NoAuthorities, readAuthorities } from './authorities.ts';
 import { HttpFailure } from './httpFailure.ts';
+import { httpMessages } from './httpMessages.ts';
 
-/** The authorities of a CA file, as PEM. @throws HttpFailure that names the file and the address it is for */
+/** Reads the certificates of a CA file as PEM. Throws an `HttpFailure` that names the file and the endpoint. */
 export function authoritiesOf(caFile: string, read: (path: string) => Uint8Array, address: string): string {
   try {
     return readAuthorities(read(caFile));
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? ` (${String(error.code)})` : '';
-    const why = error instanceof NoAuthorities ? error.message : `cannot be read${code}`;
-    throw new HttpFailure('tlsUntrusted', address, `the CA file ${caFile} ${why}`);
+    const unreadable =
+      error instanceof Error && 'code' in error
+        ? httpMessages.caUnreadableWithCode({ code: String(error.code) })
+        : httpMessages.caUnreadable();
+    const reason = error instanceof NoAuthorities ? error.message : unreadable;
+    throw new HttpFailure('tlsUntrusted', address, httpMessages.invalidCaFile({ file: caFile, reason }));
   }
 }

@@ -1,28 +1,28 @@
 import { type Clock, systemClock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 
-/** How often it is looked whether this process stood still, milliseconds. */
+/** Interval between checks for event loop stalls, in milliseconds. */
 const lookEveryMs = 100;
 
-/** A look that is that much late means a standstill; less is how a busy process always is, milliseconds. */
+/** A check that is later than this counts as a stall. Smaller delays are normal in a busy process. Milliseconds. */
 const noticedMs = 50;
 
-/** After a standstill there is at least this much time to read what has come, milliseconds. */
+/** Minimum time to read a pending response after a stall, in milliseconds. */
 const catchUpMs = 250;
 
 export interface CallDeadline extends Disposable {
-  /** Aborts when the time is over. */
+  /** Aborts when the deadline passes. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Deadlines of calls to servers. Time in which this process itself stood still does not count: the answer may lie in the
- * socket, and a late reader is no failure of the server. For that a call gets as much time again as its limit at the most, so
- * that it also ends in a process that stands still over and over.
+ * Request deadlines that exclude event loop stalls. The response may already be in the socket, and reading it late is
+ * not the server's fault. A deadline is extended by at most its own length, so it still expires in a process that
+ * stalls repeatedly.
  */
 export class CallDeadlines {
   readonly #clock: Clock;
-  /** How many there are. A set of them would keep what ended calls have read from being forgotten, see `SingleFlight`. */
+  /** Number of open deadlines. A Set would keep the responses of finished calls in memory (see `SingleFlight`). */
   #open = 0;
   #look: Disposable | null = null;
   #lookedAtMs = 0;
@@ -32,7 +32,7 @@ export class CallDeadlines {
     this.#clock = clock;
   }
 
-  /** Begins a deadline; whoever does must dispose it when the call has ended. */
+  /** Starts a deadline. The caller must dispose it when the call ends. */
   start(limitMs: number): CallDeadline {
     const abort = new AbortController();
     if (this.#look === null) this.#lookLater();
@@ -76,7 +76,7 @@ export class CallDeadlines {
     }, lookEveryMs);
   }
 
-  /** All standstills so far, with the one that may have ended just now. */
+  /** Returns the total stall time, including a stall that may have just ended. */
   #totalMs(): number {
     const lateMs = this.#clock.monotonicMs() - this.#lookedAtMs - lookEveryMs;
     return this.#stoodStillMs + (lateMs > noticedMs ? lateMs : 0);

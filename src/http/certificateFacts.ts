@@ -1,8 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import type tls from 'node:tls';
 import type { OfferedCertificate } from './httpFailure.ts';
+import { httpMessages } from './httpMessages.ts';
 
-/** What people compare of a certificate; `null` when none was offered. */
+/** Extracts the fields that a user compares before trusting a certificate. Returns `null` if the server sent none. */
 export function certificateFacts(certificate: tls.PeerCertificate): OfferedCertificate | null {
   if (certificate.fingerprint256 === undefined) return null;
   return {
@@ -16,20 +17,20 @@ export function certificateFacts(certificate: tls.PeerCertificate): OfferedCerti
 
 function nameText(name: tls.Certificate | undefined): string {
   const common = name?.CN ?? name?.O ?? name?.OU;
-  return Array.isArray(common) ? common.join(', ') : (common ?? 'no name');
+  return Array.isArray(common) ? common.join(', ') : (common ?? httpMessages.unnamedCertificate());
 }
 
-/** A certificate that came as data, not with a handshake. */
+/** A certificate parsed from PEM text rather than from a handshake. */
 export interface ReadCertificate {
-  /** Normalised, the first certificate alone. */
+  /** The first certificate only, normalized. */
   readonly pem: string;
   readonly facts: OfferedCertificate;
-  /** Names of hosts it is for, those with a wildcard left out. */
+  /** The certificate's host names, without wildcards. */
   readonly names: readonly string[];
   isSignedBy(authorityPem: string): boolean;
 }
 
-/** Reads the first certificate of a PEM text; `null` when there is none. */
+/** Parses the first certificate in a PEM text. Returns `null` if there is none. */
 export function readCertificate(pem: string): ReadCertificate | null {
   let certificate: X509Certificate;
   try {

@@ -1,17 +1,18 @@
 import tls from 'node:tls';
 
 /**
- * Key exchanges that are offered, the best one first. Named, because OpenSSL 3.5 otherwise prepares several for each
- * connection, which takes as long as the rest of the handshake.
+ * The key exchange groups to offer, in order of preference. Without an explicit list, OpenSSL 3.5 prepares several
+ * key shares per connection, which takes as long as the rest of the handshake.
  */
 const keyExchanges = 'X25519MLKEM768:X25519:P-256:P-384:P-521';
 
-/** What connections to servers have in common, such as the authorities that they trust. */
+/** Creates a TLS client context with the preferred key exchange groups. */
 export function createClientContext(options: tls.SecureContextOptions = {}): tls.SecureContext {
   try {
     return tls.createSecureContext({ ...options, ecdhCurve: keyExchanges });
   } catch {
-    // An older OpenSSL does not know all of these, and is quick by itself. A fault of the options shows again.
+    // Older OpenSSL versions do not support all of these groups and do not need the optimization. Invalid options
+    // throw again here.
     return tls.createSecureContext(options);
   }
 }

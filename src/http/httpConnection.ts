@@ -3,6 +3,7 @@ import { type Dispatcher, Pool, WebSocket } from 'undici';
 import type { Disposable } from '../base/lifecycle.ts';
 import { CallDeadlines } from './callDeadlines.ts';
 import { HttpFailure } from './httpFailure.ts';
+import { httpMessages } from './httpMessages.ts';
 import { ignoringPassedOnClose } from './passedOnClose.ts';
 import type { ProxyVariables } from './proxyChoice.ts';
 import { SocketAges } from './socketAges.ts';
@@ -14,25 +15,28 @@ export interface HttpConnectionOptions {
   /** Scheme, host and port; a path is not allowed. */
   readonly origin: string;
   readonly trust: TlsTrust;
-  /** Sockets kept to this server at the most. */
+  /** Maximum number of sockets to this server. */
   readonly maxSockets: number;
-  /** Longest body that is read, bytes. */
+  /** Maximum size of a response body, in bytes. */
   readonly maxBodyBytes: number;
-  /** How long an idle socket is kept, where the server closes its own sooner than usual, milliseconds. */
+  /** How long to keep an idle socket, for servers that close theirs sooner than usual. Milliseconds. */
   readonly idleMs?: number;
-  /** Whether the server keeps connections also where it passes on a `Connection: close`, see {@link ignoringPassedOnClose}. */
+  /**
+   * Whether the server keeps a connection open despite a forwarded `Connection: close`. See {@link
+   * ignoringPassedOnClose}.
+   */
   readonly passesCloseOn?: boolean;
-  /** Left out: those of this process. */
+  /** Defaults to the environment of this process. */
   readonly proxy?: ProxyVariables | undefined;
 }
 
 export interface RawRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** With query. */
+  /** Includes the query string. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** Over connecting, headers and body, milliseconds. */
+  /** Covers connecting, headers and body. Milliseconds. */
   readonly deadlineMs: number;
 }
 
@@ -42,20 +46,20 @@ export interface RawReply {
   readonly statusText: string;
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly contentType: string;
-  /** The body as it came. */
+  /** The raw body. */
   readonly chunks: readonly Buffer[];
-  /** The body as text, made each time it is asked for. */
+  /** The body as text, decoded on each access. */
   readonly body: string;
 }
 
-/** What comes before the body. */
+/** The status and headers of a response. */
 type ReplyHead = Omit<RawReply, 'chunks' | 'body'>;
 
 export interface RawStreamHandlers {
   readonly onOpen: (reply: ReplyHead) => void;
-  /** Nothing more is read until what it returns has resolved. */
+  /** Reading pauses until the returned promise resolves. */
   readonly onText: (text: string) => void | Promise<void>;
-  /** Exactly once; `null` when the server ended the stream properly. */
+  /** Called exactly once, with `null` if the server ended the stream normally. */
   readonly onEnd: (failure: HttpFailure | null) => void;
 }
 
@@ -63,28 +67,28 @@ export interface RawSocketWish {
   readonly path: string;
   readonly protocol: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** Until it is open, milliseconds. */
+  /** Time limit for opening the socket, in milliseconds. */
   readonly deadlineMs: number;
 }
 
 export interface RawSocketHandlers {
   readonly onBytes: (bytes: Uint8Array) => void;
-  /** Exactly once after it was open; 1006 when the connection broke. */
+  /** Called exactly once after the socket has opened. The code is 1006 if the connection broke. */
   readonly onEnd: (end: { readonly code: number; readonly reason: string }) => void;
 }
 
 /**
- * How long an idle connection is kept: pveproxy closes it after 5 s without notice, whatever others announce, and a request
- * that meets that moment is lost.
+ * How long to keep an idle connection. pveproxy closes it silently after 5s, regardless of the announced keep-alive
+ * time, and a request sent at that moment is lost.
  */
 const usualIdleMs = 4_000;
 
-/** Shared, because the process stands still for all of its calls at once. */
+/** Shared by all connections, because an event loop stall affects all of them. */
 const deadlines = new CallDeadlines();
 
 /**
- * HTTP towards one server, on undici's own pool: the editor patches global fetch and the https module, which would lose
- * the TLS choices made here.
+ * An HTTP connection pool for one server. It uses undici directly, because VS Code patches global `fetch` and the
+ * `https` module, which would discard the TLS settings.
  */
 export class HttpConnection implements Disposable {
   readonly #pool: Pool;
@@ -110,7 +114,7 @@ export class HttpConnection implements Disposable {
     });
   }
 
-  /** Any HTTP status is a reply here; only a request without one rejects, with an {@link HttpFailure}. */
+  /** Resolves for any HTTP status. Rejects with an {@link HttpFailure} only if there is no response. */
   async request(request: RawRequest): Promise<RawReply> {
     const deadline = deadlines.start(request.deadlineMs);
     const { signal } = deadline;
@@ -118,7 +122,7 @@ export class HttpConnection implements Disposable {
       return await this.#ask(request, signal);
     } catch (error) {
       throw signal.aborted
-        ? new HttpFailure('timeout', this.endpoint, `no answer within ${seconds(request.deadlineMs)}`)
+        ? new HttpFailure('timeout', this.endpoint, timeoutText(request.deadlineMs))
         : toHttpFailure(error, this.endpoint, this.#options.trust);
     } finally {
       deadline.dispose();
@@ -135,14 +139,14 @@ export class HttpConnection implements Disposable {
       },
       signal,
     );
-    // The pool takes a connection back a turn later, one that the server has closed after two. Whoever asks again before that
-    // would open another one.
+    // The pool reclaims a connection after one event loop turn, or two if the server closed it. An earlier request
+    // would open another connection.
     await nextTurn();
     await nextTurn();
     return new ReadReply(head(reply), chunks);
   }
 
-  /** Opens a reply that is read piece by piece until either side ends it. Disposing ends it without `onEnd`. */
+  /** Streams a response until either side ends it. Disposing ends the stream without calling `onEnd`. */
   stream(
     path: string,
     headers: Readonly<Record<string, string>>,
@@ -171,7 +175,7 @@ export class HttpConnection implements Disposable {
       for await (const chunk of reply.body) {
         if (ended) return;
         await handlers.onText(decoder.decode(chunk as Uint8Array, { stream: true }));
-        // What is buffered comes at once, and sockets would get no turn in between.
+        // Buffered chunks arrive without a pause, which would starve other sockets.
         await nextTurn();
       }
     };
@@ -180,7 +184,7 @@ export class HttpConnection implements Disposable {
       (error: unknown) =>
         end(
           openDeadline.signal.aborted
-            ? new HttpFailure('timeout', this.endpoint, `no answer within ${seconds(openDeadlineMs)}`)
+            ? new HttpFailure('timeout', this.endpoint, timeoutText(openDeadlineMs))
             : toHttpFailure(error, this.endpoint, this.#options.trust),
         ),
     );
@@ -193,7 +197,7 @@ export class HttpConnection implements Disposable {
     };
   }
 
-  /** Opens a websocket for bytes, on a connection of its own. Rejects with an {@link HttpFailure}. */
+  /** Opens a binary WebSocket on its own connection. Rejects with an {@link HttpFailure}. */
   openSocket(
     { path, protocol, headers, deadlineMs }: RawSocketWish,
     { onBytes, onEnd }: RawSocketHandlers,
@@ -212,7 +216,7 @@ export class HttpConnection implements Disposable {
         reject(failure);
       };
       deadline.signal.addEventListener('abort', () => {
-        fail(new HttpFailure('timeout', this.endpoint, `no answer within ${seconds(deadlineMs)}`));
+        fail(new HttpFailure('timeout', this.endpoint, timeoutText(deadlineMs)));
         socket.close();
       });
       socket.addEventListener('open', () => {
@@ -235,8 +239,8 @@ export class HttpConnection implements Disposable {
   }
 
   /**
-   * A server may close an idle connection in the moment in which a request goes out on it, some with a 408 that looks like
-   * the answer. A GET is then sent once more; of anything else nobody knows whether it was taken.
+   * Sends a request and retries a GET once if the server closed the idle connection just as the request was sent.
+   * Some servers send a 408 in that case. Other methods are not retried, because the server may have processed them.
    */
   async #send(options: Dispatcher.DispatchOptions, signal: AbortSignal): Promise<ReceivedReply> {
     const sentMs = performance.now();
@@ -247,7 +251,7 @@ export class HttpConnection implements Disposable {
       if (reply.statusCode !== 408) return reply;
     } catch (error) {
       if (signal.aborted || first.hasBegun) throw error;
-      // A new connection is idle too while this process is too busy to ask on it.
+      // A new connection is also idle while this process is too busy to send on it.
       const cameLate = performance.now() - sentMs > (this.#options.idleMs ?? usualIdleMs);
       const wasClosed =
         cameLate && toHttpFailure(error, this.endpoint, this.#options.trust).code === 'connectionReset';
@@ -262,14 +266,14 @@ export class HttpConnection implements Disposable {
     const reply = new WholeReply({
       signal,
       maxBodyBytes,
-      tooLarge: () => new HttpFailure('bodyTooLarge', this.endpoint, `the answer is larger than ${limit}`),
+      tooLarge: () => new HttpFailure('bodyTooLarge', this.endpoint, httpMessages.bodyTooLarge({ limit })),
     });
     this.#pool.dispatch(options, reply);
     return reply;
   }
 }
 
-/** A class, because every object literal with a getter of its own stays in memory until all of it is looked through. */
+/** This is a class because V8 keeps object literals with their own getters until the next full garbage collection. */
 class ReadReply implements RawReply {
   readonly status: number;
   readonly statusText: string;
@@ -311,6 +315,8 @@ function head(reply: Head): ReplyHead {
   };
 }
 
-function seconds(milliseconds: number): string {
-  return milliseconds % 1000 === 0 ? `${milliseconds / 1000} s` : `${milliseconds} ms`;
+function timeoutText(deadlineMs: number): string {
+  return httpMessages.timedOut({
+    duration: deadlineMs % 1000 === 0 ? `${deadlineMs / 1000}s` : `${deadlineMs}ms`,
+  });
 }

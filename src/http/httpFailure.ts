@@ -1,4 +1,4 @@
-/** Kinds of failure between us and a server; the same words as the contract's fleet error codes. */
+/** Kinds of request failure. The values match the fleet error codes of the contract. */
 export type HttpFailureCode =
   | 'timeout'
   | 'connectionRefused'
@@ -27,13 +27,13 @@ export type HttpFailureCode =
   | 'cancelled'
   | 'internal';
 
-/** Certificate that a server offered. */
+/** The certificate that a server presented. */
 export interface OfferedCertificate {
   readonly subject: string;
   readonly issuer: string;
   readonly validFrom: string;
   readonly validTo: string;
-  /** SHA-256, upper-case hex pairs parted by colons. */
+  /** SHA-256 as uppercase hex pairs separated by colons. */
   readonly fingerprint256: string;
 }
 
@@ -45,13 +45,13 @@ export interface HttpFailureDetails {
   readonly cause?: unknown;
 }
 
-/** A request that did not give usable data. The message never holds a credential, nor the name of the endpoint. */
+/** A request that returned no usable data. The message never contains a credential or the endpoint's name. */
 export class HttpFailure extends Error {
   readonly code: HttpFailureCode;
-  /** `host:port` that was asked. */
+  /** The `host:port` of the request. */
   readonly endpoint: string;
   readonly httpStatus: number | null;
-  /** Seconds after which the server wants to be asked again. */
+  /** Seconds to wait before retrying, as requested by the server. */
   readonly retryAfterS: number | null;
   readonly certificate: OfferedCertificate | null;
   readonly expectedFingerprint: string | null;

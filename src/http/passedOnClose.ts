@@ -3,9 +3,9 @@ import type { buildConnector } from 'undici';
 type Socket = Exclude<Parameters<buildConnector.Callback>[0 | 1], Error | null>;
 
 /**
- * A connector for servers like pveproxy: it passes on the answer of a daemon or node behind it with the `Connection: close` meant
- * for itself, adds a `Connection: Keep-Alive` of its own, and keeps the connection. HTTP clients go by the first, and would open a
- * new connection for the next call, which costs more than the call.
+ * Wraps a connector for servers like pveproxy, which forwards the `Connection: close` header of a backend, adds its
+ * own `Connection: Keep-Alive`, and keeps the connection open. HTTP clients obey the first header and would reconnect
+ * for each call, which costs more than the call itself.
  */
 export function ignoringPassedOnClose(connect: buildConnector.connector): buildConnector.connector {
   return (options, callback) =>
@@ -16,13 +16,13 @@ export function ignoringPassedOnClose(connect: buildConnector.connector): buildC
     });
 }
 
-/** One call is under way at a time, so every head begins with what is read. */
+/** Requests are not pipelined, so response headers always start at the beginning of a chunk. */
 function watchHeads(socket: Socket): void {
   const read = socket.read.bind(socket);
   socket.read = (size?: number): unknown => {
     const chunk: unknown = read(size);
     if (!(chunk instanceof Buffer) || chunk.toString('latin1', 0, 9) !== 'HTTP/1.1 ') return chunk;
-    // From now on it carries something else than HTTP.
+    // After an upgrade, the socket no longer carries HTTP.
     if (chunk.toString('latin1', 9, 12) === '101') socket.read = read;
     else blankClose(chunk);
     return chunk;

@@ -1,28 +1,28 @@
 import dns from 'node:dns';
 import net from 'node:net';
 
-/** `HTTPS_PROXY` and `NO_PROXY`, in capitals or small letters, as a process has them in its environment. */
+/** The environment variables `HTTPS_PROXY` and `NO_PROXY`, in uppercase or lowercase. */
 export type ProxyVariables = Readonly<Record<string, string | undefined>>;
 
-/** A name that takes longer to look up is left to the proxy, milliseconds. */
+/** A host whose DNS lookup takes longer than this goes through the proxy. Milliseconds. */
 const lookupMs = 1_000;
 
-/** Loopback, private, shared (as VPNs use it) and link-local addresses. */
+/** Loopback, private, shared (used by VPNs) and link-local addresses. */
 const ownNetworks = networksOf([
   ...['127.0.0.0/8', '10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', '169.254.0.0/16'],
   ...['::1', 'fc00::/7', 'fe80::/10'],
 ]);
 
-/** The proxy that is set, as it is written; `null` when there is none. */
+/** Returns the configured proxy, or `null` if there is none. */
 export function proxyOf(variables: ProxyVariables): string | null {
   return (variables.HTTPS_PROXY || variables.https_proxy)?.trim() || null;
 }
 
 /**
- * Whether a server is reached without the proxy: `NO_PROXY` names it, or its address is private. Clusters mostly have such addresses,
- * and for a proxy elsewhere they mean other machines.
+ * Returns whether a server bypasses the proxy, because `NO_PROXY` lists it or its address is private. Most clusters
+ * have private addresses, which a remote proxy would route to different machines.
  *
- * @param host name or address, without brackets.
+ * @param host a name or an address, without brackets.
  */
 export async function isReachedDirectly(
   host: string,
@@ -37,7 +37,7 @@ export async function isReachedDirectly(
   return addresses.some((address) => networks.some((list) => list.check(address, familyOf(address))));
 }
 
-/** An entry without its port; `null` when it is for another one. */
+/** Returns a `NO_PROXY` entry without its port, or `null` if it is for a different port. */
 function forPort(entry: string, port: number): string | null {
   const [, host = entry, only] =
     /^\[([^\]]+)\](?::(\d+))?$/.exec(entry) ?? /^([^:]+):(\d+)$/.exec(entry) ?? [];
@@ -49,7 +49,7 @@ function isInDomain(host: string, entry: string): boolean {
   return domain !== '' && net.isIP(host) === 0 && (host === domain || host.endsWith(`.${domain}`));
 }
 
-/** The addresses and networks among entries. */
+/** Builds a list from the entries that are addresses or networks. */
 function networksOf(entries: readonly string[]): net.BlockList {
   const list = new net.BlockList();
   for (const entry of entries) {
@@ -66,7 +66,10 @@ function familyOf(address: string): net.IPVersion {
   return net.isIPv6(address) ? 'ipv6' : 'ipv4';
 }
 
-/** None for a name that is not known here, as in networks where only the proxy knows names of the internet. */
+/**
+ * Resolves a host name. The result is empty if the lookup fails, as in networks where only the proxy resolves
+ * internet names.
+ */
 function addressesOf(name: string): Promise<readonly string[]> {
   return new Promise((resolve) => {
     const limit = setTimeout(() => resolve([]), lookupMs);

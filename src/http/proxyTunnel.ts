@@ -1,22 +1,26 @@
 import net from 'node:net';
 import { unescape as percentDecoded } from 'node:querystring';
+import { httpMessages } from './httpMessages.ts';
 import { whenOpen } from './whenOpen.ts';
 
-/** Neither the proxy nor the direct way led to a server. The message holds no credential. */
+/** The server could be reached neither through the proxy nor directly. The message contains no credentials. */
 export class NoWayThroughProxy extends Error {}
 
-/** For connecting to the proxy, and directly after it: both must fail within the shortest deadline of a call, milliseconds. */
+/**
+ * Timeout for connecting to the proxy, and again for the direct attempt. Both must fit in the shortest request
+ * deadline. Milliseconds.
+ */
 const connectMs = 1_400;
 
-/** Longest answer of a proxy that is read, bytes. */
+/** Maximum size of the proxy's response, in bytes. */
 const longestHead = 16 * 1024;
 
 /**
- * A socket that leads to a server through an HTTP proxy (`CONNECT`, RFC 9110, 9.3.6). Many proxies pass port 443 only, so where one
- * fails or refuses, the server is tried directly. Rejects with {@link NoWayThroughProxy}.
+ * Connects to a server through an HTTP proxy (`CONNECT`, RFC 9110, 9.3.6). Many proxies allow only port 443, so a
+ * direct connection is tried if the proxy fails. Rejects with {@link NoWayThroughProxy}.
  *
- * @param proxy `http://user:password@host:port`; scheme and credential may be left out.
- * @param timeoutMs for the answer of the proxy.
+ * @param proxy `http://user:password@host:port`. The scheme and the credentials are optional.
+ * @param timeoutMs the time limit for the proxy's response.
  */
 export async function connectThrough(
   proxy: string,
@@ -28,17 +32,20 @@ export async function connectThrough(
   const target = `${net.isIPv6(host) ? `[${host}]` : host}:${port}`;
   const tunnel =
     url?.protocol === 'http:'
-      ? await openTunnel(url, target, timeoutMs).catch(
-          (error: unknown) => `the proxy ${url.host} ${wordsOf(error)}`,
+      ? await openTunnel(url, target, timeoutMs).catch((error: unknown) =>
+          httpMessages.proxyUnreachable({ proxy: url.host, code: errorCodeOf(error) }),
         )
-      : 'the proxy is not of the form http://host:port';
+      : httpMessages.proxyInvalidUrl();
   if (typeof tunnel !== 'string') return tunnel;
   return connected(host, port).catch((error: unknown) => {
-    throw new NoWayThroughProxy(`${tunnel}, and the direct way ${wordsOf(error)}`);
+    throw new NoWayThroughProxy(
+      httpMessages.proxyAndDirectFailed({ proxyError: tunnel, code: errorCodeOf(error) }),
+    );
   });
 }
 
-async function openTunnel(proxy: URL, target: string, timeoutMs: number): Promise<net.Socket> {
+/** Returns the tunnel, or the reason why the proxy did not open it. Rejects if the proxy is unreachable. */
+async function openTunnel(proxy: URL, target: string, timeoutMs: number): Promise<net.Socket | string> {
   const socket = await connected(proxy.hostname.replace(/^\[|\]$/g, ''), Number(proxy.port) || 80);
   const lines = [`CONNECT ${target} HTTP/1.1`, `Host: ${target}`];
   if (proxy.username !== '') {
@@ -46,13 +53,16 @@ async function openTunnel(proxy: URL, target: string, timeoutMs: number): Promis
     lines.push(`Proxy-Authorization: Basic ${credential.toString('base64')}`);
   }
   socket.write(`${lines.join('\r\n')}\r\n\r\n`);
-  const refusal = refusalIn(await headOf(socket, timeoutMs));
+  const refusal = refusalIn(await headOf(socket, timeoutMs), proxy.host);
   if (refusal === null) return socket;
   socket.destroy();
-  throw new Error(refusal);
+  return refusal;
 }
 
-/** What a proxy says up to the first blank line, or until it ends or falls silent. Nothing follows it: a client speaks first in TLS. */
+/**
+ * Reads the proxy's response up to the first blank line, the end of the stream or a timeout. No data follows it,
+ * because the client sends first in TLS.
+ */
 function headOf(socket: net.Socket, timeoutMs: number): Promise<string> {
   return new Promise((resolve) => {
     let head = '';
@@ -70,11 +80,11 @@ function headOf(socket: net.Socket, timeoutMs: number): Promise<string> {
   });
 }
 
-function refusalIn(head: string): string | null {
+function refusalIn(head: string, proxy: string): string | null {
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1];
-  if (status === undefined || !head.includes('\r\n\r\n')) return 'gave no answer in HTTP';
-  if (status === '407') return 'wants a user and password that it knows (407)';
-  return status.startsWith('2') ? null : `answered ${status}`;
+  if (status === undefined || !head.includes('\r\n\r\n')) return httpMessages.proxyInvalidResponse({ proxy });
+  if (status === '407') return httpMessages.proxyRequiresLogin({ proxy });
+  return status.startsWith('2') ? null : httpMessages.proxyRejected({ proxy, status });
 }
 
 function connected(host: string, port: number): Promise<net.Socket> {
@@ -84,7 +94,7 @@ function connected(host: string, port: number): Promise<net.Socket> {
   });
 }
 
-function wordsOf(error: unknown): string {
-  if (!(error instanceof Error)) return 'failed';
-  return 'code' in error ? `failed (${String(error.code)})` : error.message;
+function errorCodeOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return 'code' in error ? String(error.code) : error.message;
 }

@@ -1,11 +1,11 @@
 import type { buildConnector } from 'undici';
 
-/** Knows of a failed request whether its connection had been open before it. */
+/** Tracks when sockets were opened, to find out whether a failed request used a reused connection. */
 export class SocketAges {
-  /** When the connection was opened that ended with an error, milliseconds since the process began. */
+  /** For each socket error, when the socket was opened (`performance.now()`). */
   readonly #openedMs = new WeakMap<Error, number>();
 
-  /** A connector whose sockets are known here. */
+  /** Wraps a connector so that its sockets are tracked. */
   watching(connect: buildConnector.connector): buildConnector.connector {
     return (options, callback) =>
       connect(options, (...[error, socket]) => {

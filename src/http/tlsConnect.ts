@@ -5,27 +5,28 @@ import { systemContext } from './authorities.ts';
 import { certificateFacts } from './certificateFacts.ts';
 import { createClientContext } from './clientContext.ts';
 import type { OfferedCertificate } from './httpFailure.ts';
+import { httpMessages } from './httpMessages.ts';
 import { isReachedDirectly, type ProxyVariables, proxyOf } from './proxyChoice.ts';
 import { connectThrough } from './proxyTunnel.ts';
 import { whenOpen } from './whenOpen.ts';
 
-/** How a server has to prove who it is. */
+/** How a server's certificate is verified. */
 export type TlsTrust =
-  /** Signed by an authority that Node or the system trusts. */
+  /** Signed by a CA that Node or the system trusts. */
   | { readonly mode: 'verified' }
-  /** Signed by one of these authorities (PEM). */
+  /** Signed by one of these CAs (PEM). */
   | { readonly mode: 'customCa'; readonly caPem: string }
   /**
-   * Signed by the authority of a Proxmox cluster (PEM), which signs nothing but the certificates of its nodes: any name will
-   * do. A node whose certificate was replaced is verified like any other server.
+   * Signed by the CA of a Proxmox cluster (PEM). That CA signs only its own nodes' certificates, so the host name is
+   * not checked. A node with a custom certificate is verified like any other server.
    */
   | { readonly mode: 'clusterCa'; readonly caPem: string }
-  /** Exactly this certificate, whoever signed it: SHA-256, upper-case hex pairs parted by colons. */
+  /** Exactly this certificate, regardless of its issuer. SHA-256 as uppercase hex pairs separated by colons. */
   | { readonly mode: 'pinned'; readonly fingerprint: string }
-  /** Not at all; chosen per endpoint by the operator. */
+  /** No verification. The user chooses this per endpoint. */
   | { readonly mode: 'notVerified' };
 
-/** The server's certificate was not accepted. Nothing was sent to it. */
+/** The server's certificate was rejected before any data was sent. */
 export class CertificateRefused extends Error {
   readonly reason: 'untrusted' | 'fingerprintMismatch';
   readonly certificate: OfferedCertificate | null;
@@ -41,16 +42,16 @@ export class CertificateRefused extends Error {
   }
 }
 
-/** `aa:bb`, `AABB` or `AA:BB` in the one form used for comparison. */
+/** Normalizes `aa:bb`, `AABB` or `AA:BB` for comparison. */
 export function normalizeFingerprint(text: string): string {
   const hex = text.replace(/:/g, '').toUpperCase();
   return (hex.match(/../g) ?? []).join(':');
 }
 
 /**
- * Opens sockets for one server. The handshake itself never fails on trust; the certificate is judged right after it and
- * before the first byte of a request, so a refusal can show the certificate and no credential has left. Through a proxy
- * it is judged alike. Plain HTTP never takes one, which could read the credential.
+ * Creates the socket connector for one server. The certificate is verified right after the handshake and before the
+ * request is sent, so that an error can show the certificate and no credential is exposed. The same applies through a
+ * proxy. Plain HTTP never uses a proxy, which could read the credential.
  */
 export function createConnector(
   trust: TlsTrust,
@@ -59,9 +60,9 @@ export function createConnector(
 ): buildConnector.connector {
   const proxy = proxyOf(variables);
   const proofs = proofsOf(trust);
-  /** The one that was good last comes first. */
+  /** The verifier that last succeeded is tried first. */
   let first = 0;
-  /** A certificate that none of them was good for; for a while it is not taken through all of them again. */
+  /** A certificate that all verifiers rejected. For a while, only the first verifier is tried on it. */
   let hopeless: { readonly fingerprint: string; readonly untilMs: number } | null = null;
   return (options, callback) => {
     const { hostname, protocol } = options;
@@ -83,7 +84,7 @@ export function createConnector(
           ...(way === null ? {} : { socket: way }),
           ...(net.isIP(host) === 0 ? { servername: host } : {}),
           ALPNProtocols: ['http/1.1'],
-          // Trust is judged below: a handshake that fails by itself could not show the offered certificate.
+          // The certificate is verified below, because a failed handshake would not expose it.
           rejectUnauthorized: false,
           secureContext: context,
         });
@@ -103,7 +104,7 @@ export function createConnector(
       const proof = proofs[index];
       if (proof === undefined || tried === proofs.length) {
         callback(
-          refusal ?? new CertificateRefused('untrusted', 'the certificate is not trusted', null),
+          refusal ?? new CertificateRefused('untrusted', httpMessages.certificateUntrusted(), null),
           null,
         );
         return;
@@ -128,7 +129,7 @@ export function createConnector(
         const fingerprint = why.certificate?.fingerprint256 ?? '';
         const isKnown = hopeless?.fingerprint === fingerprint && performance.now() < hopeless.untilMs;
         if (tried + 1 === proofs.length) hopeless = { fingerprint, untilMs: performance.now() + 60_000 };
-        // What the first one says is about the authority that was chosen.
+        // The first error is reported, because it concerns the configured CA.
         attempt(isKnown ? proofs.length : tried + 1, refusal ?? why);
       });
     };
@@ -138,9 +139,9 @@ export function createConnector(
 
 type HandshakeDone = (...result: [error: null, socket: tls.TLSSocket] | [error: Error, socket: null]) => void;
 
-/** One way for a server to prove who it is. */
+/** One way to verify a server's certificate. */
 interface Proof {
-  /** Authorities of the handshake; `null` when there are none of this kind. */
+  /** Returns the CAs for the handshake, or `null` if there are none of this kind. */
   readonly context: () => tls.SecureContext | null;
   readonly judge: (socket: tls.TLSSocket) => CertificateRefused | null;
 }
@@ -179,17 +180,18 @@ function lazy<T>(make: () => T): () => T {
 }
 
 function judgePin(socket: tls.TLSSocket, fingerprint: string): CertificateRefused | null {
-  // Node gives it once only. What else it says takes as long to read as a quarter of the handshake.
+  // Node returns it only once. Reading the other fields takes a quarter as long as the handshake, so that is done
+  // only on a mismatch.
   const certificate = socket.getPeerX509Certificate();
   if (certificate?.fingerprint256 === fingerprint) return null;
   return new CertificateRefused(
     'fingerprintMismatch',
-    'the certificate is not the pinned one',
+    httpMessages.fingerprintMismatch(),
     certificate === undefined ? null : certificateFacts(certificate.toLegacyObject()),
   );
 }
 
-/** Names are looked at last, so a wrong one means that the authority has signed. */
+/** The host name is checked last, so a name mismatch implies a valid CA signature. */
 function judgeNode(socket: tls.TLSSocket): CertificateRefused | null {
   const reason: unknown = socket.authorizationError;
   const code = reason instanceof Error && 'code' in reason ? reason.code : reason;
@@ -202,7 +204,7 @@ function judgeAuthorized(socket: tls.TLSSocket): CertificateRefused | null {
   const text = reason instanceof Error ? reason.message : String(reason ?? 'not trusted');
   return new CertificateRefused(
     'untrusted',
-    `the certificate is not trusted (${text})`,
+    httpMessages.certificateUntrustedBecause({ reason: text }),
     offeredCertificate(socket),
   );
 }

@@ -1,13 +1,15 @@
 import { redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
 import { HttpFailure, type HttpFailureCode } from './httpFailure.ts';
+import { httpMessages } from './httpMessages.ts';
 import { NoWayThroughProxy } from './proxyTunnel.ts';
 import { CertificateRefused, type TlsTrust } from './tlsConnect.ts';
 
 /**
- * What went wrong between us and a server, from whatever a socket or library threw.
+ * Converts any socket or library error to an {@link HttpFailure}.
  *
- * @param endpoint `host:port` that was asked; `trust` is what was asked of its certificate.
+ * @param endpoint the `host:port` of the request.
+ * @param trust how its certificate was to be verified.
  */
 export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust): HttpFailure {
   if (error instanceof HttpFailure) return error;
@@ -26,24 +28,24 @@ export function toHttpFailure(error: unknown, endpoint: string, trust: TlsTrust)
   const code = systemCodes[systemCode] ?? tlsCode(systemCode) ?? 'connectionReset';
   const message =
     tlsWords[code] ??
-    (cause instanceof Error ? plainText(redactText(cause.message)) : 'the connection failed');
+    (cause instanceof Error ? plainText(redactText(cause.message)) : httpMessages.connectionFailed());
   return new HttpFailure(code, endpoint, message, { cause: error });
 }
 
-/** Kinds of failed handshakes, by the name that OpenSSL gives them. */
+/** Classifies a handshake failure by its OpenSSL error code. */
 function tlsCode(systemCode: string): HttpFailureCode | null {
   if (!systemCode.startsWith('ERR_SSL')) return null;
-  // What came back is no TLS at all.
+  // The response was not TLS.
   if (/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|HTTP_REQUEST/.test(systemCode)) return 'tlsToPlainPort';
   return /PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW/.test(systemCode)
     ? 'tlsTooOld'
     : 'tlsHandshake';
 }
 
-/** OpenSSL's own words name places in its source. */
+/** Replacements for OpenSSL's messages, which contain source file locations. */
 const tlsWords: Partial<Readonly<Record<HttpFailureCode, string>>> = {
-  tlsToPlainPort: 'the port does not speak TLS',
-  tlsTooOld: 'the server offers no version of TLS from 1.2 on',
+  tlsToPlainPort: httpMessages.tlsUnsupported(),
+  tlsTooOld: httpMessages.tlsTooOld(),
 };
 
 const systemCodes: Readonly<Record<string, HttpFailureCode>> = {
@@ -63,7 +65,7 @@ const systemCodes: Readonly<Record<string, HttpFailureCode>> = {
   ABORT_ERR: 'cancelled',
 };
 
-/** The failure at the bottom of a chain of causes; several tried addresses count as the first of them. */
+/** Returns the root cause of an error. If several addresses were tried, the first one's error is used. */
 function innermost(error: unknown): unknown {
   if (error instanceof AggregateError && error.errors.length > 0) return innermost(error.errors[0]);
   if (error instanceof Error && error.cause instanceof Error && !(error instanceof CertificateRefused))

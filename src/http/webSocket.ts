@@ -5,22 +5,23 @@ import { createConnector, type TlsTrust } from './tlsConnect.ts';
 import { toHttpFailure } from './toHttpFailure.ts';
 
 export interface WebSocketWish {
-  /** Scheme, host and port of the server, as for a request. */
+  /** The server's scheme, host and port. */
   readonly origin: string;
   readonly trust: TlsTrust;
-  /** With query. */
+  /** Includes the query string. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly protocol: string;
-  /** Until it is open, milliseconds. */
+  /** Time limit for opening the socket, in milliseconds. */
   readonly deadlineMs: number;
-  /** Longest message that is taken, bytes. */
+  /** Maximum message size, in bytes. */
   readonly maxMessageBytes: number;
 }
 
 /**
- * Opens a websocket to a server, under the same trust as requests. Rejects with an {@link HttpFailure}, of which a refusal has the
- * status. Not for the editor's own process, which patches the module that this goes through.
+ * Opens a WebSocket with the same certificate checks as HTTP requests. Rejects with an {@link HttpFailure}, which has
+ * the HTTP status if the server refused. Do not use it in the extension host, where VS Code patches the underlying
+ * module.
  */
 export function openWebSocket(wish: WebSocketWish): Promise<WebSocket> {
   const url = new URL(wish.origin);

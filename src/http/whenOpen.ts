@@ -1,6 +1,7 @@
 import type net from 'node:net';
+import { httpMessages } from './httpMessages.ts';
 
-/** Calls back once, when the socket is open or has failed. */
+/** Calls `callback` once, when the socket has opened or failed. */
 export function whenOpen(
   socket: net.Socket,
   event: 'connect' | 'secureConnect',
@@ -18,15 +19,15 @@ export function whenOpen(
   socket.setKeepAlive(true, 30_000);
   socket.setTimeout(timeoutMs, () => finish(timeoutError()));
   socket.once('error', finish);
-  // Every socket closes some day, and making an error takes a moment.
+  // Every socket closes eventually, so the error, which is costly to create, is built only when needed.
   socket.once('close', () => (settled ? undefined : finish(resetError())));
   socket.once(event, () => finish(null));
 }
 
 function timeoutError(): Error {
-  return Object.assign(new Error('connecting took too long'), { code: 'ETIMEDOUT' });
+  return Object.assign(new Error(httpMessages.connectTimedOut()), { code: 'ETIMEDOUT' });
 }
 
 function resetError(): Error {
-  return Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' });
+  return Object.assign(new Error(httpMessages.connectionClosed()), { code: 'ECONNRESET' });
 }

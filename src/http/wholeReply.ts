@@ -1,25 +1,25 @@
 import type { Dispatcher } from 'undici';
 
-/** An answer that was received whole. */
+/** A completely received response. */
 export interface ReceivedReply {
   readonly statusCode: number;
   readonly statusText: string;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-  /** The body as it came. */
+  /** The raw body. */
   readonly chunks: readonly Buffer[];
 }
 
 export interface WholeReplyOptions {
-  /** Ends the request, also one that waits for a connection. */
+  /** Aborts the request, even while it waits for a connection. */
   readonly signal: AbortSignal;
   readonly maxBodyBytes: number;
-  /** What is said of a longer body. */
+  /** Creates the error for a body that exceeds the limit. */
   readonly tooLarge: () => Error;
 }
 
-/** Takes an answer as it comes. A stream around it, which nobody reads piece by piece, would cost more than a short answer does. */
+/** Collects a response in memory. Wrapping it in a stream would cost more than a short response does. */
 export class WholeReply implements Dispatcher.DispatchHandler {
-  /** Rejects when the request fails, and when the answer breaks off. */
+  /** Rejects if the request fails or the response is cut off. */
   readonly received: Promise<ReceivedReply>;
   readonly #options: WholeReplyOptions;
   readonly #chunks: Buffer[] = [];
@@ -39,7 +39,7 @@ export class WholeReply implements Dispatcher.DispatchHandler {
     else signal.addEventListener('abort', () => this.#reject(signal.reason));
   }
 
-  /** Whether the server has begun to answer. */
+  /** Whether the response headers have arrived. */
   get hasBegun(): boolean {
     return this.#head !== null;
   }
@@ -57,7 +57,7 @@ export class WholeReply implements Dispatcher.DispatchHandler {
     headers: ReceivedReply['headers'],
     statusText = '',
   ): void {
-    // Anything below only announces the answer.
+    // 1xx responses are informational.
     if (statusCode >= 200) this.#head = { statusCode, statusText, headers };
   }
 

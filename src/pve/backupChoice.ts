@@ -1,20 +1,23 @@
 import type { BackupJobRecord } from './clusterRecords.ts';
 
-/** Which guests a backup job takes, of those on its node. */
+/** The guests that a backup job selects on its node. */
 export interface BackupChoice {
   readonly vmids: readonly number[];
   readonly all: boolean;
-  /** Left out of all. */
+  /** VMIDs excluded from `all`. */
   readonly exclude: readonly number[];
   readonly pool: string | null;
 }
 
-/** The choice of a scheduled job. */
+/** Returns the selection of a scheduled job. */
 export function choiceOfJob({ vmid, all, exclude, pool }: BackupJobRecord): BackupChoice {
   return { vmids: numbersIn(vmid), all: all === true || exclude !== null, exclude: numbersIn(exclude), pool };
 }
 
-/** The choice in the arguments of `vzdump`, as the log of a job begins with them; `null` when they choose nothing. */
+/**
+ * Parses the selection from the `vzdump` arguments at the start of a job's log. Returns `null` if they select
+ * nothing.
+ */
 export function choiceOfArguments(text: string): BackupChoice | null {
   const words = text.split(' ');
   const values = (option: string): string[] => words.filter((_, at) => words[at - 1] === option);
@@ -26,7 +29,7 @@ export function choiceOfArguments(text: string): BackupChoice | null {
   return vmids.length > 0 || all || pool !== null ? { vmids, all, exclude, pool } : null;
 }
 
-/** Whether a job takes this guest of its node. */
+/** Returns whether a job includes this guest of its node. */
 export function isChosen(
   { vmids, all, exclude, pool }: BackupChoice,
   guest: { readonly vmid: number; readonly pool: string | null },

@@ -4,23 +4,23 @@ import { type BackupChoice, choiceOfArguments } from './backupChoice.ts';
 import { pveTaskLogLine } from './tasks.ts';
 import { parsePveRows } from './values.ts';
 
-/** What a backup job was to do, and did. */
+/** The selection and the results of a backup job. */
 export interface BackupLog {
-  /** `null` when it ended before it began to work. */
+  /** `null` if the job ended before it started any backup. */
   readonly choice: BackupChoice | null;
-  /** The guests that it got to, by VMID: why it failed, or `null` when it was saved. */
+  /** The processed guests by VMID, each with its error, or `null` if the backup succeeded. */
   readonly guests: ReadonlyMap<number, string | null>;
 }
 
 const firstWords = 'INFO: starting new backup job: vzdump ';
 
-/** A guest takes about a hundred lines. */
+/** Each guest produces about a hundred lines. */
 const linesPerCall = 5_000;
 const mostLines = 200_000;
 
 /**
- * Reads the log of a `vzdump` task, which alone names the guests of a job. Containers are called VM there too. Resolves with `null`
- * when it is too long or has another form; rejects as `get` does.
+ * Reads the log of a `vzdump` task, which is the only record of a job's guests. The log calls containers "VM" too.
+ * Resolves to `null` if the log is too long or has an unexpected format. Rejects if `get` does.
  */
 export async function readBackupLog(
   get: (path: string) => Promise<unknown>,

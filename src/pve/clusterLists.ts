@@ -42,7 +42,7 @@ import { isRow, type PveRows, parsePveRows, pveText, type RawRow } from './value
 
 const pveVersion = z.object({ version: pveText });
 
-/** What is understood of each list that a cluster is read from; `null` for those whose rows are only passed on. */
+/** The parsed type of each list that is polled from a cluster. It is `null` for lists that are only passed through. */
 export interface ParsedLists {
   readonly status: PveRows<PveClusterStatusRow>;
   readonly resources: PveResources;
@@ -60,20 +60,22 @@ export interface ParsedLists {
 
 export type PveListName = keyof ParsedLists;
 
-/** An answer as it was understood. */
+/** A parsed list response. */
 export interface PveList<Name extends PveListName> {
   readonly state: 'read';
-  /** The rows as Proxmox sent them, for whoever passes them on. Of a long list they are made when they are asked for. */
+  /**
+   * The rows as Proxmox sent them, for callers that pass them through. For a long list, they are built on first
+   * access.
+   */
   readonly rows: readonly RawRow[];
-  /** How many rows there are. */
   readonly count: number;
-  /** Entries that were no objects at all, and are no rows. */
+  /** Number of entries that were not objects. */
   readonly malformed?: number;
-  /** The rows with their types; what was dropped counts the malformed entries too. */
+  /** The typed rows. The dropped count includes the malformed entries. */
   readonly parsed: ParsedLists[Name];
 }
 
-/** Puts rows of the answer before in the place of those that say the same. */
+/** Reuses the previous response's row objects for rows that did not change. */
 function keepResources(now: PveResources, before: PveResources | undefined): PveResources {
   return {
     ...now,
@@ -111,10 +113,10 @@ const parsers: {
   tasks: () => null,
 };
 
-/** Answers that are one object, which is a list of one. */
+/** Responses that are a single object, which is treated as a list of one. */
 const singles: ReadonlySet<PveListName> = new Set(['qdevice', 'managerStatus', 'version']);
 
-/** A list with a row for each guest or HA resource, of which a few fields are looked at. */
+/** A list with one row per guest or HA resource, of which only some fields are needed. */
 interface LongList<Parsed> {
   readonly scanner: RowScanner;
   /** Index of the comment among the scanned values, if the rows have one. */
@@ -143,7 +145,7 @@ const longLists: { readonly [Name in PveListName]?: LongList<ParsedLists[Name]> 
   },
 };
 
-/** A class, because every object literal with a getter of its own stays in memory until all of it is looked through. */
+/** This is a class because V8 keeps object literals with their own getters until the next full garbage collection. */
 class ScannedList<Name extends PveListName> implements PveList<Name> {
   readonly state = 'read';
   readonly count: number;
@@ -166,11 +168,11 @@ class ScannedList<Name extends PveListName> implements PveList<Name> {
 }
 
 /**
- * Reads the answer to a call for a long list quicker than as a whole. `null` for a short list, and for an answer that has not the form for
- * that.
+ * Parses a long list with the row scanner, which is faster than `JSON.parse`. Returns `null` for other lists and for
+ * a response that the scanner cannot handle.
  *
- * @param chunks the answer as it came.
- * @param before see {@link readPveList}, which takes the result as well.
+ * @param chunks the raw response.
+ * @param before see {@link readPveList}, which also accepts the result.
  */
 export function scanPveList<Name extends PveListName>(
   name: Name,
@@ -195,10 +197,10 @@ function withRedactedText(row: RowValues, at: number): RowValues {
 }
 
 /**
- * Reads the `data` of a list, once for all who need it. `null` when it is no list at all.
+ * Parses the `data` of a list response once for all consumers. Returns `null` if it is not a list.
  *
- * @param data also as {@link scanPveList} has read it.
- * @param before what was understood of this list the last time: rows that did not change stay the same objects.
+ * @param data the response data, or the result of {@link scanPveList}.
+ * @param before the previous result for this list. Unchanged rows keep their object identity.
  */
 export function readPveList<Name extends PveListName>(
   name: Name,

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { parsePveRows, pveFlag, pveKeyNumber, pveNumber, pveSwitch, pveText } from './values.ts';
 
 /*
- * What Proxmox keeps beside guests and nodes: storages, backups, tasks and jobs. Each reader takes the `data` of one
- * path; `null` when that is no list.
+ * Parsers for Proxmox storages, backups, tasks and jobs. Each takes the `data` of one API path and returns `null` if
+ * that is not a list.
  */
 
 const storageSchema = z
@@ -79,14 +79,14 @@ const replicationSchema = z.object({
   remove_job: pveText,
 });
 
-/** A replication job with how it went, as its node reports (`/nodes/{node}/replication`); times are epoch seconds. */
+/** The status of a replication job (`/nodes/{node}/replication`). Times are epoch seconds. */
 const replicationStateSchema = z.object({
   id: z.string().min(1),
   guest: pveKeyNumber,
   target: z.string().min(1),
   schedule: pveText,
   disable: pveSwitch,
-  /** Zero before the first one. */
+  /** Zero before the first sync. */
   last_sync: pveNumber,
   next_sync: pveNumber,
   fail_count: pveNumber,
@@ -100,10 +100,10 @@ const backupJobSchema = z.object({
   schedule: pveText,
   storage: pveText,
   node: pveText,
-  /** VMIDs parted by commas; `null` for all guests or a pool. */
+  /** Comma-separated VMIDs. `null` if the job selects all guests or a pool. */
   vmid: pveText,
   all: pveSwitch,
-  /** VMIDs that are left out of all. */
+  /** VMIDs excluded from `all`. */
   exclude: pveText,
   pool: pveText,
   comment: pveText,
@@ -111,14 +111,14 @@ const backupJobSchema = z.object({
 /** A backup job (`/cluster/backup`). */
 export type BackupJobRecord = z.infer<typeof backupJobSchema>;
 
-/** Where the thin pool of a storage lies (`/storage`, type `lvmthin`). */
+/** The location of a storage's thin pool (`/storage`, type `lvmthin`). */
 const thinPlaceSchema = z.object({
   storage: z.string().min(1),
   vgname: z.string().min(1),
   thinpool: z.string().min(1),
 });
 
-/** A thin pool of LVM (`/nodes/{node}/disks/lvmthin`); bytes. */
+/** An LVM thin pool (`/nodes/{node}/disks/lvmthin`). Sizes are bytes. */
 const thinPoolSchema = z.object({
   vg: z.string(),
   lv: z.string(),
@@ -128,7 +128,10 @@ const thinPoolSchema = z.object({
   metadata_used: pveNumber,
 });
 
-/** State of a storage as a node sees it (`/nodes/{node}/storage/{storage}/status`), and point of its `rrddata`; bytes. */
+/**
+ * A storage's usage on a node (`/nodes/{node}/storage/{storage}/status`), or a point of its `rrddata`. Sizes are
+ * bytes.
+ */
 const storageFillSchema = z.object({ time: pveNumber, used: pveNumber, total: pveNumber });
 
 const reader =

@@ -18,7 +18,7 @@ export interface PveGuestRow {
   readonly node: string | null;
   readonly name: string | null;
   readonly status: string | null;
-  /** There, though perhaps unreadable (`null`), exactly when the guest is HA-managed. */
+  /** Present exactly if the guest is managed by HA. `null` if the value is invalid. */
   readonly hastate: string | null | undefined;
   readonly template: boolean | null;
   readonly lock: string | null;
@@ -54,12 +54,12 @@ function guestOf(row: RowValues): PveGuestRow | null {
   };
 }
 
-/** Each guest whose load leaves these steps is sent to every console, and load wanders all the time. */
+/** Load fluctuates constantly, and every change beyond this many steps is sent to all clients. */
 const heldSteps = 2;
 
 /**
- * A guest's row with its load in steps, and the known one as long as the load stays within two steps of it and nothing else changes:
- * the load of a running guest is another one in every answer.
+ * Rounds a guest's load and returns the previous row if nothing else changed and the load is within two steps.
+ * Without this, every running guest would change on every poll.
  */
 export function keepGuestRow(row: PveGuestRow, known: PveGuestRow | undefined): PveGuestRow {
   const cpu = steady(row.cpu, known?.cpu, 0.01, heldSteps);
@@ -122,16 +122,16 @@ function nodeOf(row: RowValues): PveNodeRow | null {
 export interface PveStorageRow {
   readonly storage: string;
   readonly node: string;
-  /** `available` while the node reports its figures, else `unknown`. */
+  /** `available` while the node reports the storage's usage, otherwise `unknown`. */
   readonly status: string | null;
   readonly shared: boolean | null;
-  /** How full it is, 0…1 in whole per cents, so that a row changes only when that does; `null` when not reported. */
+  /** Usage from 0 to 1, rounded to whole percent so that the row rarely changes. `null` if not reported. */
   readonly usedRatio: number | null;
-  /** In three digits: of some kinds of storage it changes all the time with what else lies on the same disks. */
+  /** Rounded to three digits, because for some storage types it changes with other data on the same disks. */
   readonly maxBytes: number | null;
   /** `dir`, `lvmthin`, … */
   readonly type: string | null;
-  /** Kinds of content, parted by commas. */
+  /** Comma-separated content types. */
   readonly content: string | null;
 }
 
@@ -153,14 +153,14 @@ function storageOf(row: RowValues): PveStorageRow | null {
   };
 }
 
-/** `/cluster/resources`, which holds guests, nodes, storages and more in one list, by kind. */
+/** The rows of `/cluster/resources`, split by type. */
 export interface PveResources {
   readonly guests: PveRows<PveGuestRow>;
   readonly nodes: PveRows<PveNodeRow>;
   readonly storages: PveRows<PveStorageRow>;
-  /** Rows of kinds that are not shown, which is no loss. */
+  /** Number of rows of types that the product does not use. */
   readonly others: number;
-  /** Entries that do not say what they are. */
+  /** Number of entries without a type. */
   readonly untyped: number;
 }
 
@@ -193,20 +193,22 @@ const everyField: Record<
   content: true,
 };
 
-/** Names of the fields that are looked at, each at its place in {@link RowValues}. */
+/** The fields to read, in their order in {@link RowValues}. */
 export const resourceFields: readonly string[] = Object.keys(everyField);
 
 const at = placesOf(everyField);
 
+/** Parses a guest row. Returns `null` if it has no type or VMID. */
 export function pveGuestRow(row: RawRow): PveGuestRow | null {
   return guestOf(valuesOf(row, resourceFields));
 }
 
+/** Parses a node row. Returns `null` if it has no name. */
 export function pveNodeRow(row: RawRow): PveNodeRow | null {
   return nodeOf(valuesOf(row, resourceFields));
 }
 
-/** Takes the rows of the list one by one. */
+/** Collects the rows of `/cluster/resources` by type. */
 export class ResourceRows implements RowTaker<PveResources> {
   readonly #guests = new RowList(guestOf);
   readonly #nodes = new RowList(nodeOf);
@@ -234,6 +236,7 @@ export class ResourceRows implements RowTaker<PveResources> {
   }
 }
 
+/** Splits the entries of `/cluster/resources` by type. */
 export function parseResources(entries: readonly unknown[]): PveResources {
   const rows = new ResourceRows();
   for (const entry of entries) rows.take(isRow(entry) ? valuesOf(entry, resourceFields) : []);

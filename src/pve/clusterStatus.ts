@@ -28,7 +28,7 @@ export interface PveClusterStatusRow {
 function pveClusterStatusRow(row: RawRow): PveClusterStatusRow | null {
   const type = readText(row.type);
   const name = readText(row.name);
-  // A member without a name cannot be told from the others.
+  // A node without a name cannot be identified.
   if (type === null || (type === 'node' && name === null)) return null;
   return {
     type,
@@ -45,17 +45,16 @@ function pveClusterStatusRow(row: RawRow): PveClusterStatusRow | null {
   };
 }
 
-/** Reads `/cluster/status`. An answer that is no list has no rows, which no cluster answers. */
+/** Parses `/cluster/status`. A response that is not a list yields no rows, which never happens for a real cluster. */
 export function parseClusterStatus(data: unknown): PveRows<PveClusterStatusRow> {
   return parsePveRows(pveClusterStatusRow, Array.isArray(data) ? data : []);
 }
 
 /**
- * Whether `/cluster/status` tells a node outside any cluster: one row, of the node itself, with node id 0 (HA states, rows
- * of `/cluster/status`). Such a node counts as quorate, so anything less than exactly this is not one: rows of a cluster may
- * be missing.
+ * Returns whether `/cluster/status` describes a standalone node: exactly one row, for the local node, with node ID 0.
+ * The check is strict, because a standalone node counts as quorate and a cluster's rows may be incomplete.
  *
- * @param dropped rows of the reply that could not be understood.
+ * @param dropped the number of rows that could not be parsed.
  */
 export function isStandalone(rows: readonly PveClusterStatusRow[], dropped: number): boolean {
   const [row] = rows;
@@ -63,8 +62,8 @@ export function isStandalone(rows: readonly PveClusterStatusRow[], dropped: numb
 }
 
 /**
- * Mode for the badge (wire contract, mode and badges): one node alone is `standalone` even in a cluster of its own, several
- * nodes without a cluster row are `undefined`. Says nothing about quorum.
+ * Returns the mode that proxbox-api reports. A single node is `standalone` even in a one-node cluster, and several
+ * nodes without a cluster row are `undefined`. The mode does not imply anything about quorum.
  */
 export function clusterBadge(
   rows: readonly PveClusterStatusRow[],
@@ -77,13 +76,13 @@ export function clusterBadge(
   return members === 1 && dropped === 0 && (cluster.nodes ?? 1) === 1 ? 'standalone' : 'cluster';
 }
 
-/** Name that the rows give: the cluster's, or the node's when it stands alone. */
+/** Returns the cluster's name, or the node's name if it is standalone. */
 export function nameInStatus(rows: readonly PveClusterStatusRow[], dropped: number): string | null {
   const cluster = rows.find((row) => row.type === 'cluster');
   return cluster?.name ?? (isStandalone(rows, dropped) ? (rows[0]?.name ?? null) : null);
 }
 
-/** Votes of a member: one when no number is set, as Proxmox reads it; what is no whole number from zero up is no number. */
+/** A node's votes. Proxmox defaults to 1. Anything other than a non-negative integer is unreadable. */
 const pveVotes = z
   .unknown()
   .optional()

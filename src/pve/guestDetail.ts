@@ -3,7 +3,7 @@ import { redactFreeText, redactSettings } from '../base/freeText.ts';
 import { isSecretName } from '../base/secretWords.ts';
 import { pveFlag, pveKeyNumber, pveNumber, pveText } from './values.ts';
 
-/** Point of `/nodes/{node}/{type}/{vmid}/rrddata`; a gap lacks its figures. */
+/** A point of `/nodes/{node}/{type}/{vmid}/rrddata`. A gap has no values. */
 export const pveRrdPoint = z.object({
   time: pveKeyNumber,
   cpu: pveNumber,
@@ -11,10 +11,10 @@ export const pveRrdPoint = z.object({
   maxmem: pveNumber,
 });
 
-/** What we use of `/nodes/{node}/{type}/{vmid}/status/current`. */
+/** The fields of `/nodes/{node}/{type}/{vmid}/status/current` that the product uses. */
 export const pveGuestStatus = z.object({
   status: pveText,
-  /** What QEMU says: a paused machine runs, as far as its process is concerned. */
+  /** QEMU's own status. `status` is `running` for a paused VM, because its process is running. */
   qmpstatus: pveText,
   name: pveText,
   lock: pveText,
@@ -35,7 +35,7 @@ export type PveGuestStatus = z.infer<typeof pveGuestStatus>;
  */
 const isSecretConfigKey = (key: string): boolean => isSecretName(key) || /^env$|keys?\d*$/i.test(key);
 
-/** Guest configuration as texts, without the keys that hold secrets; secrets inside other values are blacked out. */
+/** Returns a guest's configuration as strings, without secret keys and with secrets in other values redacted. */
 export function readableConfig(config: unknown): Record<string, string> | null {
   if (typeof config !== 'object' || config === null || Array.isArray(config)) return null;
   return Object.fromEntries(

@@ -5,13 +5,13 @@ import { compareNatural } from '../base/text.ts';
 import { parsePropertyString } from './propertyString.ts';
 import { pveNumber, pveText } from './values.ts';
 
-/** What a guest's configuration says of its hardware and system. */
+/** The hardware and system settings in a guest's configuration. */
 export interface ConfiguredParts {
-  /** Name of the machine, host name of the container. */
+  /** The VM's name or the container's host name. */
   readonly name: string | null;
   /** SMBIOS UUID of a VM, in lower case. It survives migration and restore; a clone gets a new one. */
   readonly uuid: string | null;
-  /** `null` when the size of one cannot be read: the others are not the whole then. */
+  /** `null` if the size of any disk is unreadable, because the list would be incomplete. */
   readonly disks:
     | readonly {
         readonly key: string;
@@ -21,36 +21,36 @@ export interface ConfiguredParts {
       }[]
     | null;
   readonly nics: readonly ConfiguredNic[];
-  /** Containers only; a machine's name is no host name. */
+  /** Containers only. A VM's name is not a host name. */
   readonly hostName: string | null;
   readonly osType: string | null;
   readonly startsOnBoot: boolean;
   readonly notes: string | null;
-  /** Whether a guest agent may be asked. */
+  /** Whether the guest agent is enabled. */
   readonly hasAgent: boolean;
-  /** Whether root of a container is nobody on the node. */
+  /** Whether the container's root user is mapped to an unprivileged user on the node. */
   readonly isUnprivileged: boolean;
   readonly searchDomain: string | null;
-  /** What cloud-init is given, but never the password; `null` when it is none of these. */
+  /** The cloud-init settings, without the password. `null` if none of them is set. */
   readonly cloudInit: {
     readonly user: string | null;
-    /** Public keys, one on each line. */
+    /** Public keys, one per line. */
     readonly sshKeys: string | null;
-    /** Of the first card, as written there. */
+    /** The raw `ipconfig0` value. */
     readonly ipConfig: string | null;
   } | null;
 }
 
 export interface ConfiguredNic {
-  /** `net0` for a machine, the name inside for a container. */
+  /** `net0` for a VM, or the interface name inside a container. */
   readonly name: string;
-  /** Upper case. */
+  /** Uppercase. */
   readonly mac: string | null;
   readonly enabled: boolean;
   readonly bridge: string | null;
-  /** Its VLAN tag. */
+  /** The VLAN tag. */
   readonly vlan: number | null;
-  /** Addresses that the configuration fixes, with their prefix length. */
+  /** Static addresses with their prefix length. */
   readonly fixedAddresses: readonly string[];
 }
 
@@ -58,7 +58,7 @@ export interface ConfiguredNic {
 export interface ReportedInterface {
   readonly name: string;
   readonly mac: string | null;
-  /** With prefix length; link-local ones left out. */
+  /** With prefix length. Link-local addresses are omitted. */
   readonly addresses: readonly string[];
 }
 
@@ -67,7 +67,7 @@ const diskKeys = {
   lxc: /^(?:rootfs|mp\d+)$/,
 } as const;
 
-/** Reads a configuration (`/nodes/{node}/{qemu|lxc}/{vmid}/config`); `null` when it is none. */
+/** Parses a guest's configuration (`/nodes/{node}/{qemu|lxc}/{vmid}/config`). Returns `null` if it is invalid. */
 export function configuredParts(kind: 'qemu' | 'lxc', config: unknown): ConfiguredParts | null {
   if (typeof config !== 'object' || config === null || !('digest' in config)) return null;
   const values = valuesOf(config);
@@ -100,11 +100,14 @@ function cloudInitOf(values: ReadonlyMap<string, string>): ConfiguredParts['clou
     values.get(key),
   );
   if (user === null && keys === null && ipConfig === null) return null;
-  // Proxmox keeps the keys percent-encoded; what is not well-formed stays as it is.
+  // Proxmox stores the keys percent-encoded. Malformed sequences are left unchanged.
   return { user, sshKeys: keys === null ? null : percentDecoded(keys), ipConfig };
 }
 
-/** What a guest has on each storage, bytes; `null` where the size of one of its disks cannot be read. */
+/**
+ * Returns the total size of a guest's disks on each storage, in bytes. A total is `null` if a disk's size is
+ * unreadable.
+ */
 export function sizesByStorage(kind: 'qemu' | 'lxc', config: unknown): ReadonlyMap<string, number | null> {
   const sizes = new Map<string, number | null>();
   for (const { storage, sizeBytes } of disksOf(kind, valuesOf(config))) {
@@ -134,7 +137,7 @@ function disksOf(kind: 'qemu' | 'lxc', values: ReadonlyMap<string, string>): Dis
     .flatMap(([key, text]) => toDisk(key, text) ?? []);
 }
 
-/** `null` for what is no disk of the guest: an empty drive, an image, the cloud-init drive, a folder of the node. */
+/** Parses a disk entry. Returns `null` for an empty drive, an ISO image, the cloud-init drive or a bind mount. */
 function toDisk(key: string, text: string): Disk | null {
   const { head, pairs } = parsePropertyString(text);
   const volume = head ?? pairs.get('file') ?? pairs.get('volume') ?? '';
@@ -153,7 +156,7 @@ function toDisk(key: string, text: string): Disk | null {
 
 const units = { K: 1024, M: 1024 ** 2, G: 1024 ** 3, T: 1024 ** 4 } as const;
 
-/** Sizes as Proxmox writes them: `32G`, `528K`, and bytes without a unit. */
+/** Parses a Proxmox size, such as `32G`, `528K`, or bytes without a unit. */
 export function parseSize(text: string): number | null {
   const [, number, unit] = /^(\d+(?:\.\d+)?)([KMGT])?$/.exec(text) ?? [];
   if (number === undefined) return null;
@@ -169,7 +172,7 @@ function toNic(
   cloudInit: string | undefined,
 ): ConfiguredNic {
   const { pairs } = parsePropertyString(text);
-  // A machine's card is written as model=MAC, whatever the model is called.
+  // A VM's network device is written as model=MAC, with any model name.
   const mac =
     pairs.get('hwaddr') ??
     pairs.get('macaddr') ??
@@ -185,15 +188,15 @@ function toNic(
   };
 }
 
-/** The number of a VLAN; `null` for what cannot be one. */
+/** Returns a VLAN ID, or `null` if the value is not a valid one. */
 function toVlan(value: string | number | null | undefined): number | null {
   const vlan = Number(value);
   return Number.isInteger(vlan) && vlan >= 1 && vlan <= 4094 ? vlan : null;
 }
 
 /**
- * An address with its prefix length in its shortest form, which is the one that NetBox answers; `null` for `dhcp`, `auto`, `manual`,
- * loopback and link-local ones.
+ * Normalizes an address with prefix length to its shortest form, as NetBox returns it. Returns `null` for `dhcp`,
+ * `auto`, `manual`, loopback and link-local addresses.
  */
 function hostAddress(text: string | null | undefined): string | null {
   const [, written = '', prefix] = /^([0-9a-f.:]+)\/(\d{1,3})$/i.exec(text ?? '') ?? [];
@@ -203,7 +206,7 @@ function hostAddress(text: string | null | undefined): string | null {
   return /^(?:127\.|169\.254\.|::1$|fe[89ab])/.test(host) ? null : `${host}/${prefix}`;
 }
 
-/** Those that can be reached from elsewhere, see {@link hostAddress}. */
+/** Returns the routable addresses, normalized by {@link hostAddress}. */
 function hostAddresses(...texts: readonly (string | null | undefined)[]): string[] {
   return texts.flatMap((text) => hostAddress(text) ?? []);
 }
@@ -217,7 +220,7 @@ const agentInterface = z.object({
     .default([]),
 });
 
-/** Answer of `agent/network-get-interfaces`; `null` when it is none. */
+/** Parses the response of `agent/network-get-interfaces`. Returns `null` if it is invalid. */
 export function agentInterfaces(answer: unknown): readonly ReportedInterface[] | null {
   const parsed = z.object({ result: z.array(agentInterface) }).safeParse(answer);
   if (!parsed.success) return null;
@@ -230,13 +233,13 @@ export function agentInterfaces(answer: unknown): readonly ReportedInterface[] |
   }));
 }
 
-/** Answer of `agent/get-host-name`. */
+/** Parses the response of `agent/get-host-name`. */
 export function agentHostName(answer: unknown): string | null {
   const parsed = z.object({ result: z.object({ 'host-name': z.string().min(1) }) }).safeParse(answer);
   return parsed.success ? parsed.data.result['host-name'] : null;
 }
 
-/** Answer of `agent/get-osinfo`: "Debian GNU/Linux 13 (trixie)". */
+/** Parses the response of `agent/get-osinfo` into a name such as "Debian GNU/Linux 13 (trixie)". */
 export function agentOsName(answer: unknown): string | null {
   const parsed = z
     .object({ result: z.object({ 'pretty-name': pveText, name: pveText, version: pveText }) })
@@ -248,7 +251,7 @@ export function agentOsName(answer: unknown): string | null {
 
 const containerInterface = z.object({ name: z.string(), hwaddr: pveText, inet: pveText, inet6: pveText });
 
-/** Answer of `/nodes/{node}/lxc/{vmid}/interfaces`; `null` when it is none. */
+/** Parses the response of `/nodes/{node}/lxc/{vmid}/interfaces`. Returns `null` if it is invalid. */
 export function containerInterfaces(answer: unknown): readonly ReportedInterface[] | null {
   const parsed = z.array(containerInterface).safeParse(answer);
   if (!parsed.success) return null;
@@ -269,7 +272,7 @@ const nodeInterface = z.object({
   ovs_tag: pveNumber,
 });
 
-/** Rows of `/nodes/{node}/network`; `null` when it is no such list. */
+/** Parses the response of `/nodes/{node}/network`. Returns `null` if it is not a list. */
 export function nodeInterfaces(
   answer: unknown,
 ):
@@ -285,7 +288,7 @@ export function nodeInterfaces(
       name: iface,
       type,
       active: active === 1,
-      // `vmbr0.20` and `vlan20` say it by their name alone.
+      // For `vmbr0.20` and `vlan20`, the VLAN ID is only in the name.
       vlan: toVlan(type === 'vlan' ? (vlanId ?? /(?:\.|^vlan)(\d+)$/.exec(iface)?.[1]) : ovsTag),
       addresses: hostAddresses(cidr, cidr6),
     }))

@@ -4,9 +4,9 @@ import { parsePveRows } from './values.ts';
 /** A guest's configuration now and after its next start. */
 export interface PendingConfig {
   readonly live: Readonly<Record<string, string>>;
-  /** With what is pending counted as set. */
+  /** The configuration with pending changes applied. */
   readonly next: Readonly<Record<string, string>>;
-  /** Binds a write to this configuration. */
+  /** Lets a write fail if the configuration has changed in the meantime. */
   readonly digest: string | null;
 }
 
@@ -15,11 +15,11 @@ const pendingRow = z.object({
   key: z.string().min(1),
   value: scalar,
   pending: scalar,
-  /** 1 or 2 when the key goes away with the next start. */
+  /** 1 or 2 if the key is removed at the next start. */
   delete: scalar,
 });
 
-/** Reads `/nodes/{node}/{qemu|lxc}/{vmid}/pending`; `null` for an answer that is none. */
+/** Parses `/nodes/{node}/{qemu|lxc}/{vmid}/pending`. Returns `null` if the response is invalid. */
 export function parsePending(data: unknown): PendingConfig | null {
   const { rows } = parsePveRows(pendingRow, Array.isArray(data) ? data : []);
   if (rows.length === 0) return null;
@@ -36,7 +36,7 @@ export function parsePending(data: unknown): PendingConfig | null {
   return { live, next, digest };
 }
 
-/** Settings that change with the next start. */
+/** Returns the keys of the settings that change at the next start. */
 export function pendingKeys({ live, next }: Pick<PendingConfig, 'live' | 'next'>): string[] {
   return [...new Set([...Object.keys(live), ...Object.keys(next)])].filter((key) => live[key] !== next[key]);
 }

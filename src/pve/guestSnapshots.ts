@@ -9,14 +9,14 @@ const pveSnapshot = z.object({
   description: pveText,
   parent: pveText,
   vmstate: pveFlag,
-  /** What Proxmox was doing with it when it stopped; `null` for a whole one. */
+  /** The unfinished operation on this snapshot. `null` for a complete snapshot. */
   snapstate: pveText,
 });
 export type PveSnapshot = z.infer<typeof pveSnapshot>;
 
 /**
- * Snapshots of a guest (`/nodes/{node}/{type}/{vmid}/snapshot`) without the row `current`, which stands for the guest as it is
- * now, and without secrets in their descriptions; `null` when the data is no list.
+ * Parses a guest's snapshots (`/nodes/{node}/{type}/{vmid}/snapshot`). The `current` pseudo-snapshot is omitted, and
+ * secrets in descriptions are redacted. Returns `null` if the data is not a list.
  */
 export function parseSnapshots(data: unknown): readonly PveSnapshot[] | null {
   return Array.isArray(data)

@@ -1,23 +1,23 @@
 import * as z from 'zod';
 import { parsePropertyString } from './propertyString.ts';
 
-/** What lies on a storage, the weightiest last. */
+/** The ways a guest can use a storage, from least to most restrictive. */
 const uses = ['file', 'cloudInit', 'disk'] as const;
 type VolumeUse = (typeof uses)[number];
 
-/** What a guest's configuration names that not every node may have. */
+/** The resources in a guest's configuration that may not exist on every node. */
 export interface ConfiguredTies {
   readonly storages: readonly {
     readonly name: string;
     readonly use: VolumeUse;
-    /** Every volume there is marked as one that all nodes have (`shared=1`). */
+    /** Whether every volume on this storage is marked as available on all nodes (`shared=1`). */
     readonly markedShared: boolean;
   }[];
   readonly hostDevices: readonly { readonly key: string; readonly mapping: string | null }[];
   readonly hostPaths: readonly string[];
-  /** A disk stands on the one of a template (linked clone). */
+  /** Whether a disk is based on a template's disk. */
   readonly isLinkedClone: boolean;
-  /** It stands on a snapshot. */
+  /** Whether the guest has a snapshot. */
   readonly hasSnapshot: boolean;
 }
 
@@ -26,7 +26,7 @@ const volumeKeys = {
   lxc: /^(?:rootfs|mp\d+)$/,
 } as const;
 
-/** Devices that one node passes through, by their keys in a machine's and in a container's configuration. */
+/** Configuration keys of passed-through devices, for VMs and for containers. */
 const deviceKeys = {
   qemu: /^(?:hostpci|usb|serial|parallel|virtiofs)\d+$/,
   lxc: /^dev\d+$/,
@@ -39,13 +39,13 @@ const standsOnBase = /[:/]base(?:vol)?-\d+-[^:/]+\//;
 const everyNodeHas = /^\/(?:proc|sys)(?:\/|$)|^\/dev\/(?:fuse|kvm|net\/tun|null|random|urandom|zero)$/;
 
 /**
- * Reads a guest's configuration (Proxmox VE API, `/nodes/{node}/{qemu|lxc}/{vmid}/config`; its default answer holds what
- * the next start takes, pending changes among it). `null` when it is none, or when a part cannot be understood: a tie that is
- * left out would read as none.
+ * Finds the local resources in a guest's configuration (`/nodes/{node}/{qemu|lxc}/{vmid}/config`, which includes
+ * pending changes by default). Returns `null` if any part cannot be parsed, because a partial result would look like
+ * the absence of a local resource.
  */
 export function configuredTies(kind: 'qemu' | 'lxc', config: unknown): ConfiguredTies | null {
   if (typeof config !== 'object' || config === null || Array.isArray(config)) return null;
-  // Every configuration has its digest, and a container its root; an answer without them is a piece of one.
+  // Every configuration has a digest, and every container a rootfs. A response without them is incomplete.
   if (!('digest' in config) || (kind === 'lxc' && !('rootfs' in config))) return null;
   const ties = new TieList();
   for (const [key, value] of Object.entries(config)) {
@@ -55,10 +55,10 @@ export function configuredTies(kind: 'qemu' | 'lxc', config: unknown): Configure
   return { ...ties.sorted(), hasSnapshot: 'parent' in config };
 }
 
-/** Puts what a value names into the list, and tells whether the value could be understood. */
+/** Adds the resources in a value to the list. Returns whether the value could be parsed. */
 type AddTie = (ties: TieList, value: unknown, key: string) => boolean;
 
-/** Who reads the values of a key; `null` for keys that tie a guest to nothing. */
+/** Returns the parser for a key, or `null` if the key never refers to a local resource. */
 function readerOf(kind: 'qemu' | 'lxc', key: string): AddTie | null {
   if (volumeKeys[kind].test(key))
     return ofText((ties, value) => addVolume(ties, kind === 'qemu' ? 'file' : 'volume', value));
@@ -76,7 +76,7 @@ function addVolume(ties: TieList, volumeName: string, value: string): boolean {
   const { head, pairs } = parsePropertyString(value);
   const volume = head ?? pairs.get(volumeName);
   if (volume === undefined || volume === '') return false;
-  // An empty drive, and the drive of whatever node it runs on.
+  // An empty drive, or the physical drive of whichever node runs the guest.
   if (volume === 'none' || volume === 'cdrom') return true;
   const markedShared = ['1', 'on', 'yes', 'true'].includes(pairs.get('shared') ?? '');
   if (volume.startsWith('/')) {
@@ -97,18 +97,18 @@ function addDevice(ties: TieList, value: string, key: string): boolean {
   const bare = head ?? pairs.get('host') ?? pairs.get('path') ?? pairs.get('dirid') ?? null;
   const mapping = pairs.get('mapping') ?? (key.startsWith('virtiofs') ? bare : null);
   if (mapping === null && bare === null) return false;
-  // Made by the emulator or the screen, not plugged into a node.
+  // These devices are emulated or redirected by SPICE, not attached to a node.
   if (mapping === null && (bare === 'socket' || bare === 'spice')) return true;
   if (mapping === null && bare !== null && everyNodeHas.test(bare)) return true;
   ties.hostDevices.push({ key, mapping });
   return true;
 }
 
-/** A hook script, and what cloud-init is to read instead of what Proxmox makes for it: files on storages. */
+/** Adds hook scripts and custom cloud-init snippets, which are files on storages. */
 function addScripts(ties: TieList, value: string): boolean {
   const { head, pairs } = parsePropertyString(value);
   for (const volume of [...(head === null ? [] : [head]), ...pairs.values()]) {
-    // A field that somebody emptied stays in the configuration and names no file.
+    // A cleared field remains in the configuration with an empty value.
     if (volume.trim() === '') continue;
     const colon = volume.indexOf(':');
     if (colon <= 0) return false;
@@ -117,14 +117,14 @@ function addScripts(ties: TieList, value: string): boolean {
   return true;
 }
 
-/** Arguments that Proxmox passes to QEMU as they are may reach through to hardware. */
+/** Raw QEMU arguments can pass hardware through. */
 function addArguments(ties: TieList, value: string, key: string): boolean {
   if (/\bvfio-|\bhost(?:dev|bus|addr|device)?=|\/dev\//.test(value))
     ties.hostDevices.push({ key, mapping: null });
   return true;
 }
 
-/** Lines that Proxmox passes to LXC as they are, as pairs of name and value; mounts of the node's files are ties. */
+/** Adds host mounts from raw LXC options, which come as name and value pairs. */
 function addRawLines(ties: TieList, value: unknown): boolean {
   const lines = z.array(z.tuple([z.string(), z.string()]).rest(z.unknown())).safeParse(value);
   if (!lines.success) return false;
@@ -158,7 +158,7 @@ class TieList {
     this.#paths.add(path);
   }
 
-  /** In an order of its own, because Proxmox answers in any, and an order that changes would read as a change. */
+  /** Sorts the lists, because Proxmox returns keys in random order and a different order would look like a change. */
   sorted(): Omit<ConfiguredTies, 'hasSnapshot'> {
     const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
     return {

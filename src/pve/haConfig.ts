@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { compareNatural } from '../base/text.ts';
+import { pveMessages } from './pveMessages.ts';
 import { placesOf, type RowValues, valuesOf } from './rowForm.ts';
 import {
   pveNumber,
@@ -13,7 +14,7 @@ import {
   readText,
 } from './values.ts';
 
-/** Row of `/cluster/ha/resources`: only what is set; defaults are not filled in. */
+/** A row of `/cluster/ha/resources`. It has only the options that are set, without defaults. */
 export interface PveHaResource {
   readonly sid: string;
   readonly type: string | null;
@@ -38,7 +39,7 @@ const everyField: Record<keyof PveHaResource, true> = {
   digest: true,
 };
 
-/** Names of the fields that are looked at, each at its place in {@link RowValues}. */
+/** The fields to read, in their order in {@link RowValues}. */
 export const haResourceFields: readonly string[] = Object.keys(everyField);
 
 const at = placesOf(everyField);
@@ -59,7 +60,7 @@ export function haResourceOf(row: RowValues): PveHaResource | null {
   };
 }
 
-/** The known row as long as the new one says the same. */
+/** Returns the previous row if the new one is equal to it. */
 export function keepHaResource(row: PveHaResource, known: PveHaResource | undefined): PveHaResource {
   const isSame =
     known !== undefined &&
@@ -90,16 +91,16 @@ export const pveHaGroup = z.object({
 });
 export type PveHaGroup = z.infer<typeof pveHaGroup>;
 
-const unreadable = 'conflict not readable';
+const unreadable = pveMessages.unreadableRuleConflict();
 
-/** Reasons against a rule, whatever their form: a conflict that cannot be read is still one. */
+/** Returns a rule's conflict descriptions. A conflict in an unknown format still counts as a conflict. */
 function conflictTexts(value: unknown): string[] {
   const reported: readonly unknown[] = Array.isArray(value) ? value : [value];
   const texts = reported.map((text) => (typeof text === 'string' && text !== '' ? text : unreadable));
   return texts.length === 0 ? [unreadable] : texts;
 }
 
-/** Why HA leaves a rule out, by field; empty when nothing is reported. What names no field stands under `rule`. */
+/** The errors that make HA ignore a rule, by field. Errors without a field are listed under `rule`. */
 const pveRuleErrors = z
   .unknown()
   .optional()
@@ -128,8 +129,8 @@ export const pveHaRule = z.object({
 export type PveHaRule = z.infer<typeof pveHaRule>;
 
 /**
- * `pve1:2,pve2` as names and priorities, highest first; without one a node has priority 0, and what is no whole number reads
- * as `null`. Proxmox gives the nodes of a group in random order, so they are put in one order here.
+ * Parses `pve1:2,pve2` into names and priorities, highest first. The default priority is 0, and an invalid one
+ * becomes `null`. The result is sorted because Proxmox returns a group's nodes in random order.
  */
 export function parsePrioritizedNodes(text: string | null): { name: string; priority: number | null }[] {
   return splitList(text)
@@ -142,7 +143,7 @@ export function parsePrioritizedNodes(text: string | null): { name: string; prio
     .sort((a, b) => (b.priority ?? 0) - (a.priority ?? 0) || compareNatural(a.name, b.name));
 }
 
-/** List without empty parts; Proxmox parts it by commas, semicolons or blanks. */
+/** Splits a Proxmox list at commas, semicolons and whitespace, dropping empty parts. */
 export function splitList(text: string | null): string[] {
   return (text ?? '').split(/[,;\s]+/).filter((part) => part !== '');
 }

@@ -42,12 +42,12 @@ const everyField: Record<keyof PveHaStatusRow, true> = {
   resource_mode: true,
 };
 
-/** Names of the fields that are looked at, each at its place in {@link RowValues}. */
+/** The fields to read, in their order in {@link RowValues}. */
 export const haStatusFields: readonly string[] = Object.keys(everyField);
 
 const at = placesOf(everyField);
 
-/** `null` as well for a row of a service or an LRM that does not say which one. */
+/** Parses a status row. Returns `null` if it has no type, or is a service or LRM row without an ID. */
 export function haStatusOf(row: RowValues): PveHaStatusRow | null {
   const type = readText(row[at.type]);
   const sid = readText(row[at.sid]);
@@ -74,7 +74,7 @@ export function haStatusOf(row: RowValues): PveHaStatusRow | null {
   };
 }
 
-/** The known row as long as the new one says the same. */
+/** Returns the previous row if the new one is equal to it. */
 export function keepHaStatusRow(row: PveHaStatusRow, known: PveHaStatusRow | undefined): PveHaStatusRow {
   const isSame =
     known !== undefined &&
@@ -102,20 +102,20 @@ export function pveHaStatusRow(row: RawRow): PveHaStatusRow | null {
   return haStatusOf(valuesOf(row, haStatusFields));
 }
 
-/** Text of a master or lrm row taken apart: `NODE (WORD, EXTRAS…)SUFFIX`. */
+/** The parsed status text of a master or LRM row: `NODE (STATE, EXTRAS…)SUFFIX`. */
 export interface HaStatusText {
   readonly node: string;
-  /** First word group in the brackets, such as `active` or `old timestamp - dead?`. */
+  /** The first item in the parentheses, such as `active` or `old timestamp - dead?`. */
   readonly word: string;
-  /** `watchdog active` and the like, without its first word. */
+  /** The watchdog state, such as `active` from `watchdog active`. */
   readonly watchdog: string | null;
-  /** What follows the brackets, without leading dash. */
+  /** The text after the parentheses, without the leading dash. */
   readonly suffix: string;
 }
 
 /**
- * The text of a status row (HA states, rows of `/cluster/ha/status/current`; the watchdog part exists since HA manager
- * 5.1.3). `null` when it has another form.
+ * Parses the status text of a row of `/cluster/ha/status/current`. The watchdog part exists since HA manager 5.1.3.
+ * Returns `null` for any other format.
  */
 export function parseHaStatusText(text: string): HaStatusText | null {
   const match = /^(\S+) \(([^()]*)\)(.*)$/.exec(text);
@@ -133,7 +133,7 @@ export function parseHaStatusText(text: string): HaStatusText | null {
 
 export type MasterWord = 'active' | 'idle' | 'silent' | 'clockDrift' | 'unknown';
 
-/** A map, because a word may be that of a property which every object has. */
+/** A Map, because a key such as `constructor` would match an object's prototype. */
 const masterWords: ReadonlyMap<string, MasterWord> = new Map(
   Object.entries({
     active: 'active',
@@ -143,12 +143,12 @@ const masterWords: ReadonlyMap<string, MasterWord> = new Map(
   } satisfies Record<string, MasterWord>),
 );
 
-/** State of the CRM master from its row's text. */
+/** Returns the state of the CRM master from its status text. */
 export function masterWord(text: HaStatusText | null): MasterWord {
   return masterWords.get(text?.word ?? '') ?? 'unknown';
 }
 
-/** Placement method from the suffix of the master row; absent means basic. */
+/** Returns the scheduler mode from the suffix of the master row. No suffix means `basic`. */
 export function schedulerOf(text: HaStatusText | null): 'basic' | 'static' | 'dynamic' | 'unknown' {
   if (text === null) return 'unknown';
   const method = /(?<!\w)(\w+) load CRS/.exec(text.suffix)?.[1];
@@ -170,7 +170,7 @@ export type LrmWord =
   | 'unreadable'
   | 'unknown';
 
-/** A map, because a word may be that of a property which every object has. */
+/** A Map, because a key such as `constructor` would match an object's prototype. */
 const lrmWords: ReadonlyMap<string, LrmWord> = new Map(
   Object.entries({
     active: 'active',
@@ -189,7 +189,7 @@ const lrmWords: ReadonlyMap<string, LrmWord> = new Map(
   } satisfies Record<string, LrmWord>),
 );
 
-/** State of a node's LRM from its row's text. */
+/** Returns the state of a node's LRM from its status text. */
 export function lrmWord(text: HaStatusText | null): LrmWord {
   return lrmWords.get(text?.word ?? '') ?? 'unknown';
 }

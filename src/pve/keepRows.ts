@@ -1,15 +1,15 @@
 import type { PveRows } from './values.ts';
 
 /**
- * Gives the row to go on with: the one known before when the new one says nothing else. Long lists have one of their own, as
- * fields that are named are compared several times as fast.
+ * Returns the previous row if the new one is equal to it, otherwise the new one. Long lists have their own function,
+ * because comparing named fields is several times faster.
  */
 type KeepRow<T> = (row: T, known: T | undefined) => T;
 
 /**
- * Rows of an answer with those of the answer before in the place of equal ones, in the order of before, because Proxmox sends
- * many lists in another order each time; what is new comes last. The list of before itself when nothing changed. Whoever makes
- * something of rows sees by identity which of them are worth the work. Rows are flat, and those of one list have the same fields.
+ * Reuses the previous response's row objects for unchanged rows, so that consumers can detect changes by identity.
+ * Rows keep their previous order, because Proxmox returns many lists in random order, and new rows come last. Returns
+ * the previous list itself if nothing changed. Rows must be flat and have the same fields.
  */
 export function keepRows<T extends object>(
   before: PveRows<T> | undefined,
@@ -23,10 +23,10 @@ export function keepRows<T extends object>(
   const kept = new Array<T | undefined>(old.length).fill(undefined);
   const added: T[] = [];
   let found = 0;
-  // Where a row is where it was nothing has to be looked up.
+  // The index is built only if a row has changed position.
   let places: ReadonlyMap<unknown, number> | null = null;
   let changed = before.dropped !== now.dropped || old.length !== now.rows.length;
-  // Not by entries, of which each would be an object.
+  // An index loop, because `entries()` would allocate an object per row.
   for (let index = 0; index < now.rows.length; index += 1) {
     const row = now.rows[index] as T;
     const key = keyOf(row);
@@ -38,7 +38,7 @@ export function keepRows<T extends object>(
       known = place === undefined ? undefined : old[place];
     }
     const next = keep(row, known);
-    // A key that is there twice has one place only.
+    // A duplicate key is appended as a new row.
     if (place === undefined || kept[place] !== undefined) added.push(next);
     else {
       kept[place] = next;
@@ -53,7 +53,7 @@ export function keepRows<T extends object>(
   return { rows, dropped: now.dropped };
 }
 
-/** Places of rows by their keys: in a cluster at rest they are the same from one answer to the next. */
+/** Caches row positions by key. They do not change between polls of a stable cluster. */
 const placesOf = new WeakMap<readonly object[], ReadonlyMap<unknown, number>>();
 
 function placesIn<T extends object>(

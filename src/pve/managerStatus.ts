@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { pveText } from './values.ts';
 
-/** What the manager keeps of a service beside its state: where it is going, and where it comes back to after maintenance. */
+/** A service's migration target, and the node that it returns to after maintenance. */
 const serviceRecord = z.object({ target: pveText, maintenance_node: pveText });
 
-/** Texts by name; an entry that is none costs itself. */
+/** Strings by name. Entries of other types are dropped. */
 const texts = z
   .record(z.string(), z.unknown())
   .transform(
@@ -17,9 +17,8 @@ const texts = z
   );
 
 /**
- * What we use of `/cluster/ha/status/manager_status`: the manager's node states, which PVE before 8.3 tells nowhere else,
- * and where its services come from and go to, which no version reports elsewhere. Before there was a manager its status is
- * empty.
+ * The fields of `/cluster/ha/status/manager_status` that the product uses. It is the only source of the HA node
+ * states before Proxmox VE 8.3, and of service targets in all versions. The status is empty until a manager has run.
  */
 export const pveManagerStatus = z.object({
   manager_status: z.object({

@@ -1,6 +1,6 @@
 import type { HttpFailure, HttpFailureCode } from '../http/httpFailure.ts';
 
-/** Failures before a request was sent, or answers that say no: nothing was done. */
+/** Failures before the request was sent, and explicit rejections. In these cases Proxmox did nothing. */
 const surelyNotDone: ReadonlySet<HttpFailureCode> = new Set([
   'connectionRefused',
   'hostNotFound',
@@ -21,25 +21,25 @@ const surelyNotDone: ReadonlySet<HttpFailureCode> = new Set([
 ]);
 
 /**
- * Whether an error of Proxmox may hide a task that runs, or settings that were saved. Its API server starts a task's worker
- * before it notes the task, and saves a virtual machine's settings before it applies them: a step that fails after that answers
- * 500. What it finds wrong before it begins is 4xx or 501.
+ * Returns whether a task may be running, or settings may be saved, despite an error. The Proxmox API server starts a
+ * worker before it records the task, and saves a VM's settings before it applies them. A failure after that point
+ * returns 500, while an earlier one returns 4xx or 501.
  */
 export function mayHaveStartedTask(failure: HttpFailure): boolean {
   const { code, httpStatus } = failure;
   return code === 'httpError' && httpStatus !== null && httpStatus >= 500 && httpStatus !== 501;
 }
 
-/** Whether an error is about Proxmox's own task list, which it writes only after the task has started. */
+/** Returns whether an error concerns Proxmox's task list, which is written only after the task has started. */
 export function saysTaskNotRecorded(failure: HttpFailure): boolean {
   return /\/var\/log\/pve\/tasks\/|\.active\.lock/.test(failure.message);
 }
 
 /**
- * Whether a write that failed this way may have been done all the same. Such a write is never sent again; what became of
- * it has to be looked up. pveproxy answers 595 when it could not connect to the node in charge; its other codes around
- * it (596 broken pipe, 599 …) come after the request was handed on. An error reply of the API server means that the
- * call ended with that error.
+ * Returns whether a failed write may still have taken effect. Such a write is never retried, and its result must be
+ * looked up. pveproxy returns 595 if it could not connect to the target node. Its related codes (596 broken pipe, 599
+ * …) occur after the request was forwarded. An error response from the API server means that the call ended with that
+ * error.
  */
 export function mayHaveHappened(failure: HttpFailure): boolean {
   if (surelyNotDone.has(failure.code)) return false;

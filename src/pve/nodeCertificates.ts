@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { pveNodeRow } from './clusterResources.ts';
 import { parsePveRows, pveNumber, pveText } from './values.ts';
 
-/** Node of `/cluster/config/join`; Proxmox knows the fingerprint of a node that is off as well. */
+/** A node in `/cluster/config/join`, which includes the fingerprints of offline nodes. */
 export const pveJoinNode = z.object({ name: z.string(), pve_addr: pveText, pve_fp: pveText });
 
 const pveCertificateFile = z.object({
@@ -10,23 +10,23 @@ const pveCertificateFile = z.object({
   pem: pveText,
   /** SHA-256. */
   fingerprint: pveText,
-  /** When it runs out, epoch seconds. */
+  /** Expiry time, in epoch seconds. */
   notafter: pveNumber,
 });
 
-/** What a node's API is certified by; `null` for what was not reported. */
+/** The certificates of a node's API. A field is `null` if it was not reported. */
 export interface NodeCertificates {
-  /** The cluster's authority, which signs the certificates of its nodes. */
+  /** The cluster CA, which signs the nodes' certificates. */
   readonly authority: z.infer<typeof pveCertificateFile> | null;
-  /** The certificate that the API offers. */
+  /** The certificate that the API presents. */
   readonly offered: z.infer<typeof pveCertificateFile> | null;
-  /** Whether somebody replaced the certificate that the cluster made. */
+  /** Whether a custom certificate replaces the one issued by the cluster CA. */
   readonly isReplaced: boolean;
 }
 
 /**
- * Reads `/nodes/{node}/certificates/info`: a row for each file. The API offers `pveproxy-ssl.pem` where there is one, else
- * `pve-ssl.pem`, which the cluster's authority signed.
+ * Parses `/nodes/{node}/certificates/info`, which has one row per file. The API presents `pveproxy-ssl.pem` if it
+ * exists, otherwise `pve-ssl.pem`, which the cluster CA signed.
  */
 export function parseNodeCertificates(data: unknown): NodeCertificates {
   const { rows } = parsePveRows(pveCertificateFile, Array.isArray(data) ? data : []);
@@ -39,13 +39,13 @@ export function parseNodeCertificates(data: unknown): NodeCertificates {
   };
 }
 
-/** Data of `/nodes`: fingerprints of the certificates that the nodes offer, by node. */
+/** Returns each node's certificate fingerprint from the response of `/nodes`. */
 export function fingerprintsByNode(data: unknown): ReadonlyMap<string, string> {
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(data) ? data : []);
   return new Map(rows.flatMap(({ node, ssl_fingerprint: print }) => (print === null ? [] : [[node, print]])));
 }
 
-/** Data of `/nodes`: nodes that can be asked. */
+/** Returns the names of the online nodes from the response of `/nodes`. */
 export function onlineNodes(data: unknown): string[] {
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(data) ? data : []);
   return rows.flatMap(({ node, status }) => (status === 'online' ? [node] : []));

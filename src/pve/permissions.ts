@@ -1,9 +1,9 @@
 import { isRow } from './values.ts';
 
-/** Whether a privilege holds for everything below a path too, by path and privilege. */
+/** Privileges by path. The value indicates whether the privilege propagates to subpaths. */
 export type PvePermissions = ReadonlyMap<string, ReadonlyMap<string, boolean>>;
 
-/** Data of `/access/permissions`: what the caller may do, by path; `null` when it is something else. */
+/** Parses the caller's privileges from `/access/permissions`. Returns `null` if the data is invalid. */
 export function parsePermissions(data: unknown): PvePermissions | null {
   if (!isRow(data)) return null;
   return new Map(

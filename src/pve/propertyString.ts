@@ -1,13 +1,14 @@
 /**
- * Proxmox property strings: `first,k=v,k=v`, where the first part of a disk is its volume and of a network card
- * `model=MAC`.
+ * A parsed Proxmox property string, `first,k=v,k=v`. The first part is the volume for a disk and `model=MAC` for a
+ * network device.
  */
 export interface PropertyString {
-  /** The part without a name; `null` when every part has one. */
+  /** The part without a key, or `null` if there is none. */
   readonly head: string | null;
   readonly pairs: ReadonlyMap<string, string>;
 }
 
+/** Splits a property string into its first part and its key-value pairs. */
 export function parsePropertyString(text: string): PropertyString {
   let head: string | null = null;
   const pairs = new Map<string, string>();
@@ -19,6 +20,7 @@ export function parsePropertyString(text: string): PropertyString {
   return { head, pairs };
 }
 
+/** The inverse of {@link parsePropertyString}. */
 export function formatPropertyString({ head, pairs }: PropertyString): string {
   return [...(head === null ? [] : [head]), ...[...pairs].map(([key, value]) => `${key}=${value}`)].join(',');
 }

@@ -6,10 +6,12 @@ import { plainText } from '../base/text.ts';
 import { htmlTitle, looksLikeHtml } from '../http/html.ts';
 import { HttpConnection, type RawReply, type RawRequest } from '../http/httpConnection.ts';
 import { HttpFailure, type HttpFailureCode } from '../http/httpFailure.ts';
+import { httpMessages } from '../http/httpMessages.ts';
 import type { TlsTrust } from '../http/tlsConnect.ts';
 import { type ConsoleWish, joinConsole, type PveConsole, type PveConsoles, readOffer } from './pveConsole.ts';
+import { pveMessages } from './pveMessages.ts';
 
-/** How we log in: an API token (sent with every call), or a user's password (exchanged for a ticket). */
+/** An API token, which is sent with every call, or a user's password, which is exchanged for a ticket. */
 export type PveCredential =
   | { readonly kind: 'token'; readonly token: string }
   | { readonly kind: 'password'; readonly username: string; readonly password: string };
@@ -19,22 +21,22 @@ export interface PveClientOptions {
   readonly trust: TlsTrust;
   readonly credential: PveCredential;
   readonly clock: Clock;
-  /** Deadline of one call, milliseconds. */
+  /** Timeout of one call, in milliseconds. */
   readonly deadlineMs: number;
 }
 
-/** Reads an answer from its bytes; `null` where it has not the form for that. */
+/** Parses a raw response. Returns `null` if it cannot handle the format. */
 export type AnswerScanner = (chunks: readonly Buffer[]) => object | null;
 
-/** Reads Proxmox; made for one endpoint. */
+/** Read access to one Proxmox endpoint. */
 export interface PveReader extends Disposable {
   /** `host:port`. */
   readonly endpoint: string;
   /**
-   * The `data` of a GET below `/api2/json`. Rejects with {@link HttpFailure}.
+   * Returns the `data` of a GET below `/api2/json`. Rejects with {@link HttpFailure}.
    *
-   * @param deadlineMs instead of the usual one, milliseconds.
-   * @param scan reads a long answer quicker, as it came: what it gives is the `data` then, unless that is `null`.
+   * @param deadlineMs overrides the default timeout.
+   * @param scan a faster parser for a long response. Its result is used as the `data` unless it is `null`.
    */
   get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown>;
 }
@@ -42,38 +44,38 @@ export interface PveReader extends Disposable {
 /** Parameters of a write, in the order they are sent. */
 export type PveParams = Readonly<Record<string, string | number>>;
 
-/** Changes Proxmox; made for one endpoint. */
+/** Write access to one Proxmox endpoint. */
 export interface PveWriter extends PveReader {
   /**
-   * The `data` of a POST or PUT. Rejects with {@link HttpFailure}; whether Proxmox may have done it all the same tells
-   * `mayHaveHappened`. A refused ticket is renewed once; nothing else is ever sent twice.
+   * Returns the `data` of a POST or PUT. Rejects with {@link HttpFailure}. Use `mayHaveHappened` to find out whether
+   * a failed write may have taken effect. The request is resent only once, after renewing a rejected ticket.
    */
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;
 }
 
 /**
- * Name of the method that sends a DELETE. A symbol, so that nobody calls it who did not import it: a name in text could be
- * written, computed or inherited anywhere, and a test could not find every way to say it.
+ * The key of the method that sends a DELETE. It is a symbol so that only modules that import it can call the method.
+ * A string name could be computed or inherited anywhere, and a test could not find every use.
  */
 export const sendDestroy: unique symbol = Symbol('sendDestroy');
 
-/** Can destroy guests; handed to the two modules that may, and to nobody else. */
+/** Can destroy guests. Only the two modules that are allowed to do so receive it. */
 export interface PveDestroyer {
-  /** The `data` of a DELETE, see {@link PveWriter.write}. */
+  /** Returns the `data` of a DELETE. See {@link PveWriter.write}. */
   [sendDestroy](path: string): Promise<unknown>;
 }
 
-/** Everything we do at one endpoint. */
+/** All operations on one Proxmox endpoint. */
 export interface PveEndpoint extends PveWriter, PveDestroyer, PveConsoles {}
 
 const apiBase = '/api2/json';
 
-/** Tickets live two hours; a new one is fetched well before that. */
+/** Tickets are valid for two hours and are renewed well before that. */
 const ticketLifeMs = 100 * 60_000;
 
 /**
- * How long a refused password is not tried again: a wrong one, tried over and over, locks accounts in a directory and gets
- * addresses banned. Tokens have no such lock.
+ * How long to wait before retrying a rejected password. Repeated failures can lock a directory account or get the
+ * address banned. Tokens have no such lockout.
  */
 const refusalStandsMs = 10 * 60_000;
 
@@ -104,7 +106,7 @@ export class PveClient implements PveEndpoint {
     this.#http = new HttpConnection({
       origin: options.origin,
       trust: options.trust,
-      // A round asks for up to ten lists at once. What is read beside it, and what people wait for, must not stand behind them.
+      // A poll requests up to ten lists at once, and interactive requests must not queue behind them.
       maxSockets: 32,
       passesCloseOn: true,
       maxBodyBytes,
@@ -150,8 +152,8 @@ export class PveClient implements PveEndpoint {
       return await this.#callOnce(method, path, how);
     } catch (error) {
       if (!(error instanceof HttpFailure) || error.code !== 'unauthorized' || ticket === null) throw error;
-      // A ticket may end early (restart, clock); one fresh login is tried, never more, so nothing locks the account.
-      // Calls that failed together share the one login. A write that was refused this way was not done.
+      // A ticket can expire early (restart, clock change). Only one new login is tried, to avoid locking the account.
+      // Calls that failed together share that login. A write rejected with 401 was not executed.
       if (this.#ticket === ticket) this.#ticket = null;
       return this.#callOnce(method, path, how);
     }
@@ -180,7 +182,7 @@ export class PveClient implements PveEndpoint {
     if (credential.kind === 'token') return { authorization: `PVEAPIToken=${credential.token}` };
     const ticket = await this.#currentTicket(credential);
     const cookie = { cookie: `PVEAuthCookie=${encodeURIComponent(ticket.value)}` };
-    // Proxmox asks writes that come with a ticket for this token as well.
+    // Writes that authenticate with a ticket also need the CSRF token.
     return method === 'GET' ? cookie : { ...cookie, csrfpreventiontoken: ticket.csrfToken };
   }
 
@@ -224,20 +226,16 @@ export class PveClient implements PveEndpoint {
   #ticketOf(data: unknown): Omit<Ticket, 'untilMs'> {
     const fields: Readonly<Record<string, unknown>> =
       typeof data === 'object' && data !== null ? { ...data } : {};
-    // With a second factor Proxmox gives half a ticket, which every call refuses.
+    // With two-factor authentication, Proxmox returns a partial ticket that every call rejects.
     if (fields.NeedTFA === 1 || fields.NeedTFA === true || fields.NeedTFA === '1')
-      throw new HttpFailure(
-        'unauthorized',
-        this.endpoint,
-        'the account asks for a second factor, which only a person can give; use an API token',
-      );
+      throw new HttpFailure('unauthorized', this.endpoint, pveMessages.secondFactorRequired());
     if (typeof fields.ticket !== 'string' || fields.ticket === '')
-      throw new HttpFailure('unexpectedShape', this.endpoint, 'the login gave no ticket');
+      throw new HttpFailure('unexpectedShape', this.endpoint, pveMessages.ticketMissing());
     const csrfToken = typeof fields.CSRFPreventionToken === 'string' ? fields.CSRFPreventionToken : '';
     return { value: fields.ticket, csrfToken };
   }
 
-  /** The refusal of our password while it stands, with the time that is left. */
+  /** Returns the cached login failure with its remaining wait time, or `null` once that has passed. */
   #standingRefusal(): HttpFailure | null {
     if (this.#refusal === null) return null;
     const leftMs = this.#refusal.untilMs - this.#options.clock.monotonicMs();
@@ -250,26 +248,22 @@ export class PveClient implements PveEndpoint {
   }
 
   #data(reply: RawReply): unknown {
-    // pveproxy answers plain HTTP on its port by pointing to the same port with TLS.
+    // pveproxy redirects plain HTTP to HTTPS on the same port.
     if (isMoveToTls(reply, this.#options.origin))
-      throw new HttpFailure('plainToTlsPort', this.endpoint, 'the port expects HTTPS', {
+      throw new HttpFailure('plainToTlsPort', this.endpoint, httpMessages.httpsExpected(), {
         httpStatus: reply.status,
       });
     if (reply.status >= 300 && reply.status < 400)
-      throw new HttpFailure('redirected', this.endpoint, `redirected to another address (${reply.status})`);
+      throw new HttpFailure('redirected', this.endpoint, httpMessages.redirected({ status: reply.status }));
     const body = parseJson(reply.body);
     if (reply.status !== 200) throw this.#errorReply(reply, body);
     if (body === undefined) {
       if (looksLikeHtml(reply.contentType, reply.body))
-        throw new HttpFailure(
-          'htmlInsteadOfJson',
-          this.endpoint,
-          `got a web page${quoted(htmlTitle(reply.body))} instead of data`,
-        );
-      throw new HttpFailure('invalidJson', this.endpoint, 'the answer is not valid JSON');
+        throw new HttpFailure('htmlInsteadOfJson', this.endpoint, htmlResponseText(htmlTitle(reply.body)));
+      throw new HttpFailure('invalidJson', this.endpoint, httpMessages.invalidJson());
     }
     if (typeof body !== 'object' || body === null || !('data' in body))
-      throw new HttpFailure('unexpectedShape', this.endpoint, 'the answer has no data field');
+      throw new HttpFailure('unexpectedShape', this.endpoint, pveMessages.dataMissing());
     return body.data;
   }
 
@@ -282,7 +276,7 @@ export class PveClient implements PveEndpoint {
 function statusCode(reply: RawReply): HttpFailureCode {
   if (reply.status === 401) return 'unauthorized';
   if (reply.status === 403) return 'forbidden';
-  // pveproxy's own codes for "the node that should answer cannot be reached".
+  // pveproxy uses these codes when it cannot reach the target node.
   if (reply.status >= 595 && reply.status <= 599) return 'nodeUnreachable';
   if (reply.status === 400 && /plain HTTP request was sent to HTTPS port/i.test(reply.body))
     return 'plainToTlsPort';
@@ -290,8 +284,8 @@ function statusCode(reply: RawReply): HttpFailureCode {
 }
 
 /**
- * Proxmox's reason: the body's `message` (API server 5.2 and newer), its `errors` by field, or the reason phrase of the
- * status line, which older servers use alone.
+ * Returns Proxmox's error message: the body's `message` (API server 5.2 and later) and its `errors` by field, or the
+ * reason phrase of the status line, which is all that older servers send.
  */
 function errorText(reply: RawReply, body: unknown): string {
   const fields: Readonly<Record<string, unknown>> =
@@ -299,11 +293,11 @@ function errorText(reply: RawReply, body: unknown): string {
   const message = typeof fields.message === 'string' ? fields.message.trim() : '';
   const text = message !== '' ? message : reply.statusText.trim();
   const parts = [text === '' ? `HTTP ${reply.status}` : text, ...fieldErrors(fields.errors)];
-  // Proxmox's texts may have several lines.
+  // Proxmox's messages can span several lines.
   return plainText(redactText(parts.join(' ')).replace(/\s+/g, ' '));
 }
 
-/** `field: reason` for every field that Proxmox found wrong. */
+/** Returns `field: reason` for every field that Proxmox rejected. */
 function fieldErrors(errors: unknown): string[] {
   if (typeof errors !== 'object' || errors === null || Array.isArray(errors)) return [];
   return Object.entries(errors).flatMap(([field, reason]) =>
@@ -311,7 +305,7 @@ function fieldErrors(errors: unknown): string[] {
   );
 }
 
-/** A redirect from plain HTTP to HTTPS on the same port. */
+/** Returns whether the response redirects from HTTP to HTTPS on the same port. */
 function isMoveToTls(reply: RawReply, origin: string): boolean {
   const { location } = reply.headers;
   if (reply.status < 300 || reply.status >= 400 || location === undefined || !URL.canParse(location))
@@ -320,19 +314,19 @@ function isMoveToTls(reply: RawReply, origin: string): boolean {
   return from.protocol === 'http:' && to.protocol === 'https:' && to.port === from.port;
 }
 
-function quoted(text: string | null): string {
-  return text === null ? '' : ` ("${text}")`;
+function htmlResponseText(title: string | null): string {
+  return title === null ? httpMessages.htmlResponse() : httpMessages.titledHtmlResponse({ title });
 }
 
 /**
- * PVE 9 answers every groups call with HTTP 500 and this text once its groups became rules, and also when there never was
- * a group (HA states, groups and rules).
+ * Returns whether HA groups have been migrated to rules. Proxmox VE 9 then returns HTTP 500 with this text for every
+ * groups call, even if there never was a group.
  */
 export function saysMigratedToRules(failure: HttpFailure): boolean {
   return failure.httpStatus === 500 && /migrated to rules/i.test(failure.message);
 }
 
-/** PVE 8 and older answer 501 for a path they do not have, such as the rules. */
+/** Returns whether the API path does not exist, such as HA rules on Proxmox VE 8 and earlier. */
 export function saysNotImplemented(failure: HttpFailure): boolean {
   return failure.httpStatus === 501;
 }

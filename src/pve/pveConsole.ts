@@ -3,33 +3,34 @@ import type { WebSocket } from 'ws';
 import * as z from 'zod';
 import { HttpFailure } from '../http/httpFailure.ts';
 import { openWebSocket, type WebSocketWish } from '../http/webSocket.ts';
+import { pveMessages } from './pveMessages.ts';
 import { pveText } from './values.ts';
 
-/** A console that is wanted. */
+/** A request to open a Proxmox console. */
 export interface ConsoleWish {
-  /** Guest or node below `/api2/json`, as `/nodes/pve1/qemu/105`. */
+  /** The guest or node below `/api2/json`, such as `/nodes/pve1/qemu/105`. */
   readonly path: string;
   /** `termproxy` for a terminal, `vncproxy` for the screen of a virtual machine. */
   readonly proxy: 'termproxy' | 'vncproxy';
-  /** Serial port of a virtual machine for its terminal, as `serial0`. */
+  /** The VM's serial port for a terminal, such as `serial0`. */
   readonly serial?: string;
 }
 
 /** An open console. */
 export interface PveConsole {
   /**
-   * Its bytes in both directions. Of a terminal: what Proxmox's terminal process takes (`0:LENGTH:DATA`, `1:COLUMNS:ROWS:`, `2`), and
-   * what the terminal writes. Of a screen: RFB.
+   * Carries the termproxy protocol for a terminal (input is `0:LENGTH:DATA`, `1:COLUMNS:ROWS:` or `2`), and RFB for a
+   * screen.
    */
   readonly socket: WebSocket;
-  /** Hands over what came and what comes; until then the socket is paused. Once only. */
+  /** Delivers buffered and future data to the listener. The socket is paused until then. Call it only once. */
   readonly receive: (listener: (bytes: Buffer) => void) => void;
-  /** Password of the screen (RFB's login 2); `null` for terminals. */
+  /** The VNC password (RFB security type 2). `null` for terminals. */
   readonly password: string | null;
   readonly upid: string | null;
 }
 
-/** Opens consoles; made for one endpoint, or for whichever of a cluster answers. */
+/** Opens consoles on one endpoint, or on any reachable endpoint of a cluster. */
 export interface PveConsoles {
   /** Rejects with `HttpFailure`. */
   openConsole(wish: ConsoleWish): Promise<PveConsole>;
@@ -38,7 +39,7 @@ export interface PveConsoles {
 /** A terminal closed the connection instead of accepting an API token's ticket, as older versions of Proxmox do. */
 export class TokenTerminalClosed extends HttpFailure {
   constructor(endpoint: string) {
-    super('nodeUnreachable', endpoint, 'the terminal did not accept the login');
+    super('nodeUnreachable', endpoint, pveMessages.terminalLoginRejected());
   }
 }
 
@@ -46,27 +47,27 @@ const offerSchema = z.object({
   port: z.union([z.string(), z.number()]).transform(String),
   ticket: z.string().min(1),
   user: z.string().min(1),
-  /** Proxmox before 9 has none of its own: the ticket is the password then. */
+  /** Before Proxmox VE 9 there is no separate password, and the ticket is used instead. */
   password: pveText,
   upid: pveText,
 });
 type Offer = z.output<typeof offerSchema>;
 
-/** Proxmox waits so long for the websocket, milliseconds. */
+/** How long Proxmox waits for the WebSocket, in milliseconds. */
 const deadlineMs = 10_000;
 const maxMessageBytes = 16 * 1_048_576;
 const greeting = 'OK';
 
-/** What Proxmox answers to {@link ConsoleWish}, understood. @throws HttpFailure */
+/** Parses Proxmox's response to a {@link ConsoleWish}. Throws an `HttpFailure` if it is invalid. */
 export function readOffer(data: unknown, endpoint: string): Offer {
   const parsed = offerSchema.safeParse(data);
   if (parsed.success) return parsed.data;
-  throw new HttpFailure('unexpectedShape', endpoint, 'the console was offered in another form than expected');
+  throw new HttpFailure('unexpectedShape', endpoint, pveMessages.consoleResponseInvalid());
 }
 
 /**
- * Joins a console at the host that offered it; another one does not know it. What fails from here on says nothing about that
- * host's address, so it counts as a failure of the node behind it.
+ * Connects to a console on the host that created it, because other hosts do not know it. That host has just
+ * responded, so a failure here is attributed to the target node.
  */
 export async function joinConsole(
   { path, proxy }: ConsoleWish,
@@ -84,9 +85,9 @@ export async function joinConsole(
       maxMessageBytes,
     });
   } catch (error) {
-    // Our own credential was good for the offer.
+    // The API credential was just accepted, so the console ticket is at fault.
     if (error instanceof HttpFailure && error.code === 'unauthorized')
-      throw new HttpFailure('httpError', host.endpoint, 'the ticket of the console was refused', {
+      throw new HttpFailure('httpError', host.endpoint, pveMessages.consoleTicketRejected(), {
         cause: error,
         httpStatus: 401,
       });
@@ -114,7 +115,7 @@ export async function joinConsole(
   };
 }
 
-/** Messages of a websocket, kept until somebody takes them: several may come at once. */
+/** Buffers WebSocket messages until a listener is attached, because several can arrive at once. */
 class HeldMessages {
   readonly #socket: WebSocket;
   #held = Buffer.alloc(0);
@@ -124,11 +125,11 @@ class HeldMessages {
 
   constructor(socket: WebSocket) {
     this.#socket = socket;
-    // Messages are Buffers unless other forms are asked for.
+    // Messages are Buffers unless `binaryType` is changed.
     socket.on('message', (data) => this.#take(data as Buffer));
   }
 
-  /** The first bytes; `null` when the socket closes before, or nothing comes for too long. */
+  /** Reads the first bytes. Returns `null` if the socket closes or times out first. */
   async first(length: number): Promise<Buffer | null> {
     const signal = AbortSignal.any([AbortSignal.timeout(deadlineMs), closing(this.#socket)]);
     while (this.#held.length < length) {
@@ -146,7 +147,7 @@ class HeldMessages {
   }
 }
 
-/** Aborted once the socket is closed. */
+/** Returns a signal that aborts when the socket closes. */
 function closing(socket: WebSocket): AbortSignal {
   const closed = new AbortController();
   socket.once('close', () => closed.abort());
@@ -154,5 +155,5 @@ function closing(socket: WebSocket): AbortSignal {
 }
 
 function closed(endpoint: string, cause: unknown): HttpFailure {
-  return new HttpFailure('nodeUnreachable', endpoint, 'the console closed before it was open', { cause });
+  return new HttpFailure('nodeUnreachable', endpoint, pveMessages.consoleClosedEarly(), { cause });
 }

@@ -1,13 +1,13 @@
 import { redactFreeText } from '../base/freeText.ts';
 import { redactText } from '../base/redact.ts';
 
-/** Fields in which Proxmox returns what people wrote. */
+/** Fields that contain text written by users. */
 const freeTextFields: readonly string[] = ['description', 'comment', 'comments', 'notes', 'notes-template'];
 
 /** Fields that can quote a failed command: the result of a task, and the error of a replication job. */
 const errorFields: readonly string[] = ['status', 'exitstatus', 'error'];
 
-/** Returns the `data` of an answer, a row or a list of rows, without the secrets in its texts. Unchanged rows are not copied. */
+/** Redacts the secrets in a response's `data`, which is a row or a list of rows. Unchanged rows are not copied. */
 export function redactAnswer<T>(data: T): T {
   return (Array.isArray(data) ? data.map(redactRow) : redactRow(data)) as T;
 }

@@ -1,9 +1,9 @@
 import type { PveRows, RawRow } from './values.ts';
 
-/** The values of a row that are used, each at the place of its name; `undefined` where the row has none. */
+/** The values of a row's needed fields, in field order. A missing field is `undefined`. */
 export type RowValues = readonly unknown[];
 
-/** The places of the fields of which rows of a list consist, for those who read them from {@link RowValues}. */
+/** Maps each field name to its index in {@link RowValues}. */
 export function placesOf<Name extends string>(
   fields: Readonly<Record<Name, true>>,
 ): Readonly<Record<Name, number>> {
@@ -11,24 +11,24 @@ export function placesOf<Name extends string>(
   return Object.fromEntries(names.map((name, place) => [name, place])) as Record<Name, number>;
 }
 
-/** The same of a row that was parsed as a whole. */
+/** Converts a row from `JSON.parse` to {@link RowValues}. */
 export function valuesOf(row: RawRow, names: readonly string[]): RowValues {
   return names.map((name) => row[name]);
 }
 
-/** Takes the rows of an answer one by one; their values may stand in the same array each time. */
+/** Collects the rows of a response one at a time. The caller may reuse the same array for every row. */
 export interface RowTaker<Taken> {
   take(row: RowValues): void;
   readonly taken: Taken;
 }
 
-/** Takes rows of one kind; one without its identity is dropped and counted. */
+/** Collects rows of one type. A row without an ID is dropped and counted. */
 export class RowList<T> implements RowTaker<PveRows<T>> {
   readonly #read: (row: RowValues) => T | null;
   readonly #rows: T[] = [];
   #dropped = 0;
 
-  /** @param read `null` for a row without its identity. */
+  /** @param read returns `null` for a row without an ID. */
   constructor(read: (row: RowValues) => T | null) {
     this.#read = read;
   }

@@ -1,6 +1,6 @@
 import type { RowValues } from './rowForm.ts';
 
-/** What comes before the rows of an answer, and after them. */
+/** The bytes before and after the rows of a response. */
 const head = Buffer.from('{"data":[');
 const tail = Buffer.from(']}');
 
@@ -16,28 +16,32 @@ const minus = char('-');
 const point = char('.');
 const zero = char('0');
 
-/** Characters that stand for themselves in a JSON text, as long as it is ASCII. */
+/** ASCII characters that need no unescaping in a JSON string. */
 const isPlain = new Uint8Array(256).fill(1, 0x20, 0x80);
 isPlain[quote] = 0;
 isPlain[backslash] = 0;
 
-/** What numbers and words such as `null` consist of. */
+/** Characters that occur in numbers and in literals such as `null`. */
 const isOfWord = new Uint8Array(256);
 for (const byte of Buffer.from('0123456789+-.Eaeflnrstu')) isOfWord[byte] = 1;
 
-/** Powers of ten that a number holds exactly; a whole number divided by one of them is rounded as if it was read as text. */
+/**
+ * The powers of ten that a double represents exactly. Dividing an integer by one of them rounds the same way as
+ * parsing the decimal.
+ */
 const powers = Array.from({ length: 23 }, (_, zeros) => 10 ** zeros);
 
 /**
- * Texts that come again and again, such as names and states, are made once: those up to this length, and that many, which is enough for
- * a hundred large clusters. Most of them are in the records as well.
+ * Recurring strings, such as names and states, are interned up to this length and count. That is enough for a hundred
+ * large clusters, and the records hold most of these strings anyway.
  */
 const longestKept = 40;
 const keptTexts = 65_536;
 
 /**
- * Names are compared by words of four bytes, together with the quote and the colon after them. Each has an entry of this many numbers:
- * the next entry of its slot, its place among the wanted names, its length, its first word, and three more each with what counts of it.
+ * Field names are compared as four-byte words, including the closing quote and the colon. Each name has an entry of
+ * this many integers: the next entry in its slot, its field index, its length, its first word, and three more words,
+ * each with a mask.
  */
 const entryLength = 10;
 const shortestEntry = 4;
@@ -47,20 +51,20 @@ const slotBits = 8;
 
 const noWords: DataView = new DataView(new ArrayBuffer(0));
 
-/** That many digits fit into a number of 32 bits, and that many into any whole number. */
+/** The number of digits that fit in a 32-bit integer, and in a safe integer. */
 const digitsOfHalf = 9;
 const digitsOfWhole = 15;
 
-/** Thrown inside when an answer has another form. */
-const otherForm = new Error('no list of flat rows');
+/** Thrown internally when a response has a different format. */
+const otherForm = new Error('not a list of flat rows');
 
-/** The longest answer that is put together in memory kept for that, bytes. */
+/** Maximum size of a response that is assembled in the shared buffer, in bytes. */
 const longestShared = 4 * 1_048_576;
 let shared = Buffer.alloc(0);
 
 /**
- * The chunks in one piece until the next call, with room for the words that begin in it. With memory of its own for each answer V8
- * would look through all of its memory every few answers.
+ * Concatenates the chunks, with padding for word reads at the end. The result is valid until the next call. A new
+ * buffer per response would trigger a full garbage collection every few responses.
  */
 function joined(chunks: readonly Buffer[]): Buffer {
   const size = chunks.reduce((sum, { length }) => sum + length, 0);
@@ -74,35 +78,36 @@ function joined(chunks: readonly Buffer[]): Buffer {
 }
 
 /**
- * Reads an answer `{"data":[{…},…]}` with thousands of flat rows, of which only some fields are wanted. Proxmox sends the fields of
- * each row in another order, which makes `JSON.parse` and whoever looks into its rows several times slower than this.
+ * A fast parser for a response `{"data":[{…},…]}` with thousands of flat rows, of which only some fields are needed.
+ * Proxmox orders the fields differently in each row, which makes `JSON.parse` and property access several times
+ * slower than this.
  */
 export class RowScanner {
   readonly #names: readonly string[];
-  /** Those of the row that is being read. */
+  /** The values of the current row. */
   readonly #values: unknown[];
-  /** Entries of names, and where those of each slot begin; 0 where there are none. */
+  /** The name entries, and the first entry of each hash slot (0 if empty). */
   readonly #entries = new Int32Array(entryLength * maxEntries);
   readonly #slots = new Int16Array(1 << slotBits);
   #entriesEnd = entryLength;
   readonly #texts = new Array<string>(keptTexts).fill('');
   #body: Buffer = head;
-  /** The same by words of four bytes. */
+  /** A view of the body for reading four-byte words. */
   #words = noWords;
   #at = 0;
 
-  /** @param names of the wanted fields. */
+  /** @param names the fields to extract. */
   constructor(names: readonly string[]) {
     this.#names = names;
     this.#values = names.map(() => undefined);
   }
 
   /**
-   * `false` for an answer of any other form, also one that is no JSON: `JSON.parse` has to read or refuse it, and rows that were taken
-   * do not count.
+   * Returns `false` for a response in any other format, including invalid JSON. The caller must then discard the rows
+   * and fall back to `JSON.parse`.
    *
-   * @param chunks the answer as it came.
-   * @param take gets the values of each row, in an array that is the same for all of them.
+   * @param chunks the raw response.
+   * @param take receives the values of each row. The array is reused.
    */
   read(chunks: readonly Buffer[], take: (values: RowValues) => void): boolean {
     const body = joined(chunks);
@@ -131,7 +136,7 @@ export class RowScanner {
     this.#expect(endOfList);
   }
 
-  /** In one piece, because calls for each name and value would take longer than reading them. */
+  /** This is one long method because a call per name and value would take longer than parsing them. */
   #row(): void {
     const body = this.#body;
     const words = this.#words;
@@ -188,7 +193,7 @@ export class RowScanner {
           at += 1;
         }
       } else {
-        // In two halves, as long numbers take several times as long to add a digit to.
+        // Parsed in two 32-bit halves, because arithmetic on larger numbers is several times slower.
         let high = 0;
         while (isDigit(byte) && at < valueAt + digitsOfHalf) {
           high = (Math.imul(high, 10) + (byte - zero)) | 0;
@@ -217,7 +222,7 @@ export class RowScanner {
     this.#at = at + 1;
   }
 
-  /** Place of a name among the wanted ones, -1 for another. Makes an entry for it. */
+  /** Creates an entry for a name and returns its field index, or -1 if the field is not needed. */
   #newName(start: number): number {
     const body = this.#body;
     let at = start;
@@ -254,7 +259,7 @@ export class RowScanner {
     return text;
   }
 
-  /** A text with escapes or with letters beyond ASCII. */
+  /** Parses a string with escapes or non-ASCII characters. */
   #spelledText(start: number): string {
     const body = this.#body;
     let at = start + 1;
@@ -266,7 +271,7 @@ export class RowScanner {
     return parsed(body.toString('utf8', start, at + 1)) as string;
   }
 
-  /** What is neither a text nor a short whole number: a fraction, or a word such as `null`. */
+  /** Parses any value other than a string or a short integer, such as a fraction or `null`. */
   #otherValue(start: number): unknown {
     const body = this.#body;
     let at = body[start] === minus ? start + 1 : start;
@@ -322,7 +327,7 @@ function startsWith(body: Buffer, at: number, text: Buffer): boolean {
   return true;
 }
 
-/** Slot of a name by its first word. */
+/** Returns a name's hash slot, based on its first word. */
 function slotOf(word: number): number {
   return Math.imul(word, 0x9e3779b1) >>> (32 - slotBits);
 }

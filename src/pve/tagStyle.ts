@@ -2,8 +2,8 @@ import { parsePropertyString } from './propertyString.ts';
 import { isRow } from './values.ts';
 
 /**
- * Colours (`rrggbb`) that people chose for tags, by tag, from the options of a datacenter (`/cluster/options`). Its `tag-style` comes
- * as an object, or as the text of the file.
+ * Returns the custom tag colors (`rrggbb`) by tag from the datacenter options (`/cluster/options`). `tag-style` can
+ * be an object or a property string.
  */
 export function parseTagColors(options: unknown): ReadonlyMap<string, string> {
   const style = isRow(options) ? options['tag-style'] : null;

@@ -12,7 +12,10 @@ export const pveTaskRow = z.object({
   status: pveText,
 });
 
-/** What we use of `/nodes/{node}/tasks/{upid}/status`: `running` or `stopped`, and how it ended. */
+/**
+ * The fields of `/nodes/{node}/tasks/{upid}/status` that the product uses: `running` or `stopped`, and the exit
+ * status.
+ */
 export const pveTaskStatus = z.object({ status: pveText, exitstatus: pveText });
 
 /** Row of `/nodes/{node}/tasks/{upid}/log`. */

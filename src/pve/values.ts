@@ -1,8 +1,8 @@
 import * as z from 'zod';
 
 /*
- * Field types of Proxmox replies. Proxmox sends numbers as strings in some places and 0/1 for flags; a field that is
- * missing or of another type reads as null ("not reported") and never costs the row. Zero stays zero.
+ * Field parsers for Proxmox responses. Proxmox sends some numbers as strings, and flags as 0 or 1. A field that is
+ * missing or has the wrong type becomes null ("not reported") and does not invalidate the row. Zero stays zero.
  */
 
 type Reader<T> = (value: unknown) => T | null;
@@ -30,14 +30,14 @@ export const pveNumber = field(readNumber);
 export const pveFlag = field(readFlag);
 
 /**
- * A setting, which Proxmox leaves out where nobody set it: `undefined` then, so that the default can stand for it. One that is
- * set to something unreadable is `null`.
+ * Parses an optional setting. Returns `undefined` if it is not set, so that the default applies, and `null` if its
+ * value is invalid.
  */
 export function readSetting<T>(read: Reader<T>, value: unknown): T | null | undefined {
   return value === undefined || value === null ? undefined : read(value);
 }
 
-/** A flag that is off where nobody set it; `null` when it is set to something that is no flag. */
+/** A flag that defaults to false. It is `null` if its value is invalid. */
 export const pveSwitch = z
   .unknown()
   .optional()
@@ -46,37 +46,40 @@ export const pveSwitch = z
     return flag === undefined ? false : flag;
   });
 
-/** A whole number above zero that names the row (vmid, time); unlike {@link pveNumber} a row without it is dropped. */
+/** A positive integer that identifies a row (vmid, time). Unlike with {@link pveNumber}, a row without it is dropped. */
 export const pveKeyNumber = pveNumber.pipe(z.number().int().positive());
 
-/** The same for rows that are read field by field; `null` without it. */
+/** Like {@link pveKeyNumber}, for rows that are parsed without a schema. Returns `null` if the value is invalid. */
 export function readKeyNumber(value: unknown): number | null {
   const number = readNumber(value);
   return number !== null && Number.isSafeInteger(number) && number > 0 ? number : null;
 }
 
-/** A name that a row cannot do without; `null` without it. */
+/** Parses a required name. Returns `null` if it is missing or empty. */
 export function readKeyText(value: unknown): string | null {
   return typeof value === 'string' && value !== '' ? value : null;
 }
 
-/** A row as Proxmox sent it: an object whose fields nobody has looked at yet. */
+/** An unvalidated row as Proxmox sent it. */
 export type RawRow = Readonly<Record<string, unknown>>;
 
 export function isRow(value: unknown): value is RawRow {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Reads one row; `null` when it lacks its identity. For lists of thousands of rows, where a schema takes too long. */
+/**
+ * Parses one row, or returns `null` if it has no ID. Used for lists with thousands of rows, where a schema is too
+ * slow.
+ */
 export type RowReader<T> = (row: RawRow) => T | null;
 
-/** Rows that fit and how many did not. */
+/** The valid rows, and the number of invalid ones. */
 export interface PveRows<T> {
   readonly rows: readonly T[];
   readonly dropped: number;
 }
 
-/** Reads a list row by row; a row without its identity, or that is no object, is dropped and counted. */
+/** Parses a list row by row. A row that is not an object or has no ID is dropped and counted. */
 export function parsePveRows<T>(form: z.ZodType<T> | RowReader<T>, rows: readonly unknown[]): PveRows<T> {
   const parsed: T[] = [];
   for (const row of rows) {

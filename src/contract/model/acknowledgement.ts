@@ -1,17 +1,17 @@
 import * as z from 'zod';
 
 /**
- * That somebody has taken notice of an alarm, as a server reports it to every console. Alarms are the consoles' own conclusions,
- * so the server knows one only by the id that they give it.
+ * An acknowledgment of an alarm, which the server shares with all clients. Alarms are evaluated by the clients, so
+ * the server knows an alarm only by the ID that they give it.
  */
 export const sharedAcknowledgementSchema = z.object({
-  /** Id of the alarm, with this server's ids of records. */
+  /** The alarm's ID, which contains this server's record IDs. */
   alarm: z.string(),
-  /** Whose key it came with. */
+  /** The actor of the API key. */
   by: z.string(),
   /** Epoch milliseconds. */
   atMs: z.number(),
-  /** VMIDs of the guests that suffered then. */
+  /** VMIDs of the guests that were affected at that time. */
   guests: z.array(z.number()),
 });
 export type SharedAcknowledgement = z.infer<typeof sharedAcknowledgementSchema>;

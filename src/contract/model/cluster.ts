@@ -17,10 +17,10 @@ import { unaskedStopSchema } from './unaskedStop.ts';
 
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
-/** How one endpoint sees quorum; several of them that disagree make a split view. */
+/** The quorum state at one endpoint. Endpoints that disagree indicate a network partition. */
 export const quorumViewSchema = z.object({
   endpoint: z.string(),
-  /** Node that answered there. */
+  /** The node that responded at this endpoint. */
   node: lenientText,
   quorate: lenientFlag,
   atMs: lenientNumber,
@@ -29,9 +29,9 @@ export const quorumViewSchema = z.object({
 export type QuorumView = z.infer<typeof quorumViewSchema>;
 
 /**
- * Quorum as reported. `state` follows the reported flag only: `unknown` when nobody reported it, never guessed from node
- * counts. Votes are worked out from configuration and membership because Proxmox reports none over the API
- * (`approximate`), and are `null` when an input is missing.
+ * A cluster's quorum. `state` follows only the flag that Proxmox reports, and is never inferred from node counts. The
+ * API does not report votes, so they are calculated from the configuration and membership (`approximate`), and are
+ * `null` if an input is missing.
  */
 export const quorumSchema = z.object({
   state: openEnum(['quorate', 'notQuorate', 'split', 'standalone']),
@@ -41,9 +41,12 @@ export const quorumSchema = z.object({
   expectedVotes: lenientNumber,
   /** floor(expected / 2) + 1. */
   neededVotes: lenientNumber,
-  /** How many nodes or devices may still be lost, whichever they are; negative by the votes that are missing. */
+  /**
+   * How many more nodes or devices can fail in the worst case. If quorum is lost, the number of missing votes,
+   * negated.
+   */
   margin: lenientNumber,
-  /** True when votes are computed by us rather than reported. */
+  /** True if the votes were calculated rather than reported. */
   approximate: z.boolean().catch(true).default(true),
   device: z
     .object({
@@ -51,13 +54,13 @@ export const quorumSchema = z.object({
       votes: lenientNumber,
       algorithm: lenientText,
       host: lenientText,
-      /** Proxmox's own word for the state. */
+      /** The state as Proxmox reports it. */
       rawState: lenientText,
     })
     .catch({ state: 'unknown', votes: null, algorithm: null, host: null, rawState: null }),
-  /** Node whose view this is. */
+  /** The node that reported this state. */
   answeringNode: lenientText,
-  /** Proxmox path each figure comes from, `null` when nobody reported it. */
+  /** The Proxmox API path that each value comes from, or `null` if it was not reported. */
   provenance: z
     .object({ quorate: lenientText, expectedVotes: lenientText, votes: lenientText, device: lenientText })
     .catch({ quorate: null, expectedVotes: null, votes: null, device: null }),
@@ -68,9 +71,12 @@ export type Quorum = z.infer<typeof quorumSchema>;
 /** The CRM master row of `/cluster/ha/status/current`, parsed. */
 export const haMasterSchema = z.object({
   node: lenientText,
-  /** `silent`: report older than 30 s; `clockDrift`: more than 2 s in the future; `never`: no master row yet. */
+  /**
+   * `silent`: the status is older than 30s. `clockDrift`: it is more than 2s in the future. `never`: there is no
+   * master row yet.
+   */
   state: openEnum(['active', 'idle', 'silent', 'clockDrift', 'never']),
-  /** Placement method reported by the row's suffix; `basic` when there is none. */
+  /** The scheduler mode from the row's suffix, or `basic` if there is none. */
   scheduler: openEnum(['basic', 'static', 'dynamic']),
   timestampS: lenientNumber,
   rawStatus: lenientText,
@@ -84,18 +90,21 @@ export const haFencingSchema = z.object({
   rawStatus: lenientText,
   /** When the aggregator first saw disarming or disarmed, epoch milliseconds. */
   sinceMs: lenientNumber,
-  /** When it last saw HA otherwise before that; `null`: never, so it may be disarmed for any time. */
+  /** When HA was last seen armed before that. If `null`, it may have been disarmed for any length of time. */
   lastArmedMs: lenientNumber,
 });
 export type HaFencing = z.infer<typeof haFencingSchema>;
 
-/** One part of a cluster's picture: read, not offered by this Proxmox version, failing, or not read yet. */
+/**
+ * The load state of one section of a cluster's data: loaded, unsupported by this Proxmox version, failing, or not
+ * loaded yet.
+ */
 export const sectionSchema = z.object({
   state: openEnum(['read', 'notOffered', 'movedToRules', 'failed', 'never']),
   /** When it was last read successfully, epoch milliseconds. */
   readAtMs: lenientNumber,
   error: nullableError,
-  /** Rows of the last reply that could not be understood and were left out. */
+  /** Number of rows in the last response that could not be parsed. */
   droppedRows: z.number().catch(0).default(0),
 });
 export type Section = z.infer<typeof sectionSchema>;
@@ -103,16 +112,16 @@ export type { SectionName } from './sectionNames.ts';
 
 const neverRead: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
 
-/** An endpoint of a cluster and how it answered last. Never carries credentials. */
+/** An endpoint of a cluster and the result of the last request to it. It never contains credentials. */
 export const clusterEndpointSchema = z.object({
-  /** Stable number of the endpoint, the id that selectors take. */
+  /** The endpoint's stable ID, as used in selectors. */
   endpointId: z.number(),
-  /** `https://host:port`. Of no other kind, because the editor opens it. */
+  /** `https://host:port`. Other schemes are rejected, because the editor opens this URL. */
   url: z
     .string()
     .regex(/^https?:\/\/[^\s/?#@\\]+$/i)
     .refine((url) => url.length <= 300),
-  /** Node that answers there, once known. */
+  /** The node at this endpoint, once known. */
   node: lenientText,
   state: openEnum(['answering', 'standby', 'failing', 'never']),
   tls: openEnum(['verified', 'pinned', 'customCa', 'notVerified', 'plain']),
@@ -124,9 +133,9 @@ export type ClusterEndpoint = z.infer<typeof clusterEndpointSchema>;
 export const clusterSchema = z.object({
   /** `cluster:<key>`. */
   id: z.string(),
-  /** Name in the aggregator's configuration, unique in it. */
+  /** The cluster's unique name in the aggregator's configuration. */
   key: z.string(),
-  /** Name reported by Proxmox (node name when standalone), or the key until it was read. */
+  /** The name reported by Proxmox (the node name if standalone), or the key until it has been loaded. */
   name: z.string(),
   mode: openEnum(['cluster', 'standalone', 'undefined']),
   pveVersion: lenientText,
@@ -138,7 +147,7 @@ export const clusterSchema = z.object({
       lastSuccessMs: lenientNumber,
       lastAttemptMs: lenientNumber,
       consecutiveFailures: z.number().catch(0).default(0),
-      /** How often the aggregator reads this cluster now, milliseconds. */
+      /** The current poll interval for this cluster, in milliseconds. */
       intervalMs: lenientNumber,
       error: nullableError,
     })
@@ -165,30 +174,33 @@ export const clusterSchema = z.object({
   quorum: quorumSchema,
   master: haMasterSchema,
   fencing: haFencingSchema,
-  /** Which model limits placement: groups (PVE 8 and older), rules (PVE 9), both (in between), or not reported. */
+  /**
+   * Whether placement uses groups (Proxmox VE 8 and earlier), rules (Proxmox VE 9), both (during an upgrade) or
+   * neither.
+   */
   placementModel: openEnum(['groups', 'rules', 'both', 'none']),
   endpoints: lenientRows(clusterEndpointSchema),
   /** Another configured cluster that looks like the same Proxmox cluster. */
   duplicateOf: lenientText,
-  /** SHA-256 fingerprint of the authority that signs the certificates of its nodes, which no other cluster has. */
+  /** SHA-256 fingerprint of the cluster CA, which identifies the cluster. */
   authority: lenientText,
-  /** Privileges that its credential lacks, each with what is not reported therefore; `null` while nobody knows. */
+  /** The read privileges that the credential lacks, and the data that each one hides. `null` if unknown. */
   missingRights: z.array(missingRightSchema).nullable().catch(null).default(null),
-  /** Privileges for operations that its credential has nowhere. Empty while that is not known. */
+  /** Privileges for operations that the credential has on no path. Empty if unknown. */
   missingPrivileges: z.array(z.string()).catch([]).default([]),
-  /** Backups that did not end well; `null` while no list of tasks was read. */
+  /** Backups that failed or had warnings. `null` until the task list has been loaded. */
   failedBackups: z.array(failedBackupSchema).nullable().catch(null).default(null),
-  /** Guests that ran and are off although nobody asked for it. */
+  /** Guests that stopped without a task that requested it. */
   unaskedStops: lenientRows(unaskedStopSchema),
-  /** Guests that are to start with their node and are off, although nobody stopped them since it started; by VMID. */
+  /** VMIDs of guests that should have started at boot and are off, although they were not stopped since. */
   missedStarts: z.array(z.number()).catch([]).default([]),
-  /** Replication jobs that fail; `null` while nobody reported how they go. */
+  /** Failing replication jobs. `null` until their status has been loaded. */
   failedReplications: z.array(failedReplicationSchema).nullable().catch(null).default(null),
-  /** When the certificate of a node runs out, the first one that does, epoch milliseconds; `null` when not reported. */
+  /** The earliest expiry time of a node certificate, in epoch milliseconds. `null` if not reported. */
   certificateEndMs: lenientNumber,
-  /** Whose certificate that is; servers before this field reported that of the answering node. */
+  /** The node with that certificate. Servers without this field report the responding node's certificate. */
   certificateNode: lenientText,
-  /** Who has taken notice of which alarm. */
+  /** The acknowledged alarms. */
   acknowledgements: lenientRows(sharedAcknowledgementSchema),
 });
 export type Cluster = z.infer<typeof clusterSchema>;

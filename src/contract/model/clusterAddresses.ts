@@ -2,28 +2,28 @@ import * as z from 'zod';
 import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
 import { certificateSchema, fleetErrorSchema } from './fleetError.ts';
 
-/** A node of a cluster as somebody finds it who wants to read the cluster through it. */
+/** The address and certificate of a node, which are needed to add it as an endpoint. */
 export const nodeAddressSchema = z.object({
   name: z.string(),
-  /** Address under which the other nodes know it; `null` when not reported. */
+  /** The node's address in the cluster network, or `null` if not reported. */
   address: lenientText,
-  /** Names in a certificate of its own that replaced the cluster's; only under one of them it is who it says. */
+  /** The host names of a custom certificate. The node can be verified only under one of these names. */
   names: lenientRows(z.string()),
   online: lenientFlag,
-  /** Whether this node gave the answer. */
+  /** Whether this node sent the response. */
   answered: z.boolean().catch(false),
-  /** SHA-256 of the certificate that its API offers; `null` when not reported. */
+  /** SHA-256 of the certificate that its API presents, or `null` if not reported. */
   fingerprint256: lenientText,
-  /** Whether the cluster's authority signed that certificate; `null` when not reported. */
+  /** Whether the cluster CA signed that certificate, or `null` if not reported. */
   signedByCluster: lenientFlag,
 });
 export type NodeAddress = z.infer<typeof nodeAddressSchema>;
 
-/** The authority that signs the certificates of a cluster's nodes, also of those that join later. */
+/** The cluster CA, which signs the certificates of current and future nodes. */
 export const clusterAuthoritySchema = z.object({ pem: z.string(), certificate: certificateSchema });
 export type ClusterAuthority = z.infer<typeof clusterAuthoritySchema>;
 
-/** All nodes of a cluster with their addresses and certificates; what could not be read is `null`. */
+/** All nodes of a cluster with their addresses and certificates. Values that could not be loaded are `null`. */
 export const clusterAddressesSchema = z.object({
   nodes: lenientRows(nodeAddressSchema),
   authority: clusterAuthoritySchema.nullable().catch(null).default(null),

@@ -2,16 +2,16 @@ import type { Cluster } from './cluster.ts';
 import type { Guest } from './guest.ts';
 import type { ClusterNode } from './node.ts';
 
-/** What tells one Proxmox cluster from another, whatever it, its nodes and their addresses are called. */
+/** The data that identifies a Proxmox cluster, independent of its name and addresses. */
 export interface ClusterMarks {
-  /** Fingerprint of the authority that signs its nodes' certificates; `null` when not reported. */
+  /** Fingerprint of the cluster CA, or `null` if not reported. */
   readonly authority: string | null;
-  /** Certificates that its nodes show, by the node's name; `null` when not reported. */
+  /** Certificate fingerprints by node name. A value is `null` if not reported. */
   readonly nodes: ReadonlyMap<string, string | null>;
   readonly guests: readonly Pick<Guest, 'vmid' | 'name'>[];
 }
 
-/** The marks that the records of a cluster bear. */
+/** Extracts the identifying data from a cluster's records. */
 export function marksOf(
   cluster: Pick<Cluster, 'authority'>,
   nodes: readonly Pick<ClusterNode, 'name' | 'sslFingerprint'>[],
@@ -25,8 +25,8 @@ export function marksOf(
 }
 
 /**
- * Whether two pictures look like those of one cluster. Sites that were made from one image share names, private addresses
- * and sometimes certificates; they are told apart by their guests. When in doubt they are two.
+ * Returns whether two fingerprints appear to belong to the same cluster. Sites cloned from one image share names,
+ * private addresses and sometimes certificates, so their guests are compared too. If in doubt, returns false.
  */
 export function looksLikeOne(one: ClusterMarks, other: ClusterMarks): boolean {
   const shared = [...one.nodes].filter(([name]) => other.nodes.has(name));
@@ -37,20 +37,20 @@ export function looksLikeOne(one: ClusterMarks, other: ClusterMarks): boolean {
     const theirs = other.nodes.get(name) ?? null;
     return print === null || theirs === null ? [] : [print === theirs];
   });
-  // One certificate may have been renewed between the two readings.
+  // A certificate may have been renewed between the two polls.
   if (compared.length > 0 ? !compared.includes(true) : !authorities) return false;
-  // A site that has just been made from the image has no guests yet.
+  // A site that was just cloned from the image has no guests yet.
   if ((one.guests.length === 0) !== (other.guests.length === 0)) return false;
   return haveSameGuests(one.guests, other.guests);
 }
 
-/** Two readings of one cluster differ in a few guests at most; without any on one side nothing speaks against it. */
+/** Returns whether most guests match. An empty list matches any other. */
 export function haveSameGuests(one: ClusterMarks['guests'], other: ClusterMarks['guests']): boolean {
   const [fewer, more] = one.length <= other.length ? [one, other] : [other, one];
   if (fewer.length === 0) return true;
   const areMost = (isSame: (guest: ClusterMarks['guests'][number], index: number) => boolean): boolean =>
     fewer.filter(isSame).length * 2 > fewer.length;
-  // Two readings in a row have their guests in one order, so that nothing has to be looked up.
+  // Fast path: consecutive polls list guests in the same order.
   if (areMost(({ vmid, name }, index) => more[index]?.vmid === vmid && more[index]?.name === name))
     return true;
   const names = new Map(more.map(({ vmid, name }) => [vmid, name]));

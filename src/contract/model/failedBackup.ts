@@ -1,24 +1,24 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
 
-/** A backup that did not end well, and was not repeated with success since. */
+/** A backup that failed or had warnings, and has not succeeded since. */
 export const failedBackupSchema = z.object({
   upid: z.string(),
   node: z.string(),
-  /** Guest that it was of; `null` for a job over several. */
+  /** The guest, or `null` for a job with several guests. */
   vmid: lenientNumber,
   endMs: z.number(),
-  /** Proxmox's own word: `job errors`, `WARNINGS: 1`. */
+  /** The task's status in Proxmox: `job errors`, `WARNINGS: 1`. */
   status: lenientText,
   /** False when it ended with warnings. */
   hasFailed: z.boolean().catch(true),
-  /** Additive, of a job: the guests that it failed for and that have no backup since, with Proxmox's reason; `null` when not known. */
+  /** For a job: the guests whose backup failed and has not succeeded since, with Proxmox's error. `null` if unknown. */
   guests: z
     .array(z.object({ vmid: z.number(), reason: z.string() }))
     .nullable()
     .catch(null)
     .default(null),
-  /** Additive: it broke off before it named its guests, and `guests` are those of every job that it may have been. */
+  /** True if the job aborted before it logged its guests. `guests` then covers every job that it could have been. */
   mayBeFewer: z.boolean().catch(false).default(false),
 });
 export type FailedBackup = z.infer<typeof failedBackupSchema>;

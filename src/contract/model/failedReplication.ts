@@ -1,16 +1,16 @@
 import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
 
-/** A replication job whose last tries failed. */
+/** A replication job whose latest attempts failed. */
 export const failedReplicationSchema = z.object({
   /** `105-0`. */
   id: z.string(),
   vmid: z.number(),
-  /** Node that is to have the copy. */
+  /** The target node. */
   target: z.string(),
-  /** What the last try said. */
+  /** The error of the latest attempt. */
   error: lenientText,
-  /** When it last worked, epoch milliseconds; `null`: never. */
+  /** The time of the last successful sync, in epoch milliseconds. `null` if there was none. */
   lastSyncMs: lenientNumber,
 });
 export type FailedReplication = z.infer<typeof failedReplicationSchema>;

@@ -5,27 +5,27 @@ import { guestTaskSchema } from './guestDetail.ts';
 
 /** Query of `GET /fleet/failed-tasks`. */
 export const failedTasksQuerySchema = z.strictObject({
-  /** Key of the only cluster that is asked, and name of its only node. */
+  /** Optional filters: a cluster's key and a node's name. */
   cluster: z.string().min(1).max(63).optional(),
   node: z.string().min(1).max(63).optional(),
-  /** Tasks that began from this moment on, epoch seconds. */
+  /** The earliest start time, in epoch seconds. */
   since: z.coerce.number().int().min(0),
 });
 
-/** Tasks that Proxmox's nodes say did not end well, newest first, those with warnings among them. */
+/** Proxmox tasks that failed or had warnings, newest first. */
 export const failedTasksSchema = z.object({
   serverTimeMs: z.number(),
   tasks: lenientRows(
     guestTaskSchema.extend({
       /** Key of the cluster. */
       cluster: z.string(),
-      /** Guest concerned. */
+      /** The task's guest. */
       vmid: lenientNumber,
     }),
   ),
-  /** Nodes that could not be asked; without a name, the whole cluster. */
+  /** Nodes that could not be queried. An entry without a node refers to the whole cluster. */
   unread: lenientRows(z.object({ cluster: z.string(), node: lenientText, error: fleetErrorSchema })),
-  /** Nodes of which only the newest tasks are here. */
+  /** Nodes whose task list was truncated to the newest entries. */
   cut: lenientRows(z.object({ cluster: z.string(), node: z.string() })),
 });
 export type FailedTasks = z.infer<typeof failedTasksSchema>;

@@ -13,7 +13,7 @@ const recordLists = {
   groups: lenientRows(haGroupSchema),
   rules: lenientRows(haRuleSchema),
   resources: lenientRows(haResourceSchema),
-  /** Additive. */
+  /** Missing in older versions. */
   storages: lenientRows(clusterStorageSchema),
   guests: lenientRows(guestSchema),
 };
@@ -25,11 +25,11 @@ export type FleetRecord = { [List in keyof FleetRecords]: FleetRecords[List][num
 
 const position = {
   schemaVersion: z.number(),
-  /** Names one run of the aggregator; sequence numbers of different runs do not compare. */
+  /** Identifies one run of the aggregator. Sequence numbers of different runs are not comparable. */
   epoch: z.string(),
-  /** Grows by one with every change of any record. */
+  /** Increases by one with every change. */
   seq: z.number(),
-  /** The aggregator's clock when it wrote this, epoch milliseconds, so that ages survive clock differences. */
+  /** The aggregator's time, in epoch milliseconds, so that clients can calculate ages despite clock differences. */
   serverTimeMs: z.number(),
 };
 
@@ -42,30 +42,30 @@ export const fleetSnapshotSchema = z.object({
 export type FleetSnapshot = z.infer<typeof fleetSnapshotSchema>;
 
 /**
- * Stream event `begin`: a snapshot that comes cluster by cluster, see {@link fleetPartSchema}. Changes may come in between;
- * those of a cluster that has not come yet are in its parts already.
+ * Stream event `begin`: starts a snapshot that is sent cluster by cluster (see {@link fleetPartSchema}). Deltas can
+ * arrive in between. Changes to a cluster that has not been sent yet are included in its parts.
  */
 export const fleetBeginSchema = z.object({
   ...position,
   aggregatorVersion: z.string().catch('unknown'),
-  /** Every cluster that there is, as it is when the snapshot begins. */
+  /** All clusters, in their state at the start of the snapshot. */
   clusters: recordLists.clusters,
 });
 export type FleetBegin = z.infer<typeof fleetBeginSchema>;
 
-/** Stream event `part`: records of one cluster. Its own record comes with the last part, when everything else is there. */
+/** Stream event `part`: records of one cluster. The cluster's own record is in the last part. */
 export const fleetPartSchema = z.object({
   epoch: z.string(),
   seq: z.number(),
   /** Key of the cluster. */
   cluster: z.string(),
-  /** What of the cluster did not come until now is gone. */
+  /** If true, any record of this cluster that was not in its parts has been removed. */
   isLast: z.boolean(),
   records: fleetRecordsSchema,
 });
 export type FleetPart = z.infer<typeof fleetPartSchema>;
 
-/** Stream event `delta`: records that are new or changed, and ids that are gone. */
+/** Stream event `delta`: new and changed records, and the IDs of removed ones. */
 export const fleetDeltaSchema = z.object({
   ...position,
   upserted: fleetRecordsSchema,
@@ -78,12 +78,12 @@ export const fleetHeartbeatSchema = z.object({
   epoch: z.string(),
   seq: z.number(),
   serverTimeMs: z.number(),
-  /** Interval between heartbeats; a client that hears nothing for three of them reconnects. */
+  /** The interval between heartbeats. A client reconnects after it misses three. */
   intervalMs: lenientNumber,
 });
 export type FleetHeartbeat = z.infer<typeof fleetHeartbeatSchema>;
 
-/** Every list, empty. */
+/** Returns a set of empty record lists. */
 export function emptyRecords(): FleetRecords {
   return { clusters: [], nodes: [], groups: [], rules: [], resources: [], storages: [], guests: [] };
 }

@@ -2,27 +2,27 @@ import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 
 /**
- * What went wrong between the aggregator and Proxmox (or the console and the aggregator). The code decides the advice
- * and the wording in the console; `message` is the cause in the words of whoever reported it, already redacted.
+ * The kind of failure between the aggregator and Proxmox, or between the extension and the aggregator. The code
+ * selects the text and advice in the UI. `message` is the original cause, redacted.
  */
 export const fleetErrorCodeSchema = openEnum([
-  /** No answer within the deadline. */
+  /** No response before the timeout. */
   'timeout',
   'connectionRefused',
   'connectionReset',
   'hostNotFound',
   'unreachable',
-  /** Certificate not trusted; `certificate` tells which one was offered. */
+  /** The certificate is not trusted. `certificate` has the one that was presented. */
   'tlsUntrusted',
-  /** Certificate is not the pinned one. The credential was not sent. */
+  /** The certificate does not match the pinned fingerprint. The credential was not sent. */
   'tlsFingerprintMismatch',
-  /** TLS spoken to a plain port. */
+  /** TLS was used on a plain HTTP port. */
   'tlsToPlainPort',
-  /** Plain HTTP spoken to a TLS port. */
+  /** Plain HTTP was used on a TLS port. */
   'plainToTlsPort',
-  /** The server speaks TLS only in versions older than 1.2. */
+  /** The server supports only TLS versions before 1.2. */
   'tlsTooOld',
-  /** The TLS handshake failed for another reason, such as a client certificate that the server asks for. */
+  /** The TLS handshake failed for another reason, such as a required client certificate. */
   'tlsHandshake',
   /** 401: token, ticket or key rejected. */
   'unauthorized',
@@ -32,9 +32,9 @@ export const fleetErrorCodeSchema = openEnum([
   'rateLimited',
   /** 429 after too many wrong keys. */
   'lockedOut',
-  /** 404 on a route that this product needs: the server is too old or another program. */
+  /** 404 on a required route: the server is too old or is a different program. */
   'notOffered',
-  /** 595/596: the answering node cannot reach the node it should ask. */
+  /** 595/596: the responding node cannot reach the target node. */
   'nodeUnreachable',
   /** Any other HTTP error status. */
   'httpError',
@@ -50,27 +50,27 @@ export const fleetErrorCodeSchema = openEnum([
 ]);
 export type FleetErrorCode = z.infer<typeof fleetErrorCodeSchema>;
 
-/** The certificate a server offered, for an operator to compare before trusting it. */
+/** The certificate that a server presented, which the user compares before trusting it. */
 export const certificateSchema = z.object({
   subject: z.string(),
   issuer: z.string(),
   validFrom: z.string(),
   validTo: z.string(),
-  /** SHA-256 over the DER form, upper-case hex in pairs parted by colons. */
+  /** SHA-256 of the DER form, as uppercase hex pairs separated by colons. */
   fingerprint256: z.string(),
 });
 export type Certificate = z.infer<typeof certificateSchema>;
 
 export const fleetErrorSchema = z.object({
   code: fleetErrorCodeSchema,
-  /** Redacted, at most 300 characters, without the name of cluster or endpoint in front. */
+  /** Redacted, at most 300 characters, and not prefixed with the cluster or endpoint. */
   message: z.string(),
   httpStatus: lenientNumber,
-  /** `host:port` that was asked. */
+  /** The `host:port` of the request. */
   endpoint: lenientText,
   /** When this kind of failure began, epoch milliseconds. */
   sinceMs: lenientNumber,
-  /** Seconds until another try makes sense (Retry-After). */
+  /** Seconds to wait before retrying (Retry-After). */
   retryAfterS: lenientNumber,
   certificate: certificateSchema.nullable().catch(null).default(null),
   /** Fingerprint that was expected, for `tlsFingerprintMismatch`. */

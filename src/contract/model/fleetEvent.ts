@@ -3,10 +3,15 @@ import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts
 import { sidPattern } from './placement.ts';
 
 /**
- * What an event is about. `service`: state or node of an HA resource, or what is wanted of it; `guest`: run state or node
- * of a guest; `node`: membership and HA manager's node state, or what its local manager does; `fencing`: a node enters or leaves the state `fence`; `arming`: HA armed or
- * disarmed; `rule`: HA rules and groups; `reading`: our own sight of the cluster, which says nothing about the cluster
- * itself; `task`: a task of Proxmox.
+ * The kinds of timeline event:
+ * - `service`: the state, node or requested state of an HA resource
+ * - `guest`: the run state or node of a guest
+ * - `node`: a node's membership, HA state or LRM state
+ * - `fencing`: a node enters or leaves the `fence` state
+ * - `arming`: HA is armed or disarmed
+ * - `rule`: HA rules and groups
+ * - `reading`: whether the aggregator can poll the cluster, which implies nothing about the cluster's health
+ * - `task`: a Proxmox task
  */
 export const fleetEventKinds = [
   'service',
@@ -23,39 +28,40 @@ export const fleetEventKinds = [
 export type FleetEventKind = (typeof fleetEventKinds)[number];
 
 /**
- * One thing that happened in a cluster. States are Proxmox's own words where it has one. Words of ours: a node that a node
- * without quorum does not see is `unseen`, one that is in maintenance and off `maintenanceOff`; a guest that was not off
- * when its node was lost is `nodeLost`; what left a list is `removed`; reading is `read`, `lost` (failed) or `paused` (nobody asked for it).
+ * One event in a cluster's timeline. States use Proxmox's names where they exist. The additional states are `unseen`
+ * (a node that a node without quorum cannot see), `maintenanceOff` (a node that is off for maintenance), `nodeLost`
+ * (a guest that was running when its node went offline), `removed`, and for polling `read`, `lost` (failed) and
+ * `paused` (no client is watching).
  */
 export const fleetEventSchema = z.object({
-  /** Unique in the fleet and the same whichever aggregator is asked. */
+  /** Unique in the fleet, and the same on every aggregator. */
   id: z.string(),
   cluster: z.string(),
   kind: openEnum(fleetEventKinds),
   /**
-   * What changed: `vm:105`, `wanted:vm:105` (its requested state), `guest:105`, `node:pve1`, `lrm:pve1` (its local manager),
+   * The object that changed: `vm:105`, `wanted:vm:105` (its requested state), `guest:105`, `node:pve1`, `lrm:pve1`,
    * `rule:x`, `group:x`, `task:<UPID>`, `quorum`, `master`, …
    */
   subject: z.string(),
-  /** Guest concerned. */
+  /** The affected guest. */
   vmid: lenientNumber,
   /** Name of the guest at that time. */
   name: lenientText,
-  /** When it was first seen, for tasks when it began; epoch milliseconds. */
+  /** When the change was first observed, or when the task started. Epoch milliseconds. */
   atMs: z.number(),
-  /** When the state before was last seen: the change lies between the two. `null`: not known. */
+  /** When the previous state was last observed, or `null` if unknown. The change happened between this and `atMs`. */
   afterMs: lenientNumber,
   /** End of a task; `null` while it runs. */
   endMs: lenientNumber,
   /** State and node before; `null` when the subject is new. */
   from: lenientText,
   fromNode: lenientText,
-  /** State and node after; for tasks how it ended, `null` while it runs. */
+  /** The new state and node. For a task, `to` is its result, or `null` while it is running. */
   to: lenientText,
   node: lenientText,
-  /** Particulars: votes, mode, type of a task, error of a reading. */
+  /** Details such as votes, a mode, a task type or a poll error. */
   detail: lenientText,
-  /** Who started a task. */
+  /** The user who started the task. */
   user: lenientText,
 });
 export type FleetEvent = z.infer<typeof fleetEventSchema>;
@@ -69,15 +75,15 @@ const kindList = z
 const filters = {
   /** Key of the cluster. */
   cluster: z.string().min(1).max(63).optional(),
-  /** `vm:105`: everything about that guest, its tasks included. Wants `cluster`. */
+  /** `vm:105` selects all events of that guest, including its tasks. Requires `cluster`. */
   sid: z.string().regex(sidPattern).optional(),
   vmid: z.coerce.number().int().min(1).max(999_999_999).optional(),
   node: z.string().min(1).max(63).optional(),
-  /** Kinds, parted by commas; empty means every kind. */
+  /** Comma-separated kinds. Empty selects all kinds. */
   kind: kindList.optional(),
-  /** From this moment on, epoch milliseconds. */
+  /** Inclusive start, in epoch milliseconds. */
   since: z.coerce.number().int().min(0).optional(),
-  /** Up to and with this moment, epoch milliseconds. */
+  /** Inclusive end, in epoch milliseconds. */
   until: z.coerce.number().int().min(0).optional(),
 };
 
@@ -85,7 +91,7 @@ const filters = {
 export const fleetEventsQuerySchema = z.strictObject({
   ...filters,
   limit: z.coerce.number().int().min(1).max(1_000).optional(),
-  /** `next` of the page before. */
+  /** The `next` value of the previous page. */
   before: z
     .string()
     .regex(/^\d{1,16}\.\d{1,16}$/)
@@ -97,14 +103,14 @@ export const fleetEventsExportQuerySchema = z.strictObject({ ...filters, format:
 /** Body of `GET /fleet/events`, newest first. */
 export const fleetEventsSchema = z.object({
   serverTimeMs: z.number(),
-  /** `memory`: there is no store, so the timeline ends with the server and holds `maxRows` events at most. */
+  /** `memory`: there is no store, so the timeline is lost on restart and holds at most `maxRows` events. */
   kept: openEnum(['store', 'memory']),
-  /** How long and how many events are kept. */
+  /** The retention limits. */
   retentionDays: lenientNumber,
   maxRows: lenientNumber,
-  /** From when on the record of each cluster has no hole but those that `reading` events tell. */
+  /** When recording started for each cluster. The only gaps after that are marked by `reading` events. */
   recorded: lenientRows(z.object({ cluster: z.string(), sinceMs: z.number() })),
-  /** What should be known before trusting the list, a sentence; `null` when nothing. */
+  /** A caveat about the list, as a sentence. `null` if there is none. */
   notice: lenientText,
   events: lenientRows(fleetEventSchema),
   /** Pass as `before` for older ones; `null` at the end. */

@@ -1,4 +1,7 @@
-/** Names of the lists of fleet records; apart from their schemas, because views need the names alone. */
+/**
+ * The names of the fleet's record lists. They are separate from the schemas, so that views can import them without
+ * zod.
+ */
 export const fleetListNames = [
   'clusters',
   'nodes',

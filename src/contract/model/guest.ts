@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { guestTiesSchema } from './guestTies.ts';
 
-/** A virtual machine or container. Load figures are rounded so that idle guests cause no deltas. */
+/** A VM or a container. Load values are rounded, so that idle guests cause no deltas. */
 export const guestSchema = z.object({
   /** `guest:<cluster>/<vmid>`. */
   id: z.string(),
@@ -10,11 +10,11 @@ export const guestSchema = z.object({
   vmid: z.number(),
   kind: openEnum(['qemu', 'lxc']),
   name: lenientText,
-  /** Node where its configuration lies. */
+  /** The node that owns its configuration. */
   node: lenientText,
   /** Run state, raw (`running`, `stopped`, `paused`, `io-error`, `unknown`, …). */
   status: lenientText,
-  /** `unknown` when neither this guest's entry nor the HA rows could tell; never read as not managed. */
+  /** `unknown` if neither the guest's entry nor the HA rows determine it. Never treat that as not managed. */
   haManaged: openEnum(['managed', 'notManaged']),
   /** HA state of `/cluster/resources`, raw. */
   haState: lenientText,
@@ -22,14 +22,14 @@ export const guestSchema = z.object({
   lock: lenientText,
   tags: z.array(z.string()).catch([]).default([]),
   pool: lenientText,
-  /** 0…1, in steps of 0.01; it follows once it is two steps off. */
+  /** From 0 to 1 in steps of 0.01. It is updated once the load differs by two steps. */
   cpuRatio: lenientNumber,
   maxCpu: lenientNumber,
-  /** The same in steps of one per cent of the maximum. */
+  /** Rounded in the same way, in steps of 1% of the maximum. */
   memoryBytes: lenientNumber,
   maxMemoryBytes: lenientNumber,
   maxDiskBytes: lenientNumber,
-  /** What ties it to its node, read for guests that HA manages or a storage may stop; `null` while that was not read. */
+  /** The guest's local resources, loaded if HA manages it or one of its storages is at risk. `null` until loaded. */
   ties: guestTiesSchema.nullable().catch(null).default(null),
 });
 export type Guest = z.infer<typeof guestSchema>;

@@ -7,11 +7,11 @@ import { haResourceSchema, haRuleSchema } from './placement.ts';
 
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
-/** A Proxmox task that concerned the guest. */
+/** A Proxmox task of a guest. */
 export const guestTaskSchema = z.object({
   upid: z.string(),
   node: lenientText,
-  /** Task type word of Proxmox (`qmstart`, `hamigrate`, `vzdump`, …). */
+  /** The Proxmox task type (`qmstart`, `hamigrate`, `vzdump`, …). */
   type: z.string(),
   user: lenientText,
   startS: lenientNumber,
@@ -30,52 +30,49 @@ export const loadPointSchema = z.object({
 });
 export type LoadPoint = z.infer<typeof loadPointSchema>;
 
-/** A snapshot of the guest, the oldest first. */
+/** A snapshot of a guest. Lists are sorted oldest first. */
 export const guestSnapshotRowSchema = z.object({
   name: z.string(),
   /** When it was taken, seconds since the epoch. */
   takenS: lenientNumber,
   description: lenientText,
-  /** Whether the guest's memory was kept as well. */
+  /** Whether the snapshot includes the guest's RAM. */
   withMemory: lenientFlag,
 });
 export type GuestSnapshotRow = z.infer<typeof guestSnapshotRowSchema>;
 
 /** A setting that changes with the next start of the guest. */
 export const pendingSettingSchema = z.object({
-  /** Key of the configuration, as `memory`. */
+  /** The configuration key, such as `memory`. */
   key: z.string(),
-  /** `null` for one that is not set yet. */
+  /** `null` if the setting is not set yet. */
   now: lenientText,
-  /** `null` for one that goes away. */
+  /** `null` if the setting will be removed. */
   next: lenientText,
 });
 export type PendingSetting = z.infer<typeof pendingSettingSchema>;
 
-/**
- * Body of `GET /fleet/clusters/{cluster}/guests/{vmid}`. Each part that could not be read carries its own error; the
- * others are still there.
- */
+/** Body of `GET /fleet/clusters/{cluster}/guests/{vmid}`. Each part has its own error and can fail independently. */
 export const guestDetailSchema = z.object({
   serverTimeMs: z.number(),
   cluster: z.string(),
   vmid: z.number(),
-  /** `null` when no guest of that number exists in the last known list. */
+  /** `null` if the last known list has no guest with this VMID. */
   guest: guestSchema.nullable().catch(null),
-  /** `null` when the guest is not HA-managed; see `haError` before saying so. */
+  /** `null` if the guest is not managed by HA, or if `haError` is set. */
   resource: haResourceSchema.nullable().catch(null),
   haError: nullableError,
-  /** HA rules that name the resource. */
+  /** The HA rules that list the resource. */
   rules: lenientRows(haRuleSchema),
   /**
-   * Configuration that is in force, keys and values as text, secrets removed (`cipassword`, `sshkeys` and the like). Servers
-   * that report no `pending` count what waits as set.
+   * The active configuration as strings, without secrets such as `cipassword` and `sshkeys`. Servers that do not
+   * report `pending` include pending changes here.
    */
   config: z.record(z.string(), z.string()).nullable().catch(null),
   configError: nullableError,
-  /** Additive; `null` when it was not read. */
+  /** `null` if not loaded, or on older servers. */
   pending: lenientRows(pendingSettingSchema).nullable().catch(null).default(null),
-  /** Live run state figures. */
+  /** The current run state and usage. */
   status: z
     .object({
       status: lenientText,
@@ -89,7 +86,7 @@ export const guestDetailSchema = z.object({
     .nullable()
     .catch(null),
   statusError: nullableError,
-  /** Additive; `null` when they were not read. */
+  /** `null` if not loaded, or on older servers. */
   snapshots: lenientRows(guestSnapshotRowSchema).nullable().catch(null).default(null),
   snapshotsError: nullableError,
   tasks: lenientRows(guestTaskSchema),

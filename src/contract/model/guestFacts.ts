@@ -4,12 +4,12 @@ import { fleetErrorSchema } from './fleetError.ts';
 
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
-/** A network card of a guest. */
+/** A network interface of a guest. */
 export const guestNicSchema = z.object({
-  /** `net0` for a machine, the name inside for a container. */
+  /** `net0` for a VM, or the interface name inside a container. */
   name: z.string(),
   mac: lenientText,
-  /** With their prefix length, as the guest reports them or its configuration fixes them; `null`: nobody reports any. */
+  /** Addresses with prefix length, from the guest or its static configuration. `null` if none are reported. */
   addresses: z.array(z.string()).nullable().catch(null),
 });
 export type GuestNic = z.infer<typeof guestNicSchema>;
@@ -20,11 +20,11 @@ export const guestBackupSchema = z.object({
   /** Epoch seconds. */
   takenS: lenientNumber,
   sizeBytes: lenientNumber,
-  /** What a backup server found when it looked at it: `ok`, `failed`; `null` where nobody looked. */
+  /** The backup server's verification result (`ok`, `failed`), or `null` if the backup was not verified. */
   verification: lenientText,
 });
 
-/** A replication job of a guest with how it went; times are epoch seconds. */
+/** A guest's replication job and its status. Times are epoch seconds. */
 export const guestReplicationSchema = z.object({
   /** `105-0`. */
   id: z.string(),
@@ -33,16 +33,16 @@ export const guestReplicationSchema = z.object({
   isOff: z.boolean().catch(false),
   lastSyncS: lenientNumber,
   nextSyncS: lenientNumber,
-  /** Tries in a row that failed. */
+  /** The number of consecutive failures. */
   failures: lenientNumber,
-  /** What the last of them said. */
+  /** The error of the latest failure. */
   error: lenientText,
 });
 export type GuestReplication = z.infer<typeof guestReplicationSchema>;
 
 /**
- * Body of `GET /fleet/clusters/{cluster}/guests/{vmid}/facts`: what takes longer to be reported than the rest of a guest. Parts that
- * could not be read carry their own error.
+ * Body of `GET /fleet/clusters/{cluster}/guests/{vmid}/facts`: the guest details that are slow to load. Each part has
+ * its own error.
  */
 export const guestFactsSchema = z.object({
   serverTimeMs: z.number(),
@@ -50,11 +50,11 @@ export const guestFactsSchema = z.object({
   vmid: z.number(),
   nics: lenientRows(guestNicSchema),
   /**
-   * Whether the guest agent of a machine answers. `off`: its configuration has none; `stopped`: the guest does not run. `null`
-   * for a container, which has no agent, and while the configuration is not known.
+   * The state of a VM's guest agent. `off`: not enabled in the configuration. `stopped`: the guest is not running.
+   * `null` for a container, and while the configuration is unknown.
    */
   agent: openEnum(['answering', 'silent', 'forbidden', 'off', 'stopped']).nullable().catch(null),
-  /** Name that the guest gives itself, and its operating system. */
+  /** The host name and operating system that the guest reports. */
   hostName: lenientText,
   osName: lenientText,
   insideError: nullableError,
@@ -63,12 +63,15 @@ export const guestFactsSchema = z.object({
 });
 export type GuestFacts = z.infer<typeof guestFactsSchema>;
 
-/** Body of `GET /fleet/clusters/{cluster}/guests/{vmid}/backups`, apart because a large backup server takes many seconds. */
+/**
+ * Body of `GET /fleet/clusters/{cluster}/guests/{vmid}/backups`. It is a separate route because a large backup server
+ * takes many seconds.
+ */
 export const guestBackupsSchema = z.object({
   serverTimeMs: z.number(),
-  /** The newest ones, newest first; `null` when no storage for backups could be read. */
+  /** The latest backups, newest first. `null` if no backup storage could be read. */
   backups: lenientRows(guestBackupSchema).nullable().catch(null),
-  /** False when some may be missing: a storage did not answer, or the credential may not see them all. */
+  /** False if some may be missing, because a storage did not respond or the credential cannot see all backups. */
   hasAllBackups: lenientFlag,
 });
 export type GuestBackups = z.infer<typeof guestBackupsSchema>;

@@ -1,22 +1,26 @@
 import * as z from 'zod';
+import { configSchemaMessages } from '../configSchemaMessages.ts';
 import { lenientRows } from '../lenient.ts';
 
-/** Query of `GET /fleet/guests`: the beginning of an IP or MAC address, at least three characters. */
+/** Query of `GET /fleet/guests`: a prefix of an IP or MAC address, at least three characters long. */
 export const guestSearchQuerySchema = z.strictObject({
   address: z
     .string()
     .max(45)
-    .regex(/^(?=.*[.:])[0-9a-f.:]{3,}$/i, 'must be an IP or MAC address, or its beginning'),
-  /** Key of the only cluster that is looked through. */
+    .regex(/^(?=.*[.:])[0-9a-f.:]{3,}$/i, configSchemaMessages.invalidAddressPrefix()),
+  /** Limits the search to the cluster with this key. */
   cluster: z.string().min(1).max(63).optional(),
 });
 
-/** Guests with such an address, exact ones first, among those that were read so far. */
+/** The matching guests among those indexed so far, exact matches first. */
 export const guestSearchSchema = z.object({
   hits: lenientRows(z.object({ cluster: z.string(), vmid: z.number(), address: z.string() })),
-  /** How many there are, those that are left out of the list included. */
+  /** The total number of matches, including those omitted from `hits`. */
   total: z.number().catch(0),
-  /** Guests that are looked through, and of how many the addresses are known; the others follow while somebody goes on asking. */
+  /**
+   * The number of guests to search, and how many of them are indexed. Indexing continues while requests keep
+   * arriving.
+   */
   guestsAsked: z.number().catch(0),
   guestsRead: z.number().catch(0),
 });

@@ -8,7 +8,7 @@ export const guestSnapshotSchema = z.object({
   cluster: z.string(),
   vmid: z.number(),
   snapshot: lenientText,
-  /** Configuration that the snapshot keeps, keys and values as text, secrets removed; `null` when it was not read. */
+  /** The configuration stored in the snapshot, as strings and without secrets. `null` if it was not loaded. */
   config: z.record(z.string(), z.string()).nullable().catch(null),
   error: fleetErrorSchema.nullable().catch(null).default(null),
 });

@@ -1,51 +1,52 @@
 import * as z from 'zod';
 import { lenientFlag, lenientText, openEnum } from '../lenient.ts';
 
-/** A storage that a guest's configuration names. */
+/** A storage that a guest's configuration refers to. */
 export const tiedStorageSchema = z.object({
   name: z.string(),
   /**
-   * Whether every node sees the same volumes there: the storage is shared, or the volume is marked so in the
-   * configuration. `null` when no node reports of the storage (no right to see it, or nobody has it).
+   * Whether every node sees the same volumes, because the storage is shared or the volume is marked as shared. `null`
+   * if no node reports the storage (missing privilege, or it exists nowhere).
    */
   shared: lenientFlag,
   /**
-   * The most that lies there. `disk`: data of the guest, without which it cannot start. `cloudInit`: its cloud-init drive.
-   * `file`: CD images and scripts only; a start needs them as well, but another node may have a file of the same name.
+   * The most restrictive use. `disk`: a data disk that the guest needs to start. `cloudInit`: its cloud-init drive.
+   * `file`: only ISO images and snippets, which it also needs to start, but which another node may have under the
+   * same name.
    */
   use: openEnum(['disk', 'cloudInit', 'file']),
 });
 export type TiedStorage = z.infer<typeof tiedStorageSchema>;
 
-/** A device of a node that is passed through to a guest: it cannot move while it runs. */
+/** A host device that is passed through to a guest, which prevents live migration. */
 export const hostDeviceSchema = z.object({
   /** Configuration key: `hostpci0`, `usb0`, `virtiofs0`, `serial0`, `dev0`, … */
   key: z.string(),
-  /** Name of the cluster-wide mapping, which other nodes may have as well; `null` for a device of one node. */
+  /** The name of the cluster-wide resource mapping, or `null` for a device of a single node. */
   mapping: lenientText,
 });
 export type HostDevice = z.infer<typeof hostDeviceSchema>;
 
 /**
- * What ties a guest to a node beside HA rules, by its configuration as the next start would take it. A part that cannot be
- * read makes the whole unknown: a tie that is left out would read as none.
+ * The local resources that bind a guest to a node, according to its configuration with pending changes applied. If
+ * any part cannot be parsed, the whole is unknown, because an omitted resource would look like its absence.
  */
 export const guestTiesSchema = z.object({
   /** When the configuration was read, epoch milliseconds. */
   readAtMs: z.number(),
-  /** By name. Volumes that are not in use (`unused0`) count for nothing. */
+  /** Sorted by name. Unused volumes (`unused0`) are ignored. */
   storages: z.array(tiedStorageSchema),
   hostDevices: z.array(hostDeviceSchema),
-  /** Paths of the node that are mounted into a container or used as a disk, unless marked as there on all nodes. */
+  /** Host paths that are mounted into a container or used as a disk, unless they are marked as shared. */
   hostPaths: z.array(z.string()),
   /**
-   * Nodes to which replication copies its local disks (`/cluster/replication`, switched-off jobs left out); empty when it
-   * is not replicated, `null` when that was not read.
+   * The targets of the guest's enabled replication jobs (`/cluster/replication`). Empty if it is not replicated, and
+   * `null` if the jobs were not loaded.
    */
   replicatedTo: z.array(z.string()).nullable().catch(null).default(null),
-  /** Additive: a disk stands on the one of a template, and cannot leave a local storage without it. */
+  /** Whether a disk is based on a template's disk, and so cannot leave a local storage without it. */
   isLinkedClone: lenientFlag,
-  /** Additive: it stands on a snapshot, which not every way of moving takes along. */
+  /** Whether the guest has a snapshot, which some kinds of migration cannot transfer. */
   hasSnapshot: lenientFlag,
 });
 export type GuestTies = z.infer<typeof guestTiesSchema>;
@@ -54,9 +55,9 @@ export type GuestTies = z.infer<typeof guestTiesSchema>;
 export const nodeStorageSchema = z.object({
   name: z.string(),
   shared: lenientFlag,
-  /** Whether it can be used now; `null` when the node does not report, as one that is gone. */
+  /** Whether it is available now. `null` if the node is not reporting, for example because it is offline. */
   available: lenientFlag,
-  /** Additive, of one that is not shared: Proxmox's word for its kind, as `lvmthin`. Not every kind can send its disks. */
+  /** The Proxmox type of a local storage, such as `lvmthin`. Not every type supports disk migration. */
   type: lenientText,
 });
 export type NodeStorage = z.infer<typeof nodeStorageSchema>;

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { fatedResourceSchema, targetNodeSchema } from './whatIf.ts';
 
-/** A guest that stays on the node and stops when it is switched off. */
+/** A guest that stays on the node and stops when the node is powered off. */
 export const stayingGuestSchema = z.object({
   /** `vm:101` or `ct:201`. */
   sid: z.string(),
@@ -12,38 +12,41 @@ export const stayingGuestSchema = z.object({
 });
 export type StayingGuest = z.infer<typeof stayingGuestSchema>;
 
-/** How far a node in maintenance has got; numbers count HA resources. */
+/** The drain progress of a node in maintenance. The numbers count HA resources. */
 export const drainProgressSchema = z.object({
   /**
-   * `inUse`: not in maintenance; `draining`: running resources are still on it; `drained`: none is left; `poweredOff`: it
-   * was drained and is gone; `lost`: it went away before it was drained.
+   * `inUse`: not in maintenance. `draining`: running resources remain. `drained`: none remain. `poweredOff`: drained
+   * and offline. `lost`: went offline before it was drained.
    */
   state: openEnum(['inUse', 'draining', 'drained', 'poweredOff', 'lost']),
-  /** Running resources still on it, those being moved included. */
+  /** Running resources that remain, including those being migrated. */
   left: lenientNumber,
-  /** Of those, on their way now. */
+  /** The remaining resources that are being migrated. */
   underway: lenientNumber,
-  /** Of those, without any node that may take them. */
+  /** The remaining resources that have no eligible node. */
   stuck: lenientNumber,
-  /** Resources that left it and come back after the maintenance; `null` when the manager's record was not read. */
+  /** Resources that have left and will return after maintenance. `null` if the manager status was not loaded. */
   moved: lenientNumber,
 });
 export type DrainProgress = z.infer<typeof drainProgressSchema>;
 
-/** `POST /fleet/maintenance-readiness`: what happens when a node is put in maintenance and then switched off. */
+/**
+ * Response of `POST /fleet/maintenance-readiness`: the predicted effect of putting a node in maintenance and powering
+ * it off.
+ */
 export const maintenanceReadinessSchema = z.object({
   cluster: z.string(),
   node: z.string(),
   /**
-   * `ready`: all that runs leaves, and the cluster stays quorate; `attention`: it can be done, but something stops or is
-   * tight; `blocked`: the node cannot be drained or spared; `unknown`: an input is missing.
+   * `ready`: all running guests move and quorum holds. `attention`: possible, but guests will stop or capacity is
+   * tight. `blocked`: the node cannot be drained, or quorum needs it. `unknown`: an input is missing.
    */
   answer: openEnum(['ready', 'attention', 'blocked']),
-  /** Why the answer is not `ready`, worst first, a sentence each. */
+  /** Sentences that explain an answer other than `ready`, most severe first. */
   reasons: lenientRows(z.string()),
-  /** Exact where HA compares nodes by count or by static load and every input was reported. Missing reads as not exact. */
+  /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
-  /** What could not be known, a sentence each. */
+  /** One sentence for each missing input. */
   unknowns: lenientRows(z.string()),
   drain: drainProgressSchema,
   /** Votes once the node is off. */
@@ -52,18 +55,18 @@ export const maintenanceReadinessSchema = z.object({
       votesBefore: lenientNumber,
       votesAfter: lenientNumber,
       neededVotes: lenientNumber,
-      /** Single votes that may be lost then. */
+      /** How many more voters can fail then. */
       marginAfter: lenientNumber,
       /** `null`: not known. */
       holds: lenientFlag,
     })
     .catch({ votesBefore: null, votesAfter: null, neededVotes: null, marginAfter: null, holds: null }),
-  /** HA resources that do not simply stay where they are; `from` is another node for those that follow a rule. */
+  /** The HA resources that are affected. `from` is a different node for those that move because of a rule. */
   resources: lenientRows(fatedResourceSchema),
   /** Running guests that stay and stop with the node. */
   staying: lenientRows(stayingGuestSchema),
   targets: lenientRows(targetNodeSchema),
-  /** Rules that do not hold afterwards, a sentence each. */
+  /** One sentence for each rule that will be violated. */
   brokenRules: lenientRows(z.string()),
 });
 export type MaintenanceReadiness = z.infer<typeof maintenanceReadinessSchema>;

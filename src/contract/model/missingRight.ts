@@ -3,32 +3,32 @@ import { openEnum } from '../lenient.ts';
 import type { Guest } from './guest.ts';
 import type { HaResource } from './placement.ts';
 
-/** Parts of a cluster that Proxmox leaves out, without a word, for whom it denies a privilege. */
+/** The kinds of data that Proxmox silently omits if the caller lacks a privilege. */
 export const hiddenParts = ['guests', 'load', 'storages', 'pools', 'ha', 'tasks'] as const;
 
 /**
- * A privilege that the credential of a cluster lacks, and what is not reported because of it. Proxmox then answers with an
- * empty or shorter list, which is not the same as having none.
+ * A privilege that a cluster's credential lacks, and the data that this hides. Proxmox then returns an empty or
+ * shorter list, which does not mean that the objects do not exist.
  */
 export const missingRightSchema = z.object({
   part: openEnum(hiddenParts),
-  /** `some`: the privilege is there for a few of them only. */
+  /** `some`: the credential has the privilege on only some of the objects. */
   extent: openEnum(['all', 'some']),
   /** Such as `VM.Audit`. */
   privilege: z.string(),
-  /** Where it has to be given to see everything, such as `/vms`; or one object that is hidden, such as `/vms/105`. */
+  /** The path on which to grant the privilege, such as `/vms`, or a single hidden object, such as `/vms/105`. */
   path: z.string(),
 });
 export type MissingRight = z.infer<typeof missingRightSchema>;
 export type HiddenPart = (typeof hiddenParts)[number];
 
-/** HA states of a guest that is gone, or about to be. */
+/** The HA states of a guest that has been deleted or is being deleted. */
 const leaving: ReadonlySet<string | null> = new Set([null, 'not found', 'deleting']);
 
 /**
- * Guests that HA works on and the list of guests leaves out.
+ * Returns the VMIDs of HA resources that are missing from the guest list.
  *
- * @param guests a list that was read whole.
+ * @param guests a completely loaded guest list.
  */
 export function hiddenGuests(
   resources: readonly Pick<HaResource, 'vmid' | 'state'>[],
@@ -42,10 +42,10 @@ export function hiddenGuests(
 }
 
 /**
- * The right that is missing as far as the lists themselves show it: HA works on a guest that the list of guests leaves out.
- * For servers that tell no rights; `null` where nothing shows it, which proves nothing.
+ * Infers a missing privilege from HA resources that are not in the guest list, for servers that do not report
+ * privileges. `null` means that there is no evidence, not that no privilege is missing.
  *
- * @param guests a list that was read whole.
+ * @param guests a completely loaded guest list.
  */
 export function rightShownMissing(
   resources: readonly Pick<HaResource, 'vmid' | 'state'>[],

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { nodeStorageSchema } from './guestTies.ts';
 
-/** The lrm row of a node, parsed from its text (HA states, rows of `/cluster/ha/status/current`). */
+/** The status of a node's local resource manager (LRM), parsed from its row in `/cluster/ha/status/current`. */
 export const lrmSchema = z.object({
   state: openEnum([
     'active',
@@ -19,12 +19,12 @@ export const lrmSchema = z.object({
   ]),
   watchdog: openEnum(['active', 'standby', 'released']).nullable().default(null),
   timestampS: lenientNumber,
-  /** The row's own text. */
+  /** The unparsed status text. */
   rawStatus: lenientText,
 });
 export type Lrm = z.infer<typeof lrmSchema>;
 
-/** A member of a cluster. Figures are `null` while the node is offline or did not report them. */
+/** A node of a cluster. Metrics are `null` while the node is offline or does not report them. */
 export const clusterNodeSchema = z.object({
   /** `node:<cluster>/<name>`. */
   id: z.string(),
@@ -34,9 +34,9 @@ export const clusterNodeSchema = z.object({
   ip: lenientText,
   /** Membership as reported by `/cluster/status`; `null` when not reported. */
   online: lenientFlag,
-  /** True for the node that answered. */
+  /** True for the node that responded. */
   local: lenientFlag,
-  /** Membership word of `/cluster/resources`, raw (`online`, `offline`, `unknown`). */
+  /** The raw status from `/cluster/resources` (`online`, `offline`, `unknown`). */
   status: lenientText,
   /** HA manager's node state, raw (`online`, `maintenance`, `unknown`, `fence`, `gone`); `null` when not reported. */
   haState: lenientText,
@@ -53,13 +53,13 @@ export const clusterNodeSchema = z.object({
   /** Subscription level, raw. */
   level: lenientText,
   sslFingerprint: lenientText,
-  /** When the aggregator first saw it gone, epoch milliseconds; `null` while online. */
+  /** When the aggregator first saw the node offline, in epoch milliseconds. `null` while it is online. */
   lostSinceMs: lenientNumber,
   /** When the aggregator last saw it online before that; `null` while online, and when it never saw it online. */
   lastOnlineMs: lenientNumber,
   /**
-   * Storages it has, by name; `null` when no storage of the cluster was reported (not read, or no right to see any). One that
-   * another node reports of and this one does not is not there.
+   * The node's storages, sorted by name. `null` if no storage of the cluster was reported (not loaded, or no
+   * privilege). A storage that only other nodes report does not exist on this one.
    */
   storages: z.array(nodeStorageSchema).nullable().catch(null).default(null),
 });

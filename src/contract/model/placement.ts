@@ -4,7 +4,7 @@ import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts
 /** Id of an HA resource, `vm:101` or `ct:201`. */
 export const sidPattern = /^(vm|ct):[1-9]\d{0,8}$/;
 
-/** A node named by a group or rule; a higher priority wins. */
+/** A node listed in a group or rule. A higher priority wins. */
 export const prioritizedNodeSchema = z.object({ name: z.string(), priority: lenientNumber });
 export type PrioritizedNode = z.infer<typeof prioritizedNodeSchema>;
 
@@ -15,9 +15,9 @@ export const haGroupSchema = z.object({
   cluster: z.string(),
   name: z.string(),
   nodes: z.array(prioritizedNodeSchema),
-  /** Whether no other node may be used; `null`: not reported. */
+  /** Whether resources are restricted to these nodes. `null` if not reported. */
   restricted: lenientFlag,
-  /** Whether its resources stay where they are when a better node comes back; `null`: not reported. */
+  /** Whether resources stay in place when a preferred node comes back. `null` if not reported. */
   nofailback: lenientFlag,
   comment: lenientText,
   digest: lenientText,
@@ -31,22 +31,22 @@ export const haRuleSchema = z.object({
   cluster: z.string(),
   name: z.string(),
   kind: openEnum(['nodeAffinity', 'resourceAffinity']),
-  /** Type word of Proxmox, raw. */
+  /** The raw Proxmox rule type. */
   rawType: lenientText,
   /** `negative` on a node rule means "avoid these nodes"; on a resource rule "keep apart". */
   affinity: openEnum(['positive', 'negative']),
   nodes: z.array(prioritizedNodeSchema),
   /** Resource ids such as `vm:101`. */
   resources: z.array(z.string()),
-  /** Of a node rule: whether no other node may be used; `null`: not reported. */
+  /** For a node affinity rule, whether resources are restricted to its nodes. `null` if not reported. */
   strict: lenientFlag,
-  /** Whether it is switched off; `null`: not reported, so nobody can say whether it is in force. */
+  /** Whether the rule is disabled. `null` if not reported, in which case its effect is unknown. */
   disabled: lenientFlag,
   comment: lenientText,
   order: lenientNumber,
-  /** Texts by field for a rule that HA leaves out because it is infeasible. */
+  /** Proxmox's errors by field, for a rule that HA ignores because it is infeasible. */
   errors: z.record(z.string(), z.array(z.string())).catch({}).default({}),
-  /** False where the server does not report such texts: then none of them proves that the rule is applied. */
+  /** False if the server does not report rule errors. An empty `errors` then does not prove that the rule is applied. */
   conflictsTold: z.boolean().optional().catch(undefined),
   /** Name of the group this rule came from (`ha-group-<group>`), while that group still exists. */
   fromGroup: lenientText,
@@ -54,7 +54,7 @@ export const haRuleSchema = z.object({
 });
 export type HaRule = z.infer<typeof haRuleSchema>;
 
-/** A guest under HA management, from status rows and configuration. States stay Proxmox's own words. */
+/** A guest managed by HA, combined from its status row and its configuration. States use Proxmox's names. */
 export const haResourceSchema = z.object({
   /** `ha:<cluster>/<sid>`. */
   id: z.string(),
@@ -71,23 +71,23 @@ export const haResourceSchema = z.object({
   crmState: lenientText,
   /** Verbose state, raw; `null` when no status row reported it. */
   state: lenientText,
-  /** The status row's own text. */
+  /** The unparsed status text. */
   rawStatus: lenientText,
   /** Node in the CRM's view; the source until a move was processed. `null` for `---` or when not reported. */
   node: lenientText,
   group: lenientText,
   maxRestart: lenientNumber,
   maxRelocate: lenientNumber,
-  /** Whether it goes to a better node by itself; a group decides that for its members. `null`: not reported. */
+  /** Whether it fails back to a preferred node. For a group member, the group decides. `null` if not reported. */
   failback: lenientFlag,
   comment: lenientText,
-  /** Node it is moving to, by the manager's record; `null` when there is none or it was not read. */
+  /** The migration target from the manager status. `null` if there is none or the status was not loaded. */
   target: lenientText,
-  /** Node it goes back to after that node's maintenance, by the manager's record; `null` as for `target`. */
+  /** The node that it returns to after maintenance, from the manager status. `null` in the same cases as `target`. */
   maintenanceNode: lenientText,
   /** In the resource configuration; false while it is being removed. */
   configured: lenientFlag,
-  /** When the aggregator first saw the present verbose state, epoch milliseconds. */
+  /** When the aggregator first saw the current `state`, in epoch milliseconds. */
   stateSinceMs: lenientNumber,
 });
 export type HaResource = z.infer<typeof haResourceSchema>;

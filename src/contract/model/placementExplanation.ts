@@ -2,31 +2,31 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { sidPattern } from './placement.ts';
 
-/** What a placement makes of one node. */
+/** The eligibility of one node for an HA resource. */
 export const judgedNodeSchema = z.object({
   node: z.string(),
   isCurrent: z.boolean().catch(false).default(false),
   /**
-   * `candidate`: it may run there and nothing is better by rule; `lower`: allowed, but another has a higher priority or
-   * more of those it belongs to; `excluded`: it may not run there now.
+   * `candidate`: the rules prefer no other node. `lower`: allowed, but another node has a higher priority or more
+   * colocated resources. `excluded`: the resource cannot run there now.
    */
   verdict: openEnum(['candidate', 'lower', 'excluded']),
   /** Priority by its rule or group; `null` without one. */
   priority: lenientNumber,
-  /** HA resources that count for the node; `null` for one that is not usable. */
+  /** The number of HA resources on the node, or `null` if the node is unavailable. */
   resources: lenientNumber,
-  /** Why, as a sentence. */
+  /** The reason for the verdict, as a sentence. */
   why: lenientText,
 });
 export type JudgedNode = z.infer<typeof judgedNodeSchema>;
 
-/** A rule or group that names the resource, or one that it is kept together with. */
+/** A rule or group that lists the resource or one that is kept together with it. */
 export const consideredRuleSchema = z.object({
   name: z.string(),
   kind: openEnum(['rule', 'group']),
-  /** `decides`: without it other nodes would do; `holds`: it is kept anyhow; `ignored`: HA leaves it out. */
+  /** `decides`: it narrows the choice of nodes. `holds`: it is satisfied either way. `ignored`: HA ignores it. */
   effect: openEnum(['decides', 'holds', 'ignored']),
-  /** What it asks for, or why it is left out, as a sentence. */
+  /** The rule's constraint, or the reason why it is ignored. */
   text: z.string(),
 });
 export type ConsideredRule = z.infer<typeof consideredRuleSchema>;
@@ -38,22 +38,22 @@ export const placementExplanationSchema = z.object({
   sid: z.string(),
   name: lenientText,
   node: lenientText,
-  /** The reason in one sentence. */
+  /** The main explanation. */
   answer: z.string(),
-  /** `stays`; `moves`: in the manager's next round; `later`: when something named in `outlook` happens. */
+  /** `moves`: in the manager's next round. `later`: after an event described in `outlook`. */
   movement: openEnum(['stays', 'moves', 'later']),
-  /** What would make it move, and when, a sentence each. */
+  /** Sentences that describe when the resource would move. */
   outlook: lenientRows(z.string()),
-  /** Node it would get if it were placed anew; `null` when none would do or nobody can know. */
+  /** The node that HA would choose for a fresh start. `null` if none is eligible or the choice is unpredictable. */
   best: lenientText,
   scheduler: openEnum(['basic', 'static', 'dynamic']),
-  /** Whether it goes back to a better node by itself; `null` when not reported. */
+  /** Whether it fails back to a preferred node. `null` if not reported. */
   failback: lenientFlag,
   rules: lenientRows(consideredRuleSchema),
   nodes: lenientRows(judgedNodeSchema),
-  /** Exact where HA compares nodes by count or by static load and every input was reported. Missing reads as not exact. */
+  /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
-  /** What could not be known, a sentence each. */
+  /** One sentence for each missing input. */
   unknowns: lenientRows(z.string()),
 });
 export type PlacementExplanation = z.infer<typeof placementExplanationSchema>;

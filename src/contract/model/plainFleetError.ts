@@ -2,7 +2,7 @@ import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetError, FleetErrorCode } from './fleetError.ts';
 
-/** A fleet error from a code and a message, which is made safe to show; everything else not reported unless given. */
+/** Creates a `FleetError`. The message is redacted and sanitized, and omitted details are `null`. */
 export function fleetError(
   code: FleetErrorCode,
   message: string,

@@ -1,4 +1,4 @@
-/** Lists that make up the picture of a cluster. In a file of its own because views need the names without any schema. */
+/** The sections of a cluster's data. They are in their own file, so that views can import them without zod. */
 export const sectionNames = [
   'status',
   'resources',

@@ -1,20 +1,20 @@
 import type { Cluster } from './cluster.ts';
 
-/** With a longer gap between the last sight of the state before and the first of the new one, the moment is not known. */
+/** If the observations before and after a change are further apart than this, its time is unknown. */
 const knownGapMs = 20_000;
 
 /**
- * Whether a change was seen to happen. What was so already when the server began to look, or looked again, may be so for
- * any time.
+ * Returns whether the time of a change is known. A state that already existed when polling started or resumed may be
+ * of any age.
  *
- * @param sinceMs when the new state was first seen.
- * @param beforeMs when the state before was last seen; `null`: never.
+ * @param sinceMs when the new state was first observed.
+ * @param beforeMs when the previous state was last observed, or `null` if never.
  */
 export function isMomentKnown(sinceMs: number | null, beforeMs: number | null): boolean {
   return sinceMs !== null && beforeMs !== null && sinceMs - beforeMs <= knownGapMs;
 }
 
-/** When HA was last seen armed, or standing by, up to this picture of a cluster; epoch milliseconds, `null`: never. */
+/** Returns when HA was last seen armed or in standby, in epoch milliseconds, or `null` if never. */
 export function lastArmedMs(cluster: Pick<Cluster, 'fencing' | 'sections'> | undefined): number | null {
   if (cluster === undefined) return null;
   const { fencing, sections } = cluster;

@@ -2,27 +2,30 @@ import * as z from 'zod';
 import { lenientNumber, lenientText } from '../lenient.ts';
 
 /**
- * A storage of a cluster (rows `storage` of `/cluster/resources`). One that its nodes share is one record; one that each of them
- * has for itself is a record for every node.
+ * A storage of a cluster (`storage` rows of `/cluster/resources`). A shared storage has one record, and a local
+ * storage has one per node.
  */
 export const clusterStorageSchema = z.object({
-  /** `storage:<cluster>/<name>` of a shared one, `storage:<cluster>/<name>@<node>` of any other. */
+  /** `storage:<cluster>/<name>` if shared, otherwise `storage:<cluster>/<name>@<node>`. */
   id: z.string(),
   cluster: z.string(),
   name: z.string(),
-  /** The node whose it is; `null` for a shared one. */
+  /** The node of a local storage. `null` if shared. */
   node: lenientText,
-  /** Nodes that have it, by name. */
+  /** The names of the nodes that have it. */
   nodes: z.array(z.string()).catch([]),
-  /** Those of them that report nothing of it: it is off or unreachable there, or the node itself is silent. */
+  /**
+   * The nodes that report no status for it, because it is disabled or unreachable there, or the node is not
+   * responding.
+   */
   silentNodes: z.array(z.string()).catch([]),
-  /** Proxmox's word: `dir`, `lvmthin`, `zfspool`, `nfs`, `rbd`, `pbs`, … */
+  /** The Proxmox storage type: `dir`, `lvmthin`, `zfspool`, `nfs`, `rbd`, `pbs`, … */
   type: lenientText,
-  /** What may lie there, in Proxmox's words: `images`, `rootdir`, `backup`, `iso`, … */
+  /** The allowed content types: `images`, `rootdir`, `backup`, `iso`, … */
   content: z.array(z.string()).catch([]),
-  /** How full it is, 0…1 in whole per cents; `null` when not reported. */
+  /** Usage from 0 to 1, rounded to whole percent. `null` if not reported. */
   usedRatio: lenientNumber,
-  /** In three digits, so that it changes rarely. */
+  /** Rounded to three digits, so that it rarely changes. */
   maxBytes: lenientNumber,
 });
 export type ClusterStorage = z.infer<typeof clusterStorageSchema>;

@@ -6,7 +6,7 @@ import { clusterStorageSchema } from './storage.ts';
 
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
-/** How full a storage was at a moment; `null` is a gap. */
+/** A storage's usage at one point in time. `null` is a gap. */
 export const storagePointSchema = z.object({
   timeS: z.number(),
   usedBytes: lenientNumber,
@@ -14,7 +14,10 @@ export const storagePointSchema = z.object({
 });
 export type StoragePoint = z.infer<typeof storagePointSchema>;
 
-/** Thin pool of LVM behind a storage: its disks grow as they are written, and all stop when data or metadata are full. */
+/**
+ * The LVM thin pool of a storage. Its disks grow as they are written, and all of them fail when data or metadata
+ * space runs out.
+ */
 export const thinPoolSchema = z.object({
   /** `pve/data`. */
   name: z.string(),
@@ -33,15 +36,15 @@ export const storageDetailSchema = z.object({
   usedBytes: lenientNumber,
   totalBytes: lenientNumber,
   statusError: nullableError,
-  /** `null` where the storage is none, and where that could not be read. */
+  /** `null` if the storage is not a thin pool, or if the pool could not be loaded. */
   thinPool: thinPoolSchema.nullable().catch(null),
   thinPoolError: nullableError,
   growth: lenientRows(storagePointSchema),
   growthTimeframe: openEnum(loadTimeframes),
   growthError: nullableError,
-  /** Guests whose configuration has disks there, with the sizes of these disks added up. */
+  /** The guests with disks on this storage, and the total size of those disks. */
   guests: lenientRows(z.object({ vmid: z.number(), sizeBytes: lenientNumber })),
-  /** How many guests could have disks there, and of how many the configuration was read so far; the others follow. */
+  /** The number of guests that could have disks here, and how many of their configurations have been loaded so far. */
   guestsAsked: z.number().catch(0),
   guestsRead: z.number().catch(0),
 });

@@ -1,19 +1,22 @@
 import type { ClusterStorage } from './storage.ts';
 
-/** From this share on a storage counts as running full. */
+/** The usage ratio from which a storage counts as nearly full. */
 export const storageWarnRatio = 0.9;
 
-/** Whether a storage has so little left that somebody must act; `false` when that is not reported. */
+/** Returns whether a storage is nearly full. Returns `false` if its usage was not reported. */
 export function isRunningFull({ usedRatio }: ClusterStorage): boolean {
   return usedRatio !== null && usedRatio >= storageWarnRatio;
 }
 
-/** Whether disks of guests may lie there; they may where its content is not reported. */
+/** Returns whether a storage can hold guest disks. That is assumed if its content types were not reported. */
 export function mayHoldDisks({ content }: ClusterStorage): boolean {
   return content.length === 0 || content.includes('images') || content.includes('rootdir');
 }
 
-/** Nodes whose guests may suffer from a storage: all that have it when it runs full, else those that report nothing of it. */
+/**
+ * Returns the nodes whose guests are at risk: all of the storage's nodes if it is nearly full, otherwise those where
+ * it is unavailable.
+ */
 export function nodesAtRisk(storage: ClusterStorage): readonly string[] {
   if (!mayHoldDisks(storage)) return [];
   return isRunningFull(storage) ? storage.nodes : storage.silentNodes;

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** A guest that ran and is off, although no task of Proxmox asked for it. */
+/** A guest that stopped without a Proxmox task that requested it. */
 export const unaskedStopSchema = z.object({
   vmid: z.number(),
   /** When the aggregator first saw it off, epoch milliseconds. */
@@ -8,7 +8,7 @@ export const unaskedStopSchema = z.object({
 });
 export type UnaskedStop = z.infer<typeof unaskedStopSchema>;
 
-/** A task of Proxmox, by what it may have stopped. */
+/** The fields of a Proxmox task that determine which guests it may have stopped. */
 export interface StoppingTask {
   readonly type: string | null;
   readonly vmid: number | null;
@@ -18,26 +18,29 @@ export interface StoppingTask {
   readonly endMs: number | null;
 }
 
-/** Tasks that stop a guest are listed some seconds before or after it is reported stopped, milliseconds. */
+/** The allowed gap between a task and the observed stop, in milliseconds. */
 const apartMs = 10 * 60_000;
-/** A list of tasks that was read sooner after a change than this may lack the one that led to it, milliseconds. */
+/** A task can take this long to appear in the task list after the change that it caused. Milliseconds. */
 export const listedWithinMs = 15_000;
-/** Types of tasks (Proxmox VE, task log) that may leave a guest off, and those that do so with a whole node. */
+/** The Proxmox task types that can stop a guest, and those that can stop all guests of a node. */
 export const stopsGuest =
   /^(?:qm|vz)(?:stop|shutdown|reboot|reset|suspend|pause|destroy|rollback|template|migrate|restore|create)$|^ha(?:stop|migrate|relocate)$|^vzdump$/;
 const stopsNode = /^(?:stopall|suspendall|migrateall|vzdump)$/;
 
-/** When a guest went off, as far as that is known. */
+/** The time window in which a guest stopped. */
 export interface SeenStop {
   readonly vmid: number;
   readonly node: string | null;
   /** When it was first seen off, epoch milliseconds. */
   readonly atMs: number;
-  /** When it was last seen running, which may be long before where nobody looked; `null`: not known. */
+  /** When it was last seen running, which can be much earlier if polling was paused. `null` if unknown. */
   readonly afterMs: number | null;
 }
 
-/** Whether a task asked for a guest to be off: one that stops it around that time, or one that stops its whole node. */
+/**
+ * Returns whether a task explains a stop: it ran at about that time and stops either the guest or all guests of its
+ * node.
+ */
 export function asksForStop(
   { type, vmid, node, startMs, endMs }: StoppingTask,
   stop: SeenStop,

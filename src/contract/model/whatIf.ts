@@ -1,29 +1,35 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 
-/** What becomes of one HA resource. */
+/** The predicted outcome for one HA resource. */
 export const fatedResourceSchema = z.object({
   /** `vm:101`. */
   sid: z.string(),
   name: lenientText,
   from: lenientText,
   /**
-   * `recovers`: started on another node; `takenOver`: given to another node without being started; `moves`: a rule sends it
-   * elsewhere; `stuck`: no node may take it; `waits`: there is no quorum, or HA is disarmed, so nobody moves it; `fails`: HA
-   * places it on a node where it cannot start; `down`: it stops with its node, and HA leaves it alone; `stays`: on its node,
-   * as it is; `unknown`: an input is missing, with `to` given where only the start on that node is in doubt.
+   * The outcome:
+   * - `recovers`: started on another node
+   * - `takenOver`: assigned to another node without being started
+   * - `moves`: migrated because of a rule
+   * - `stuck`: no node is eligible
+   * - `waits`: not moved, because quorum is lost or HA is disarmed
+   * - `fails`: placed on a node where it cannot start
+   * - `down`: stops with its node and is not recovered
+   * - `stays`: unaffected
+   * - `unknown`: an input is missing (`to` is set if only the start on that node is uncertain)
    */
   fate: openEnum(['recovers', 'takenOver', 'moves', 'stuck', 'waits', 'fails', 'down', 'stays']),
   to: lenientText,
-  /** Why, as a sentence: the rule, group or missing node that decided. */
+  /** The reason for the outcome, as a sentence. */
   why: lenientText,
 });
 export type FatedResource = z.infer<typeof fatedResourceSchema>;
 
-/** A node that stays, with what arrives: memory counts arriving guests at their limit, processors as they run now. */
+/** A remaining node with its predicted load. Incoming guests count with their full memory and their current CPU usage. */
 export const targetNodeSchema = z.object({
   node: z.string(),
-  /** How many HA resources come to it and run there. */
+  /** The number of HA resources that move to it and run there. */
   arriving: lenientNumber,
   beforeBytes: lenientNumber,
   afterBytes: lenientNumber,
@@ -34,13 +40,13 @@ export const targetNodeSchema = z.object({
 });
 export type TargetNode = z.infer<typeof targetNodeSchema>;
 
-/** `POST /fleet/what-if`: what happens when nodes of a cluster die. Seconds count from that moment. */
+/** Response of `POST /fleet/what-if`: the predicted effect of node failures. Times are seconds after the failure. */
 export const whatIfSchema = z.object({
   cluster: z.string(),
   lost: z.array(z.string()).catch([]).default([]),
-  /** Exact where HA compares nodes by count or by static load and every input was reported. Missing reads as not exact. */
+  /** True if HA uses the basic or static scheduler and every input was reported. */
   isExact: z.boolean().catch(false).default(false),
-  /** What could not be known, a sentence each. */
+  /** One sentence for each missing input. */
   unknowns: lenientRows(z.string()),
   quorum: z
     .object({
@@ -51,18 +57,18 @@ export const whatIfSchema = z.object({
       holds: lenientFlag,
     })
     .catch({ votesBefore: null, votesAfter: null, neededVotes: null, holds: null }),
-  /** Nodes that reset themselves because they lose quorum. */
+  /** Nodes that self-fence because they lose quorum. */
   resets: lenientRows(z.object({ node: z.string(), atS: lenientNumber })),
-  /** Resources that do not simply stay. */
+  /** The affected HA resources. */
   resources: lenientRows(fatedResourceSchema),
-  /** How many stay as they are. */
+  /** The number of unaffected HA resources. */
   staying: lenientNumber,
-  /** Running guests that HA does not manage: they stay down. */
+  /** Running guests that will stay down because HA does not manage them. */
   unmanaged: lenientRows(
     z.object({ vmid: z.number(), name: lenientText, node: lenientText, kind: openEnum(['qemu', 'lxc']) }),
   ),
   targets: lenientRows(targetNodeSchema),
-  /** Rules that do not hold afterwards, a sentence each. */
+  /** One sentence for each rule that will be violated. */
   brokenRules: lenientRows(z.string()),
   timeline: lenientRows(z.object({ atS: z.number(), text: z.string() })),
 });
@@ -71,6 +77,6 @@ export type WhatIf = z.infer<typeof whatIfSchema>;
 export const whatIfRequestSchema = z.strictObject({
   /** Key of the cluster. */
   cluster: z.string().min(1).max(63),
-  /** Names of the nodes that die. */
+  /** Names of the nodes that fail. */
   nodes: z.array(z.string().min(1).max(63)).min(1).max(64),
 });

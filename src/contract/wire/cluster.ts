@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 
-/** Member in a {@link clusterStatusSchema} row. */
+/** A node in a {@link clusterStatusSchema} row. */
 export const clusterStatusNodeSchema = z.object({
   id: lenientText,
   name: lenientText,
@@ -14,8 +14,9 @@ export const clusterStatusNodeSchema = z.object({
 });
 
 /**
- * Row of `GET /proxmox/cluster/status`, one per cluster. Unlike the original, `quorate` is `null` when Proxmox did not
- * tell it; a standalone node is quorate. A cluster that failed has a row with `error` (additive) and no figures.
+ * A row of `GET /proxmox/cluster/status`, one per cluster. Unlike in proxbox-api, `quorate` is `null` if Proxmox did
+ * not report it. A standalone node is quorate. A failed cluster has a row with the additional field `error` and no
+ * other data.
  */
 export const clusterStatusSchema = z.object({
   id: lenientText,
@@ -34,16 +35,16 @@ export const clusterStatusSchema = z.object({
   tenant_name: lenientText,
   node_list: lenientRows(clusterStatusNodeSchema),
   error: lenientText,
-  /** Name of the cluster in the configuration, and its first address; these are new since proxbox-api 0.0.30. */
+  /** The cluster's name in the configuration. This and the following fields exist since proxbox-api 0.0.30. */
   endpoint_name: lenientText,
   /** The id that `endpoint_ids` takes. */
   db_endpoint_id: lenientNumber,
   endpoint_source: lenientText,
-  /** The host when it is a name, else `ip_address`. */
+  /** The host if it is a name. An address goes in `ip_address`. */
   domain: lenientText,
   ip_address: lenientText,
   http_port: lenientNumber,
-  /** How NetBox names the devices of nodes, which is known there alone. */
+  /** The template for the device names of nodes, which only NetBox knows. */
   node_device_name_template: lenientText,
 });
 export type ClusterStatus = z.infer<typeof clusterStatusSchema>;
@@ -76,7 +77,7 @@ export type ClusterResource = z.infer<typeof clusterResourceSchema>;
 /** Body of `GET /proxmox/cluster/resources`: one single-key map per cluster. */
 export const clusterResourcesSchema = lenientRows(z.record(z.string(), lenientRows(clusterResourceSchema)));
 
-/** A node in `GET /proxmox/nodes/`. Unlike the original every node is reported, not only the first. */
+/** A node in `GET /proxmox/nodes/`. Unlike in proxbox-api, every node is reported, not only the first. */
 export const wireNodeSchema = z.object({
   node: lenientText,
   status: lenientText,
@@ -86,7 +87,7 @@ export const wireNodeSchema = z.object({
   maxmem: lenientNumber,
   mem: lenientNumber,
   ssl_fingerprint: lenientText,
-  /** Additive, as `disk` and `maxdisk`. */
+  /** Not in proxbox-api, like `disk` and `maxdisk`. */
   uptime: lenientNumber,
   disk: lenientNumber,
   maxdisk: lenientNumber,

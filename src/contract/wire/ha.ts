@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 
 /*
- * Rows of the HA reference, field for field as published: every field is optional in meaning and always present in the
- * reply (`null` when not reported). Schemas read leniently because older servers are on the other side as well.
+ * The rows of the HA routes of proxbox-api, with the same fields. Every field is always present, and `null` if not
+ * reported. The schemas are lenient because the server may be an older version.
  */
 
 /** Row of `GET /proxmox/cluster/ha/status`. A cluster that failed has one row with `status` "error: <message>". */
@@ -15,7 +15,7 @@ export const haStatusItemSchema = z.object({
   sid: lenientText,
   node: lenientText,
   state: lenientText,
-  /** Text for people, not a state word. */
+  /** Display text, not a state name. */
   status: lenientText,
   crm_state: lenientText,
   request_state: lenientText,
@@ -25,9 +25,9 @@ export const haStatusItemSchema = z.object({
   max_restart: lenientNumber,
   /** Epoch seconds. */
   timestamp: lenientNumber,
-  /** Additive: `armed`, `standby`, `disarming`, `disarmed` of the fencing row. */
+  /** Not in proxbox-api. For the fencing row: `armed`, `standby`, `disarming` or `disarmed`. */
   armed_state: lenientText,
-  /** Additive: `freeze` or `ignore` while disarming or disarmed. */
+  /** Not in proxbox-api. `freeze` or `ignore` while HA is disarming or disarmed. */
   resource_mode: lenientText,
 });
 export type HaStatusItem = z.infer<typeof haStatusItemSchema>;
@@ -58,7 +58,7 @@ export const haWireGroupSchema = z.object({
   cluster_name: lenientText,
   group: lenientText,
   type: lenientText,
-  /** Proxmox's own form, `pve1:2,pve2`. */
+  /** In Proxmox's format: `pve1:2,pve2`. */
   nodes: lenientText,
   restricted: lenientFlag,
   nofailback: lenientFlag,
@@ -74,7 +74,7 @@ export const haWireRuleSchema = z.object({
   type: lenientText,
   affinity: lenientText,
   nodes: lenientText,
-  /** Comma list of sids. */
+  /** Comma-separated service IDs. */
   resources: lenientText,
   strict: lenientFlag,
   disable: lenientFlag,
@@ -82,7 +82,7 @@ export const haWireRuleSchema = z.object({
 });
 export type HaWireRule = z.infer<typeof haWireRuleSchema>;
 
-/** Additive entry of the summary: a section of one cluster that could not be read. */
+/** A section of one cluster that could not be loaded. proxbox-api does not have these entries. */
 export const haSectionErrorSchema = z.object({
   cluster_name: z.string(),
   section: z.string(),

@@ -1,4 +1,4 @@
-/** Text of a master or lrm row taken apart: `NODE (WORD, WATCHDOG, TIME) - SUFFIX`. */
+/** The parsed status text of a master or LRM row: `NODE (STATE, WATCHDOG, TIME) - SUFFIX`. */
 export interface HaStatusText {
   readonly node: string;
   readonly word: string;
@@ -6,7 +6,10 @@ export interface HaStatusText {
   readonly suffix: string;
 }
 
-/** The `status` text of a reference row; `null` when it has another form. The reference reports these states only as text. */
+/**
+ * Parses the `status` text of a proxbox-api row, which is the only source of these states there. Returns `null` for
+ * any other format.
+ */
 export function parseHaStatusText(text: string): HaStatusText | null {
   const open = text.indexOf(' (');
   const close = text.indexOf(')', open);

@@ -5,7 +5,7 @@ import { rateByTopsis } from '../usage/topsis.ts';
 import { queueMove } from './commandQueue.ts';
 import type { Round } from './managerState.ts';
 
-/** Services that move together, named by the first of them. */
+/** Services that move together, identified by the first of them. */
 interface Bundle {
   readonly leader: string;
   readonly members: readonly string[];
@@ -33,7 +33,7 @@ export class Balancing {
         state === 'migrate' || state === 'relocate' || cmd?.[0] === 'migrate' || cmd?.[0] === 'relocate',
     );
     if (isMoving) return;
-    // Counting services, for want of figures, knows no imbalance: the rounds before do not count on.
+    // The basic scheduler, used when metrics are missing, has no imbalance, so the count restarts.
     if (!(scheduler instanceof LoadScheduler)) {
       this.#unevenRounds = 0;
       return;
@@ -78,7 +78,7 @@ function chooseCandidate(round: Round, scheduler: LoadScheduler): Candidate | nu
   return choose(candidates);
 }
 
-/** Ways to choose among moves; each answers `null` when there are none. */
+/** The methods for choosing a move. Each returns `null` if there are no candidates. */
 const methods: ReadonlyMap<string, (candidates: readonly Candidate[]) => Candidate | null> = new Map([
   ['bruteforce', leastImbalance],
   ['topsis', bestRated],
@@ -91,7 +91,7 @@ function leastImbalance(candidates: readonly Candidate[]): Candidate | null {
   );
 }
 
-/** Of equal ratings the first counts. */
+/** The first of several equal ratings wins. */
 function bestRated(candidates: readonly Candidate[]): Candidate | null {
   const ratings = rateByTopsis(candidates.map(({ row }) => row));
   return candidates[ratings.indexOf(Math.max(...ratings))] ?? null;
@@ -147,8 +147,8 @@ function bundlesOf(round: Round): Bundle[] {
 }
 
 /**
- * Two decimals as C's printf rounds them: by the exact binary value, and a tie to the even digit. Only odd eighths are
- * ties, and there `toFixed` would round up.
+ * Rounds to two decimals like C's printf: by the exact binary value, with ties to even. Only odd eighths are ties,
+ * and `toFixed` would round those up.
  */
 export function twoDecimals(value: number): string {
   if (Math.abs(value * 8) % 2 !== 1) return value.toFixed(2);

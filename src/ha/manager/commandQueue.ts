@@ -1,6 +1,6 @@
 import type { Round } from './managerState.ts';
 
-/** Works off the orders that people gave: moves, stops, maintenance, disarming. */
+/** Processes the queued CRM commands: moves, stops, maintenance and disarming. */
 export function processQueue(round: Round): void {
   for (const text of round.env.takeQueue()) processCommand(round, text);
 }
@@ -64,7 +64,7 @@ function processCommand(round: Round, text: string): void {
   }
 }
 
-/** Ends disarming; what people moved by hand meanwhile is taken as it is. */
+/** Arms HA again and adopts any manual moves made while it was disarmed. */
 function arm({ env, record, records, services }: Round, text: string): void {
   if (record.disarm === undefined) return;
   env.emit('crm-command', { command: text });
@@ -77,8 +77,8 @@ function arm({ env, record, records, services }: Round, text: string): void {
 }
 
 /**
- * Orders a move. A service that must stay apart and is on the target blocks it; services that must stay together go
- * along.
+ * Requests a move. A service on the target that must be kept apart blocks it. Services that must be kept together
+ * move too.
  */
 export function queueMove(round: Round, action: 'migrate' | 'relocate', sid: string, target: string): void {
   const { env, records, rules } = round;

@@ -1,9 +1,9 @@
 import type { ServiceRecord, ServiceState } from '../haRecords.ts';
 import type { Round } from './managerState.ts';
 
-/** What a round has left to do while HA is disarmed. */
+/** The remaining work of a round while HA is disarmed. */
 export type DisarmStep =
-  /** Only these services are processed; they must come to rest first. */
+  /** Only these services are processed, because they must settle first. */
   | { readonly kind: 'deferred'; readonly sids: readonly string[] }
   /** Nothing is processed; the record is written. */
   | { readonly kind: 'resting' }
@@ -19,8 +19,8 @@ const frozen = new Set<ServiceState>([
 ]);
 
 /**
- * Hands the services over to the people: services being fenced, recovered or moved come to rest first, then all are
- * frozen or ignored, and once every local manager let go of its watchdog HA is disarmed.
+ * Runs one step of disarming. Services that are being fenced, recovered or moved settle first. Then all services are
+ * frozen or ignored, and HA is disarmed once every LRM has released its watchdog.
  */
 export function disarmStep(round: Round): DisarmStep {
   const { env, record, records } = round;

@@ -2,7 +2,7 @@ import { agentLock } from '../clusterLocks.ts';
 import { sortedKeys } from '../haRecords.ts';
 import type { Round } from './managerState.ts';
 
-/** Makes sure that lost nodes are off, and releases their services for recovery. True when a state changed. */
+/** Fences offline nodes and releases their services for recovery. Returns true if a state changed. */
 export function fenceNodes(round: Round): boolean {
   const tried = new Map<string, boolean>();
   const tryOnce = (node: string): boolean => {
@@ -27,7 +27,7 @@ export function fenceNodes(round: Round): boolean {
   return isChanged;
 }
 
-/** A node is off for sure once its local manager's lock is free: its watchdog has reset it before. */
+/** A node is known to be down once its LRM lock is free, because its watchdog resets it before the lock expires. */
 function tryFence({ env, record }: Round, node: string): boolean {
   const view = record.node_status[node] ?? 'unknown';
   if (view !== 'fence') {

@@ -6,14 +6,14 @@ import { isOn, type Section } from '../rules/sections.ts';
 const roundsBeforeFirstTry = 3;
 const roundsBetweenTries = 6;
 const firstVersion = [9, 0, 0] as const;
-/** Within 9.0.0, the pre-release from which on a node can do without groups. */
+/** The first 9.0.0 pre-release that supports rules instead of groups. */
 const firstPreRelease = 16;
 
 /** Turns HA groups into rules once every node of the cluster can read rules (Proxmox VE 9). */
 export class GroupMigration {
   #rounds = roundsBeforeFirstTry;
 
-  /** One round. Failing to see that all nodes are ready is reported by two errors and tried again later. */
+  /** Runs one round. If not all nodes are ready, it logs two errors and retries later. */
   step(env: HaEnvironment, record: ManagerRecord): void {
     const groups = env.readGroups();
     if (groups.length === 0) return;
@@ -28,7 +28,7 @@ export class GroupMigration {
   }
 }
 
-/** Failback of services in a group is the group's; without a group it is their own. */
+/** Applies each group's failback setting to its members. */
 export function applyGroupFailback(
   services: Record<string, ServiceConfig>,
   groups: readonly Section[],
@@ -57,7 +57,10 @@ function isReady(env: HaEnvironment, record: ManagerRecord): boolean {
   }
 }
 
-/** Whether a version of pve-manager, such as `9.0.0~16`, is new enough. A node that tells none counts as older. */
+/**
+ * Returns whether a pve-manager version, such as `9.0.0~16`, supports rules. A node without a version counts as too
+ * old.
+ */
 export function canReadRules(version: string | null): boolean {
   const [, major, minor, patch, preRelease] =
     /^(\d+)\.(\d+)[.-](\d+)(?:~(\d+))?/.exec(version ?? '9.0.0~2') ?? [];
@@ -70,7 +73,7 @@ export function canReadRules(version: string | null): boolean {
   return preRelease === undefined || Number(preRelease) >= firstPreRelease;
 }
 
-/** A rule keeps its group's comment; without one it says where it comes from, in Proxmox's own words. */
+/** Returns the group's comment, or the default comment that Proxmox generates. */
 function commentOf(ruleId: string, groups: readonly Section[]): string {
   const group = groups.find(({ id }) => ruleIdOfGroup(id) === ruleId);
   return group?.properties.comment ?? `Generated from HA group '${group?.id ?? ''}'.`;

@@ -21,11 +21,11 @@ import { updateNodeViews } from './nodeViews.ts';
 import { runPasses } from './servicePasses.ts';
 
 /**
- * The HA manager, held by the node that is master. It works on its own copy of the cluster's record, read when it is made
- * and written at the end of each round.
+ * The HA manager, which runs on the master node. It works on its own copy of the manager record, which it reads at
+ * creation and writes after each round.
  */
 export class Manager {
-  /** Every local manager let go: the master need not guard itself any more. */
+  /** True once every LRM has released its watchdog, so that the master no longer needs its own. */
   isFullyDisarmed = false;
   readonly #env: HaEnvironment;
   readonly #record: ManagerRecord;
@@ -52,7 +52,7 @@ export class Manager {
     if (mode !== 'basic') env.emit('scheduler', { mode });
   }
 
-  /** One round. What it throws abandons the rest of the round; nothing is written then. */
+  /** Runs one round. An exception aborts the round without writing the record. */
   round(): void {
     const env = this.#env;
     const record = this.#record;
@@ -121,7 +121,7 @@ export class Manager {
     return { modes, results };
   }
 
-  /** Takes over new services and lets those go that nobody wants managed any more. */
+  /** Adds records for new services, and removes those of deleted or ignored ones. */
   #updateServices(services: Readonly<Record<string, ServiceConfig>>): void {
     const records = this.#record.service_status;
     for (const sid of unrecordedServices(services, records)) {
@@ -140,7 +140,7 @@ export class Manager {
     }
   }
 
-  /** Compiled rules; a change of services alone does not make them anew. */
+  /** Returns the compiled rules. A change to the services alone does not recompile them. */
   #rules(services: Record<string, ServiceConfig>, isOtherNodeSet: boolean): CompiledRules {
     const sections = this.#env.readRules();
     const groups = this.#env.readGroups();

@@ -23,27 +23,27 @@ export interface SchedulerSettings {
   readonly margin: number;
 }
 
-/** What a change of state sets beside the state. */
+/** The fields that a state change can set in addition to the state. */
 export interface ChangeParameters {
   readonly node?: string | undefined;
   readonly target?: string | undefined;
   readonly timeout?: string;
 }
 
-/** How long a node must be out of sight before its services are fenced, seconds. */
+/** How long a node must be offline before its services are fenced, in seconds. */
 const offlineS = 60;
 
-/** What the manager knows during one round: its record, what the nodes reported, configuration, rules and usage. */
+/** The manager's state during one round: its record, the LRM reports, the configuration, the rules and the node usage. */
 export class Round {
   readonly env: HaEnvironment;
   readonly record: ManagerRecord;
-  /** Services with a record, in the order in which they are processed; during the round none comes or goes. */
+  /** Services with a record, in processing order. The list does not change during the round. */
   readonly sids: readonly string[];
   readonly settings: SchedulerSettings;
-  /** Modes of the local managers that the record knew at the beginning. */
+  /** The LRM modes of the nodes that were in the record at the start of the round. */
   readonly modes: ReadonlyMap<string, LrmMode>;
   readonly results: ReadonlyMap<string, JobResult>;
-  /** Configuration as this round read it, with what the round changes. */
+  /** The configuration that this round read, including the round's own changes. */
   readonly services: Record<string, ServiceConfig>;
   readonly usage: UsageModel;
   rules: CompiledRules;
@@ -80,7 +80,7 @@ export class Round {
     return this.record.service_status;
   }
 
-  /** Record of a service that somebody named: `constructor` and the like are no services. */
+  /** Returns the record for a service ID from user input, ignoring prototype keys such as `constructor`. */
   recordOf(sid: string | undefined): ServiceRecord | undefined {
     return sid !== undefined && Object.hasOwn(this.records, sid) ? this.records[sid] : undefined;
   }
@@ -94,14 +94,15 @@ export class Round {
   }
 
   /**
-   * Changes the state of a service: everything but node, failed nodes and maintenance node is dropped, the parameters
-   * are set, the usage follows and a new uid makes older results void.
+   * Changes a service's state. Only its node, failed nodes and maintenance node are kept. The parameters are applied,
+   * the usage is updated, and a new uid invalidates older results.
    *
-   * @throws RoundFailure for a change to the present state.
+   * @throws RoundFailure if the service is already in that state.
    */
   change(sid: string, state: ServiceState, parameters: ChangeParameters = {}): void {
     const before = this.records[sid];
-    if (before === undefined || before.state === state) throw new RoundFailure(`${sid} is ${state} already`);
+    if (before === undefined || before.state === state)
+      throw new RoundFailure(`${sid} is already in the state ${state}`);
     const next: ServiceRecord = { state, uid: this.#newUid() };
     if (before.node !== undefined) next.node = before.node;
     if (before.failed_nodes !== undefined) next.failed_nodes = before.failed_nodes;
@@ -132,7 +133,7 @@ export class Round {
   }
 }
 
-/** Whether a node has been out of sight for some seconds. The first look only notes the time. */
+/** Returns whether a node has been offline for the given number of seconds. The first call only records the time. */
 export function isOfflineFor(
   record: ManagerRecord,
   lastSeen: Map<string, number>,

@@ -5,7 +5,7 @@ import { isOfflineFor } from './managerState.ts';
 /** How long a node that left the cluster is remembered, seconds. */
 const forgetAfterS = 3600;
 
-/** Brings the manager's view of every node up to date with who is online. */
+/** Updates the manager's state of every node from the cluster membership. */
 export function updateNodeViews(
   env: HaEnvironment,
   record: ManagerRecord,

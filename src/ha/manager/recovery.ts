@@ -1,6 +1,6 @@
 import type { Subject } from './subject.ts';
 
-/** Locks that a dead node cannot be holding on to any more. */
+/** Guest locks that a fenced node can no longer hold. */
 const staleLocks = new Set([
   'backup',
   'mounted',
@@ -13,7 +13,7 @@ const staleLocks = new Set([
   'suspended',
 ]);
 
-/** Finds a new node for a service of a fenced one; without any it waits, and says so in every pass. */
+/** Recovers a service from a fenced node. If no node is eligible, it logs that in every pass and waits. */
 export function recoverService({ round, sid, record, config }: Subject): void {
   const { env } = round;
   const fenced = record.node ?? '';

@@ -6,7 +6,7 @@ import { recoverService } from './recovery.ts';
 import { processStarted } from './startedService.ts';
 import type { Subject } from './subject.ts';
 
-/** What a service without configuration counts as. */
+/** The defaults for a service without a configuration. */
 const unconfigured: ServiceConfig = {
   type: '',
   node: '',
@@ -18,10 +18,7 @@ const unconfigured: ServiceConfig = {
   lock: null,
 };
 
-/**
- * Processes all services, or only those named, again and again until a pass changes nothing; fencing belongs to every
- * pass.
- */
+/** Processes all services, or only the given ones, until a pass changes nothing. Every pass includes fencing. */
 export function runPasses(round: Round, only: readonly string[] | null): void {
   for (let isChanged = true; isChanged; ) {
     isChanged = false;
@@ -40,7 +37,7 @@ function processService(round: Round, sid: string): boolean {
   return round.records[sid]?.state !== before;
 }
 
-/** Services of a node whose local manager restarts are left alone until it is back. */
+/** Freezes the services of a node whose LRM is restarting, until it is back. */
 function freezeForRestart(round: Round, sid: string): void {
   const record = round.records[sid];
   if (record?.node === undefined || round.modes.get(record.node) !== 'restart') return;
@@ -159,7 +156,7 @@ function processRequestStart({ round, sid, record }: Subject): void {
   round.change(sid, 'started', { node: record.node });
 }
 
-/** Only people lead a service out of an error, by disabling it. */
+/** A service leaves the error state only when the user disables it. */
 function processError({ round, sid, record, config }: Subject): void {
   if (config.state !== 'disabled') return;
   delete record.failed_nodes;

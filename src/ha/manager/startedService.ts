@@ -1,7 +1,10 @@
 import type { PlacementPreference } from '../placement.ts';
 import type { Subject } from './subject.ts';
 
-/** A service that shall run: it follows orders, is restarted elsewhere after failures and goes where rules want it. */
+/**
+ * Processes a service in the `started` state: runs its pending command, relocates it after failed starts, and applies
+ * its rules.
+ */
 export function processStarted(subject: Subject): void {
   const { round, sid, config } = subject;
   const { record } = subject;
@@ -20,7 +23,7 @@ export function processStarted(subject: Subject): void {
     round.env.err();
     return;
   }
-  // The change to `fence` above replaces the record, and a result for the record before says nothing about the new one.
+  // The change to `fence` above replaces the record, and a result for the old record does not apply to the new one.
   const present = round.records[sid] ?? record;
   const current: Subject =
     present === record ? subject : { ...subject, record: present, result: round.results.get(present.uid) };
@@ -49,7 +52,7 @@ function followCommand({ round, sid, record }: Subject): void {
   if (present !== undefined) delete present.cmd;
 }
 
-/** What the last job means for the placement; `null` when the service ended in an error. */
+/** Returns the placement preference that follows from the last job, or `null` if the service entered the error state. */
 function judgeResult({ round, sid, record, config, result }: Subject): PlacementPreference | null {
   if (result === undefined) return 'none';
   if (result.exit_code === 0) {
@@ -87,6 +90,6 @@ function place({ round, sid, record, config, result }: Subject, preference: Plac
   if (preference === 'try-next' && node === null) env.warn();
   if (record.maintenance_node === record.node && round.view(record.node) === 'online')
     delete record.maintenance_node;
-  // The local manager checks anew what it reported on.
+  // A new uid makes the LRM check the service again.
   if (result !== undefined) round.renewUid(record);
 }

@@ -1,7 +1,7 @@
 import type { JobResult, ServiceConfig, ServiceRecord } from '../haRecords.ts';
 import type { Round } from './managerState.ts';
 
-/** Everything that processing one service needs. */
+/** The context for processing one service in a manager round. */
 export interface Subject {
   readonly round: Round;
   readonly sid: string;

@@ -1,7 +1,7 @@
 import { byCodeUnit, type ServiceConfig } from '../haRecords.ts';
 import { isOn, listOf, nodesWithPriority, type Section } from './sections.ts';
 
-/** Services that shall, or if strict must, run on some nodes. */
+/** A rule under which services prefer certain nodes or, if strict, require them. */
 export interface NodeAffinityRule {
   readonly kind: 'node';
   readonly id: string;
@@ -10,7 +10,7 @@ export interface NodeAffinityRule {
   readonly isStrict: boolean;
 }
 
-/** Services that stay together, or apart. */
+/** A rule that keeps services together or apart. */
 export interface ResourceAffinityRule {
   readonly kind: 'resource';
   readonly id: string;
@@ -20,7 +20,7 @@ export interface ResourceAffinityRule {
 
 export type AffinityRule = NodeAffinityRule | ResourceAffinityRule;
 
-/** Rules as configured; what is disabled, of an unknown type or incomplete is left out. */
+/** Parses rule sections, skipping those that are disabled, incomplete or of an unknown type. */
 export function readRules(sections: readonly Section[]): AffinityRule[] {
   return sections.flatMap(({ type, id, properties }): AffinityRule[] => {
     if (properties.disable !== undefined || properties.resources === undefined) return [];
@@ -36,12 +36,12 @@ export function readRules(sections: readonly Section[]): AffinityRule[] {
   });
 }
 
-/** Name of the rule that a group becomes. */
+/** Returns the ID of the rule that represents a group. */
 export function ruleIdOfGroup(group: string): string {
   return `ha-group-${group}`;
 }
 
-/** A group of PVE 8 as the rule that means the same: its members prefer its nodes, or must stay on them. */
+/** Converts a Proxmox VE 8 group to the equivalent node affinity rule. */
 export function ruleOfGroup(group: Section, members: readonly string[]): NodeAffinityRule {
   return {
     kind: 'node',
@@ -52,7 +52,7 @@ export function ruleOfGroup(group: Section, members: readonly string[]): NodeAff
   };
 }
 
-/** Rules of all groups that have members. */
+/** Converts all groups that have members to rules. */
 export function rulesOfGroups(
   groups: readonly Section[],
   services: Readonly<Record<string, ServiceConfig>>,
@@ -65,12 +65,12 @@ export function rulesOfGroups(
   });
 }
 
-/** Positive rules that share a service are one; each joins the first group formed before that it shares one with. */
+/** Groups positive rules that share a service. Each rule joins the earliest group that it overlaps. */
 export function groupPositives(rules: readonly ResourceAffinityRule[]): ResourceAffinityRule[][] {
   const smallest = (rule: ResourceAffinityRule): string => [...rule.resources].sort(byCodeUnit)[0] ?? '';
   const ordered = [...rules].sort((a, b) => byCodeUnit(smallest(a), smallest(b)) || byCodeUnit(a.id, b.id));
   const groups: ResourceAffinityRule[][] = [];
-  /** First group that has the resource. */
+  /** The index of the first group that contains each resource. */
   const groupOf = new Map<string, number>();
   for (const rule of ordered) {
     const at = Math.min(groups.length, ...[...rule.resources].map((sid) => groupOf.get(sid) ?? Infinity));

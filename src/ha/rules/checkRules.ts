@@ -6,42 +6,41 @@ import {
   type NodeAffinityRule,
 } from './affinityRules.ts';
 
-/** The feasibility checks of Proxmox VE 9, by what they find. */
+/** The rule feasibility checks of Proxmox VE 9. */
 export const ruleChecks = [
-  /** A service in several node rules: nobody could say which one counts. */
+  /** A service is in more than one node affinity rule. */
   'severalNodeRules',
-  /** A resource rule with fewer than two services. */
+  /** A resource affinity rule has fewer than two services. */
   'tooFewResources',
-  /** More services apart than there are nodes. */
+  /** More services must be kept apart than there are nodes. */
   'moreApartThanNodes',
-  /** A preference by priority cannot be kept together with a resource rule. */
+  /** A service in a resource affinity rule has nodes with different priorities. */
   'prioritiesWithResourceRule',
-  /** Together by one rule and apart by another. */
+  /** One rule keeps services together and another keeps them apart. */
   'togetherAndApart',
-  /** Services kept together that several node rules name. */
+  /** Services that are kept together are in different node affinity rules. */
   'togetherInSeveralNodeRules',
-  /** Apart, but with fewer nodes allowed than services that need them. */
+  /** Services that are kept apart have fewer allowed nodes than they need. */
   'apartOnTooFewNodes',
 ] as const;
 export type RuleCheck = (typeof ruleChecks)[number];
 
-/** Rules that cannot hold, with the services on which they meet. */
+/** Rules that fail a check, with the services involved. */
 export interface RuleConflict {
   readonly check: RuleCheck;
   readonly rules: readonly AffinityRule[];
   readonly resources: readonly string[];
 }
 
-/** Rules that HA leaves out because they cannot hold or contradict each other. */
+/** Returns the rules that HA ignores because they are infeasible or conflict. */
 export function findBadRules(rules: readonly AffinityRule[], nodeCount: number): Set<AffinityRule> {
   return new Set(findConflicts(rules, nodeCount).flatMap((conflict) => conflict.rules));
 }
 
 /**
- * Rules that cannot hold or contradict each other, by the feasibility checks of Proxmox VE 9. All checks look at the
- * unchanged set.
+ * Runs the feasibility checks of Proxmox VE 9. Every check sees the full set of rules.
  *
- * @param nodeCount nodes that the manager knows.
+ * @param nodeCount the number of nodes that the manager knows.
  */
 export function findConflicts(rules: readonly AffinityRule[], nodeCount: number): RuleConflict[] {
   const naming = byResource(rules.filter((rule) => rule.kind === 'node'));
@@ -105,7 +104,7 @@ function byResource<Rule extends AffinityRule>(rules: readonly Rule[]): Map<stri
   return naming;
 }
 
-/** One conflict per set of rules that share services, whatever their number. */
+/** Returns one conflict per set of overlapping rules, regardless of how many services they share. */
 function severalNodeRules(naming: ReadonlyMap<string, readonly NodeAffinityRule[]>): RuleConflict[] {
   const numbers = new Map<NodeAffinityRule, number>();
   const bySet = new Map<string, { rules: readonly NodeAffinityRule[]; resources: string[] }>();

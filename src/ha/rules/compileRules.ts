@@ -13,7 +13,7 @@ import {
 import { findBadRules } from './checkRules.ts';
 import type { Section } from './sections.ts';
 
-/** Rules in the form in which a placement asks them. */
+/** Rules indexed by service for placement. */
 export interface CompiledRules {
   /** Nodes of a service with their priorities; a service without entry may run anywhere. */
   readonly nodes: ReadonlyMap<string, ReadonlyMap<string, number>>;
@@ -21,14 +21,14 @@ export interface CompiledRules {
   readonly apart: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
-/** Priority of nodes that a rule does not name but does not forbid either. */
+/** The priority of nodes that a non-strict rule does not list. */
 const unnamedPriority = -1;
 
 /**
- * Checks, merges and compiles rules as Proxmox VE 9 does: rules that contradict each other are all left out, the others
- * are compiled as {@link compileFeasible} says.
+ * Checks and compiles rules as Proxmox VE 9 does. All conflicting rules are dropped, and the rest go through {@link
+ * compileFeasible}.
  *
- * @param nodes nodes that the manager knows.
+ * @param nodes the nodes that the manager knows.
  */
 export function compileRules(
   sections: readonly Section[],
@@ -45,10 +45,10 @@ export function compileRules(
 }
 
 /**
- * Merges and compiles rules that go together: positive rules that share a service become one, what is kept apart from one
- * of a group is kept apart from all of it, and a group follows the nodes of any member.
+ * Merges and compiles feasible rules. Positive rules that share a service are merged. A service that is kept apart
+ * from one member of a merged group is kept apart from all, and the group inherits the node affinity of any member.
  *
- * @param nodes nodes that the manager knows.
+ * @param nodes the nodes that the manager knows.
  */
 export function compileFeasible(good: readonly AffinityRule[], nodes: readonly string[]): CompiledRules {
   const positives = mergePositives(good.filter(isPositive));
@@ -79,7 +79,7 @@ function mergePositives(rules: readonly ResourceAffinityRule[]): ResourceAffinit
   );
 }
 
-/** Whoever is kept apart from one of a group is kept apart from all of it. Implied rules imply no further ones. */
+/** Extends negative rules to all members of a positive group. The implied rules are not extended further. */
 function impliedNegatives(
   positives: readonly ResourceAffinityRule[],
   negatives: readonly ResourceAffinityRule[],

@@ -5,12 +5,12 @@ export interface Section {
   readonly properties: Readonly<Record<string, string>>;
 }
 
-/** Parts of a list: separated by comma, semicolon or blanks. */
+/** Splits a list at commas, semicolons and whitespace. */
 export function listOf(text: string | undefined): string[] {
   return (text ?? '').split(/[\s,;]+/).filter((part) => part !== '');
 }
 
-/** Nodes with their priorities, `pve1:2,pve2`; an entry that cannot be read is left out. */
+/** Parses nodes with priorities (`pve1:2,pve2`), skipping invalid entries. */
 export function nodesWithPriority(text: string | undefined): Map<string, number> {
   const nodes = new Map<string, number>();
   for (const part of listOf(text)) {
@@ -20,7 +20,7 @@ export function nodesWithPriority(text: string | undefined): Map<string, number>
   return nodes;
 }
 
-/** A flag as configuration files write it. */
+/** Parses a boolean from a Proxmox configuration file. */
 export function isOn(text: string | undefined): boolean {
   return text !== undefined && /^(1|on|yes|true)$/i.test(text);
 }

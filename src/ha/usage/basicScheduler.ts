@@ -1,6 +1,6 @@
 import type { Scheduler, UsedNodes } from './scheduler.ts';
 
-/** Counts services: the node with the fewest is the best. */
+/** The basic scheduler, which prefers the node with the fewest services. */
 export class BasicScheduler implements Scheduler {
   readonly mode = 'basic';
   readonly #counts: Map<string, number>;

@@ -3,17 +3,17 @@ import type { ServiceConfig } from '../haRecords.ts';
 import type { Scheduler, UsedNodes } from './scheduler.ts';
 import { rateByTopsis } from './topsis.ts';
 
-/** Processor cores and bytes of memory. */
+/** CPU cores and bytes of memory. */
 export interface Load {
   readonly cpu: number;
   readonly mem: number;
 }
 
-/** What a service puts on its node. */
+/** The load that a service puts on its node. */
 interface Figures {
-  /** As it is configured; without a limit, 0 cores, it may use every core of its node. */
+  /** The configured size. 0 cores means no limit, so the service can use every core of its node. */
   readonly full: Load;
-  /** Now. */
+  /** The current usage. */
   readonly live: Load;
 }
 
@@ -23,13 +23,14 @@ interface Entry {
   readonly figures: Figures;
 }
 
-/** What a node without figures is taken for in dynamic mode. */
+/** The assumed size of a node without metrics in dynamic mode. */
 const assumedCores = 24;
 const assumedMemory = 131_072 * 1024 ** 2;
 
 /**
- * Compares nodes by load. Static: by what services are configured with; dynamic: by what runs now, with services that
- * are not running yet counted as configured. Nodes are ranked by TOPSIS over mean and peak of processor and memory.
+ * The static and dynamic load schedulers. Static mode uses the configured size of services. Dynamic mode uses their
+ * current usage, and the configured size for services that are not running yet. Nodes are ranked by TOPSIS over the
+ * mean and peak CPU and memory load.
  */
 export class LoadScheduler implements Scheduler {
   readonly mode: 'static' | 'dynamic';
@@ -38,7 +39,7 @@ export class LoadScheduler implements Scheduler {
   readonly #capacity: ReadonlyMap<string, Load>;
   readonly #base: ReadonlyMap<string, Load>;
   readonly #entries = new Map<string, Entry>();
-  /** Entries by node, and what they sum up to there; a sum is made anew when an entry leaves its node. */
+  /** The entries on each node. A node's cached sum is recalculated when an entry leaves it. */
   readonly #onNode: ReadonlyMap<string, Map<string, Entry>>;
   readonly #sums = new Map<string, Load>();
 
@@ -57,7 +58,7 @@ export class LoadScheduler implements Scheduler {
     this.#onNode = new Map(nodes.map((node) => [node, new Map()]));
   }
 
-  /** `null` when the figures it needs are not there. */
+  /** Returns `null` if the required metrics are missing. */
   static create(
     figures: LoadFigures,
     mode: 'static' | 'dynamic',
@@ -128,17 +129,17 @@ export class LoadScheduler implements Scheduler {
     return new Map(this.nodes.map((node, index) => [node, -(ratings[index] ?? 0)]));
   }
 
-  /** The four criteria of a distribution: mean and peak of processor, mean and peak of memory. */
+  /** Returns the four criteria of a load distribution: mean and peak CPU, mean and peak memory. */
   rowOf(loads: ReadonlyMap<string, Load>): number[] {
     return criteriaOf(this.#sharesOf(loads));
   }
 
-  /** Loads that automatic balancing looks at. */
+  /** Returns the node loads that automatic rebalancing uses. */
   loadsForBalance(): Map<string, Load> {
     return this.mode === 'static' ? this.#loadsForPlacement() : new Map(this.#base);
   }
 
-  /** How uneven loads are: standard deviation over mean; 0 when nothing is loaded. */
+  /** Returns the imbalance of the loads: the standard deviation divided by the mean, or 0 if there is no load. */
   imbalanceOf(loads: ReadonlyMap<string, Load>): number {
     const values = this.#sharesOf(loads).map(({ cpu, mem }) => (cpu + mem) / 2);
     const sum = values.reduce((total, value) => total + value, 0);
@@ -148,7 +149,7 @@ export class LoadScheduler implements Scheduler {
     return Math.sqrt(variance) / mean;
   }
 
-  /** Live load of a service that stays on this node; `null` when it is not there, or on its way. */
+  /** Returns a service's current usage, or `null` if it is not on this node or is moving. */
   liveLoadOn(sid: string, node: string): Load | null {
     const entry = this.#entries.get(sid);
     if (entry === undefined || entry.nodes.length > 1 || entry.nodes[0] !== node) return null;
@@ -177,7 +178,7 @@ export class LoadScheduler implements Scheduler {
     return load;
   }
 
-  /** Dynamic loads have in them what runs. */
+  /** In dynamic mode, the base load already includes running services. */
   #withEntry(load: Load, { isRunning, figures }: Entry, node: string): Load {
     return this.mode === 'dynamic' && isRunning ? load : this.#withFull(load, figures, node);
   }
@@ -200,7 +201,7 @@ export class LoadScheduler implements Scheduler {
   }
 }
 
-/** Mean and peak of processor, mean and peak of memory. Asked for every node with every service that is placed. */
+/** Returns the mean and peak CPU and memory load. This is a hot path: it runs for every node on every placement. */
 function criteriaOf(shares: readonly Load[]): number[] {
   const squares = { cpu: 0, mem: 0 };
   const peak = { cpu: -Infinity, mem: -Infinity };

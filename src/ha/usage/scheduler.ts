@@ -1,13 +1,13 @@
-/** Where a service uses a node: where it is, and where it is going. */
+/** The nodes that a service occupies: its current node and its migration target. */
 export interface UsedNodes {
   readonly current: string | null;
   readonly target: string | null;
 }
 
-/** How nodes are compared. */
+/** Scores nodes for the placement of a service. */
 export interface Scheduler {
   readonly mode: 'basic' | 'static' | 'dynamic';
-  /** Takes or replaces the share of a service; `null` nodes: it uses none. */
+  /** Sets or replaces the nodes that a service occupies. */
   set(sid: string, used: UsedNodes, isRunning: boolean): void;
   /** Score of every node for a service to be placed; lower is better. */
   scores(sid: string): ReadonlyMap<string, number>;

@@ -3,10 +3,10 @@
  * solution, Hwang and Yoon 1981). All criteria here are costs, so the ideal is the smallest value of each column.
  */
 
-/** Weights of the four criteria of a placement: mean and peak of processor load, mean and peak of memory load. */
+/** Weights of the four placement criteria: mean and peak CPU load, mean and peak memory load. */
 export const placementWeights = [1 / 18, 2 / 18, 5 / 18, 10 / 18] as const;
 
-/** One row per alternative; the result rates them in the same order, 1 best, rounded so that equals tie. */
+/** Rates one alternative per row, from 0 to 1 (best). Ratings are rounded so that equal alternatives tie. */
 export function rateByTopsis(
   rows: readonly (readonly number[])[],
   weights: readonly number[] = placementWeights,

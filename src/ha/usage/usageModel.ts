@@ -4,9 +4,9 @@ import { BasicScheduler } from './basicScheduler.ts';
 import { LoadScheduler } from './loadScheduler.ts';
 import type { Scheduler, UsedNodes } from './scheduler.ts';
 
-/** Who uses which node, for one round of the manager. */
+/** Tracks which services occupy which nodes during one manager round. */
 export class UsageModel {
-  /** Nodes that may be used: those in view `online`, in order. */
+  /** The online nodes, sorted. */
   readonly nodes: readonly string[];
   readonly scheduler: Scheduler;
   readonly #usable: ReadonlySet<string>;
@@ -18,14 +18,14 @@ export class UsageModel {
     this.scheduler = scheduler;
   }
 
-  /** Takes the share of a service by its record. */
+  /** Updates a service's usage from its record. */
   setRecord(sid: string, record: ServiceRecord): void {
     const used = this.#within(nodesUsed(record.state, record.node ?? null, record.target ?? null));
     const isRunning = record.state === 'started' ? record.running === 1 : used.current !== null;
     this.#set(sid, used, isRunning);
   }
 
-  /** Takes the share of a configured service that has no record yet. */
+  /** Sets the usage of a configured service that has no record yet. */
   setConfigured(sid: string, config: ServiceConfig): void {
     const used = this.#within(nodesUsed(config.state, config.node, null));
     this.#set(sid, used, config.state === 'started');
@@ -48,7 +48,7 @@ export class UsageModel {
   }
 }
 
-/** Nodes that a service in a state uses, whether or not they can be used. */
+/** Returns the nodes that a service occupies in a given state, whether or not they are online. */
 function nodesUsed(state: string, node: string | null, target: string | null): UsedNodes {
   switch (state) {
     case 'started':
@@ -69,9 +69,9 @@ function nodesUsed(state: string, node: string | null, target: string | null): U
 }
 
 /**
- * The model of a round: records first, then configured services that have none.
+ * Builds the usage for a round, from the records first and then from configured services without one.
  *
- * @param sids services with a record, in the manager's order.
+ * @param sids the services with a record, in processing order.
  */
 export function buildUsage(
   figures: LoadFigures,
@@ -94,7 +94,10 @@ export function buildUsage(
   return model;
 }
 
-/** Counting services needs nothing; when the figures for more are missing, one warning and counting it is. */
+/**
+ * Creates the scheduler for a mode. If the required metrics are missing, it logs a warning and falls back to the
+ * basic scheduler.
+ */
 export function chooseScheduler(
   figures: LoadFigures,
   mode: string,

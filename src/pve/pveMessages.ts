@@ -1,0 +1,13 @@
+import { defineMessages } from '../base/messageCatalog.ts';
+
+/** Causes of failed Proxmox API calls, as lowercase clauses. */
+export const pveMessages = defineMessages('pve', {
+  secondFactorRequired: 'the account requires two-factor authentication, so use an API token instead',
+  ticketMissing: 'the login response contains no ticket',
+  dataMissing: 'the response has no data field',
+  terminalLoginRejected: 'the terminal rejected the login',
+  consoleResponseInvalid: 'the console response has an unexpected format',
+  consoleTicketRejected: 'the console ticket was rejected',
+  consoleClosedEarly: 'the console closed while it was opening',
+  unreadableRuleConflict: 'unreadable conflict description',
+});
