@@ -1,17 +1,18 @@
 import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Banner } from '../../contract/panels.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { wordsOf } from '../changes/requestWords.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
 import type { ComparisonReading } from './deletionComparison.ts';
+import { requestPageMessages } from './requestPageMessages.ts';
 
-/** What is certain after a request that did not succeed. */
-function failedWords({ outcome }: DeletionRequest, done: string): string {
-  return outcome === 'partly_done'
-    ? `The guest was ${done} in part.`
-    : `Whether the guest was ${done} is not known.`;
-}
-
-/** @param failure why the newest reading of the server failed. */
+/**
+ * Returns the banners for the page of an approval request.
+ *
+ * @param failure the error of the latest poll
+ */
 export function deletionBanners(
   request: DeletionRequest,
   comparison: ComparisonReading,
@@ -21,13 +22,7 @@ export function deletionBanners(
     ...(failure === null
       ? []
       : [
-          banner(
-            'unknown',
-            'warning',
-            'The server could not be read; this is the last known state.',
-            failure,
-            'It is tried again.',
-          ),
+          banner('unknown', 'warning', requestPageMessages.stale(), failure, requestPageMessages.willRetry()),
         ]),
     ...endBanners(request),
     ...(['succeeded', 'rejected'].includes(request.state) ? [] : changeBanners(comparison)),
@@ -38,20 +33,20 @@ function banner(tone: Banner['tone'], icon: string, what: string, why: string | 
   return { id: what, tone, icon, what, why, next, buttons: [], sinceMs: null };
 }
 
-/** How it ended or what holds it up, where that is not as it should be. */
+/** Returns a banner if the request is blocked, has failed or has completed with warnings. */
 function endBanners(request: DeletionRequest): Banner[] {
   const { state, error, warning } = request;
-  const { done } = wordsOf(request);
+  const messages = wordsOf(request);
   if (state === 'approved' && error !== null)
     return [
       banner(
         'warn',
         'warning',
-        `Not ${done} yet. The approval stands.`,
+        messages.blocked(),
         plainText(error, 300),
         request.executed_at === null
-          ? 'Execute it once nothing blocks it.'
-          : 'The server continues by itself once this is resolved.',
+          ? requestPageMessages.executeWhenUnblocked()
+          : requestPageMessages.resumesAutomatically(),
       ),
     ];
   if (state === 'failed')
@@ -59,17 +54,17 @@ function endBanners(request: DeletionRequest): Banner[] {
       banner(
         'fail',
         'error',
-        failedWords(request, done),
+        request.outcome === 'partly_done' ? messages.partialExplanation() : messages.outcomeUnknown(),
         error === null ? null : plainText(error, 300),
-        'Look at the guest in Proxmox before you ask again.',
+        requestStateMessages.checkGuestBeforeRetry(),
       ),
     ];
   if (state !== 'succeeded' || warning === null) return [];
   const why = plainText(warning, 300);
-  return [banner('warn', 'warning', `The guest was ${done}, with warnings.`, why, 'Open the task log.')];
+  return [banner('warn', 'warning', messages.warningsExplanation(), why, runStateMessages.seeTaskLog())];
 }
 
-/** Whether the guest is still the one whose deletion was asked for. */
+/** Returns a banner if the guest has been changed, replaced or deleted since the request was created. */
 function changeBanners(reading: ComparisonReading): Banner[] {
   if (reading.kind !== 'read') return [];
   const { live, changes, material, message } = reading.comparison;
@@ -79,9 +74,9 @@ function changeBanners(reading: ComparisonReading): Banner[] {
         banner(
           'fail',
           'error',
-          'Another guest has this VMID now.',
+          requestPageMessages.vmidReused(),
           message === null ? null : plainText(message, 300),
-          'Reject the request.',
+          requestPageMessages.rejectRequest(),
         ),
       ];
     case 'changed':
@@ -89,26 +84,35 @@ function changeBanners(reading: ComparisonReading): Banner[] {
         banner(
           'warn',
           'git-compare',
-          'Differs from the request.',
+          requestPageMessages.guestChanged(),
           changes
             .slice(0, 3)
-            .map(
-              ({ key, when_asked: asked, now }) =>
-                `${plainText(key, 40)} was ${show(asked)}, is ${show(now)}`,
+            .map(({ key, when_asked: asked, now }) =>
+              requestPageMessages.keyChanged({
+                key: plainText(key, 40),
+                before: show(asked),
+                after: show(now),
+              }),
             )
             .join('; '),
-          material === false
-            ? 'Compare before you decide.'
-            : 'Reject the request and ask again: only what was requested can be approved.',
+          material === false ? requestPageMessages.reviewChanges() : requestPageMessages.recreateRequest(),
         ),
       ];
     case 'gone':
-      return [banner('warn', 'question', 'The guest no longer exists.', null, 'Reject the request.')];
+      return [
+        banner(
+          'warn',
+          'question',
+          requestPageMessages.guestDeleted(),
+          null,
+          requestPageMessages.rejectRequest(),
+        ),
+      ];
     default:
       return [];
   }
 }
 
 function show(value: string | null): string {
-  return value === null ? 'not set' : plainText(value, 60);
+  return value === null ? changeTextMessages.notSet() : plainText(value, 60);
 }

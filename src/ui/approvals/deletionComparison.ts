@@ -3,31 +3,50 @@ import type { DeletionComparison, DeletionRequest } from '../../contract/intent/
 import type { Block, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
 import { explained, section, text } from '../pages/blocks.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
+import { requestPageMessages } from './requestPageMessages.ts';
 
-/** Comparison with the live guest, as far as it got. */
+/** Shows how a guest has changed since its approval request was created. */
+
+/** The loading state or result of comparing a request with the live guest. */
 export type ComparisonReading =
   | { readonly kind: 'reading' }
   | { readonly kind: 'failed'; readonly message: string }
   | { readonly kind: 'read'; readonly comparison: DeletionComparison };
 
-/** How the guest differs from what it was when its deletion was asked for. */
+/** Returns the page section that lists the changes since the request. */
 export function comparisonSection(reading: ComparisonReading, request: DeletionRequest): PageBlock {
   const part = (state: StateView, ...blocks: readonly (Block | null)[]): PageBlock =>
-    section('comparison', 'When asked and now', explained(state), ...blocks);
+    section('comparison', requestPageMessages.comparisonTitle(), explained(state), ...blocks);
   if (reading.kind === 'reading')
-    return part(stateView('comparing', 'busy', 'sync', 'The live guest is being read.'));
+    return part(
+      stateView(requestPageMessages.comparing, 'busy', 'sync', requestPageMessages.comparingExplanation()),
+    );
   if (reading.kind === 'failed')
-    return part(stateView('not compared', 'unknown', 'question', reading.message));
+    return part(stateView(requestPageMessages.notCompared, 'unknown', 'question', reading.message));
   const { live, message, changes } = reading.comparison;
   const explanation = plainText(message ?? '', 300);
   const states: Readonly<Record<typeof live, StateView>> = {
-    same: stateView('same as when asked', 'calm', 'pass', explanation),
-    changed: stateView('changed since', 'warn', 'git-compare', explanation, 'Compare; reject if in doubt.'),
-    replaced: stateView('not the same guest', 'fail', 'error', explanation, 'Reject the request.'),
-    gone: stateView('gone', 'off', 'circle-slash', explanation),
-    unknown: notReportedState(explanation === '' ? 'The cluster did not answer.' : explanation),
+    same: stateView(requestPageMessages.unchanged, 'calm', 'pass', explanation),
+    changed: stateView(
+      requestPageMessages.changed,
+      'warn',
+      'git-compare',
+      explanation,
+      requestPageMessages.changedNextStep(),
+    ),
+    replaced: stateView(
+      requestPageMessages.replaced,
+      'fail',
+      'error',
+      explanation,
+      requestPageMessages.rejectRequest(),
+    ),
+    gone: stateView(requestPageMessages.deleted, 'off', 'circle-slash', explanation),
+    unknown: notReportedState(explanation === '' ? approvalViewMessages.noClusterResponse() : explanation),
   };
   const isSameGuest = live === 'same' || live === 'changed';
   const total = isSameGuest ? Object.keys(request.metadata_snapshot?.config ?? {}).length : 0;
@@ -35,23 +54,28 @@ export function comparisonSection(reading: ComparisonReading, request: DeletionR
   return part(
     states[live],
     changes.length === 0 ? null : changedKeys(changes),
-    same <= 0 ? null : text([{ quiet: `${same} keys unchanged.` }]),
+    same <= 0 ? null : text([{ quiet: requestPageMessages.unchangedSettings({ count: same }) }]),
   );
 }
 
 function changedKeys(changes: DeletionComparison['changes']): Block {
-  const show = (value: string | null): string => (value === null ? 'not set' : plainText(value, 200));
+  const show = (value: string | null): string =>
+    value === null ? changeTextMessages.notSet() : plainText(value, 200);
   return {
     kind: 'list',
-    caption: 'Keys that differ',
-    columns: [{ title: 'Key' }, { title: 'When asked', isNeeded: true }, { title: 'Now', isNeeded: true }],
+    caption: requestPageMessages.changedSettings(),
+    columns: [
+      { title: requestPageMessages.settingColumn() },
+      { title: requestPageMessages.atRequest(), isNeeded: true },
+      { title: requestPageMessages.current(), isNeeded: true },
+    ],
     rows: changes.map(({ key, when_asked: asked, now }) => ({
       cells: [plainText(key, 60), show(asked), show(now)],
     })),
   };
 }
 
-/** The guest as it was when asked and as it is, as two texts for the editor's own comparison. */
+/** Returns the guest's configuration at request time and now, as the two sides for the diff editor. */
 export function comparisonTexts(
   request: DeletionRequest,
   comparison: DeletionComparison,
@@ -68,12 +92,12 @@ export function comparisonTexts(
   const head = `# ${guestLabel(request)}`;
   const ended =
     comparison.live === 'gone'
-      ? ['# no longer exists']
+      ? [`# ${requestPageMessages.guestDeleted()}`]
       : comparison.live === 'unknown'
-        ? ['# could not be read']
+        ? [`# ${requestPageMessages.currentUnavailable()}`]
         : side('now');
   return {
-    asked: `${[head, '# at the time of the request', ...side('when_asked')].join('\n')}\n`,
-    now: `${[head, '# now', ...ended].join('\n')}\n`,
+    asked: `${[head, `# ${requestPageMessages.atRequest()}`, ...side('when_asked')].join('\n')}\n`,
+    now: `${[head, `# ${requestPageMessages.current()}`, ...ended].join('\n')}\n`,
   };
 }

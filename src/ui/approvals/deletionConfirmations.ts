@@ -1,17 +1,21 @@
 import { formatAge } from '../../base/format.ts';
-import { capitalized, plainText } from '../../base/text.ts';
+import { plainText } from '../../base/text.ts';
 import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
-import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
+import { dataLossWarning, withSnapshot, wordsOf } from '../changes/requestWords.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
+import { requestPageMessages } from './requestPageMessages.ts';
+
+/** Checks and confirmation prompts for approving and executing a request. */
 
 /**
- * Why nobody may be asked to approve or execute this now, from a comparison made for this question; `null` when nothing
- * speaks against it. The name or number that is typed must be that of the guest that would go.
+ * Returns why a request must not be approved or executed, given a fresh comparison; `null` if it can proceed.
+ * This ensures that the name or VMID that the user types belongs to the guest that will be affected.
  */
 export function deletionObstacle(request: DeletionRequest, comparison: DeletionComparison): string | null {
-  const label = guestLabel(request);
+  const guest = guestLabel(request);
   const { live, changes, material, message } = comparison;
   switch (live) {
     case 'same':
@@ -19,44 +23,69 @@ export function deletionObstacle(request: DeletionRequest, comparison: DeletionC
     case 'changed':
       return material === false
         ? null
-        : `${label} has changed since the request (${changes.map(({ key }) => plainText(key, 40)).join(', ')}). Compare, reject the request and ask again.`;
+        : approvalViewMessages.guestChanged({
+            guest,
+            keys: changes.map(({ key }) => plainText(key, 40)).join(', '),
+          });
     case 'replaced':
-      return `${label} is another guest now. ${plainText(message ?? 'Reject the request.', 300)}`;
+      return approvalViewMessages.guestReplaced({
+        guest,
+        details: plainText(message ?? requestPageMessages.rejectRequest(), 300),
+      });
     case 'gone':
-      return `${label} no longer exists. Reject the request.`;
+      return approvalViewMessages.guestDeleted({ guest });
     default:
-      return `${label} could not be compared with the request: ${plainText(message ?? 'the cluster did not report', 200)}`;
+      return approvalViewMessages.comparisonFailed({
+        guest,
+        reason: plainText(message ?? approvalViewMessages.noClusterResponse(), 200),
+      });
   }
 }
 
+/** Returns the sentence that says who created a request and how long ago. */
+export function requestedByText(
+  { requested_by: requester, created_at: createdAtS }: DeletionRequest,
+  serverNowMs: number,
+): string {
+  const user = nameOf(requester);
+  return createdAtS === null
+    ? requestPageMessages.requestedBy({ user })
+    : requestPageMessages.requestedByAgo({ user, age: formatAge(serverNowMs - createdAtS * 1000) });
+}
+
 /**
- * Approving asks for the VMID, at every level of protection.
+ * Returns the confirmation for approving a request. The user must type the VMID at every protection level.
  *
- * @param serverNowMs the time by the clock of the server, which wrote when it was asked for.
+ * @param serverNowMs the current time on the server's clock, which the request's timestamps use
  */
 export function approveConfirmation(request: DeletionRequest, serverNowMs: number): Confirmation {
-  const { noun, done } = wordsOf(request);
-  const age = request.created_at === null ? '' : ` ${formatAge(serverNowMs - request.created_at * 1000)} ago`;
-  const reason = request.reason === null ? '' : `: "${plainText(request.reason, 120)}"`;
+  const messages = wordsOf(request);
   return {
     kind: 'typed',
-    title: `Approve ${capitalized(noun)} of ${guestLabel(request)}${toSnapshot(request)}`,
-    prompt: `Asked by ${nameOf(request.requested_by)}${age}${reason}. Nothing is ${done} yet. Type the VMID to approve.`,
+    title: withSnapshot(messages.approveTitle({ guest: guestLabel(request) }), request),
+    prompt: [
+      requestedByText(request, serverNowMs),
+      ...(request.reason === null
+        ? []
+        : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
+      messages.pendingExecution(),
+      approvalViewMessages.typeVmidToApprove(),
+    ].join(' '),
     expected: String(request.vmid),
-    mistake: 'That is not the VMID of this guest.',
+    mistake: approvalViewMessages.vmidMismatch(),
   };
 }
 
-/** Executing asks for the guest's name, or for the VMID of one without a name. */
+/** Returns the confirmation for executing a request. The user must type the guest's name, or its VMID if it has no name. */
 export function executeConfirmation(request: DeletionRequest, serverNowMs: number): Confirmation {
   const name = plainText(request.name ?? '', 80);
-  const what = name === '' ? 'the VMID' : "the guest's name";
-  const { command, deed, loss } = wordsOf(request);
+  const instruction =
+    name === '' ? approvalViewMessages.typeVmidToConfirm() : approvalViewMessages.typeNameToConfirm();
   return {
     kind: 'typed',
-    title: `${command} ${guestLabel(request)}${toSnapshot(request)} now`,
-    prompt: `${loss(request, serverNowMs)} Type ${what} to ${deed}.`,
+    title: withSnapshot(wordsOf(request).command({ guest: guestLabel(request) }), request),
+    prompt: `${dataLossWarning(request, serverNowMs)} ${instruction}`,
     expected: name === '' ? String(request.vmid) : name,
-    mistake: name === '' ? 'That is not the VMID of this guest.' : 'That is not the name of this guest.',
+    mistake: name === '' ? approvalViewMessages.vmidMismatch() : approvalViewMessages.nameMismatch(),
   };
 }

@@ -1,22 +1,25 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
+import type { DeletionComparison, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { disksOf, disksText } from '../changes/disksText.ts';
 import { haChanges, haText } from '../changes/planWords.ts';
 import type { ComparisonReading } from './deletionComparison.ts';
+import { requestPageMessages } from './requestPageMessages.ts';
 
-/** What would be lost, as it was when asked, a line each. */
+/** Describes the impact of an approval request: lost data, side effects and HA changes. */
+
+/** Lists the data that executing the request deletes, as recorded when the request was created. */
 export function lostLines(request: DeletionRequest, serverNowMs: number): string[] {
   if (request.snapshot !== null) return [snapshotLine(request.snapshot, serverNowMs)];
   const snapshot = request.metadata_snapshot;
-  if (snapshot === null) return ['What it held was not reported.'];
+  if (snapshot === null) return [requestPageMessages.configNotReported()];
   const disks = disksOf(snapshot);
   return [
-    disks.length === 0 ? 'No disk was reported.' : disksText(disks),
+    disks.length === 0 ? requestPageMessages.noDisks() : disksText(disks),
     ...disks.map(([key, value]) => `${plainText(key, 20)}: ${plainText(value, 160)}`),
     snapshot.status === null
-      ? 'Whether it ran was not reported.'
-      : `${plainText(snapshot.status, 40)} when asked`,
+      ? requestPageMessages.statusNotReported()
+      : requestPageMessages.statusAtRequest({ status: plainText(snapshot.status, 40) }),
   ];
 }
 
@@ -24,34 +27,40 @@ function snapshotLine(
   { name, taken_at: takenS, description }: NonNullable<DeletionRequest['snapshot']>,
   serverNowMs: number,
 ): string {
-  const age = takenS === null ? 'at an unknown time' : `${formatAge(serverNowMs - takenS * 1000)} ago`;
+  const snapshot = plainText(name, 40);
+  const target =
+    takenS === null
+      ? requestPageMessages.rollbackTargetUnknownAge({ snapshot })
+      : requestPageMessages.rollbackTarget({ snapshot, age: formatAge(serverNowMs - takenS * 1000) });
   const note = plainText((description ?? '').trim(), 160);
-  return `Back to ${plainText(name, 40)}, taken ${age}${note === '' ? '' : ` (${note})`}.`;
+  return note === '' ? target : `${target} ${requestPageMessages.snapshotDescription({ description: note })}`;
 }
 
-/** What goes with the guest, and how old its last backup is: the two questions of who decides. */
+/** Lists the guest's last backup and the side effects of the request. */
 export function alongLines(comparison: ComparisonReading, serverNowMs: number): string[] {
   if (comparison.kind !== 'read' || !['same', 'changed'].includes(comparison.comparison.live)) return [];
-  const { along, last_backup: backup } = comparison.comparison;
-  const age = backup?.at == null ? null : `${formatAge(serverNowMs - backup.at * 1000)} ago`;
-  const backupLine =
-    backup === null || backup.state === 'unknown'
-      ? 'Whether there is a backup was not reported.'
-      : backup.state === 'none_visible'
-        ? 'No backup of it is visible to this server.'
-        : `Last backup: ${age} on ${plainText(backup.storage ?? 'an unknown storage', 60)}.`;
+  const { along: sideEffects, last_backup: backup } = comparison.comparison;
   return [
-    backupLine,
-    ...(along === null
-      ? ['What else it changes was not reported.']
-      : along.map(({ message }) => plainText(message, 200))),
+    backupLine(backup, serverNowMs),
+    ...(sideEffects === null
+      ? [requestPageMessages.sideEffectsNotReported()]
+      : sideEffects.map(({ message }) => plainText(message, 200))),
   ];
 }
 
-/** What HA does about it, a line each. */
+function backupLine(backup: DeletionComparison['last_backup'], serverNowMs: number): string {
+  if (backup === null || backup.state === 'unknown') return requestPageMessages.backupNotReported();
+  if (backup.state === 'none_visible') return requestPageMessages.noBackup();
+  const storage = plainText(backup.storage ?? requestPageMessages.unknownStorage(), 60);
+  return backup.at === null
+    ? requestPageMessages.lastBackupUnknownAge({ storage })
+    : requestPageMessages.lastBackup({ age: formatAge(serverNowMs - backup.at * 1000), storage });
+}
+
+/** Lists the HA resources, rules and groups that the request changes. */
 export function haLines(request: DeletionRequest): string[] {
   const snapshot = request.metadata_snapshot;
-  if (snapshot === null) return ['What HA does about it was not reported.'];
+  if (snapshot === null) return [requestPageMessages.haNotReported()];
   const lines = haChanges(snapshot).map(haText);
-  return lines.length === 0 ? ['Not HA-managed; no rule or group changes.'] : lines;
+  return lines.length === 0 ? [requestPageMessages.noHaImpact()] : lines;
 }

@@ -1,11 +1,11 @@
-import { formatAge } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { capitalized, plainText } from '../../base/text.ts';
+import { plainText } from '../../base/text.ts';
 import type { Allowance, DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { Line, PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import { verbButton } from '../../domain/text/verbButton.ts';
@@ -14,24 +14,30 @@ import { allowanceOf, deletionState } from '../changes/deletionStates.ts';
 import { asShown, guestLabel } from '../changes/guestLabel.ts';
 import { intentSentence } from '../changes/intentErrors.ts';
 import { wordsOf } from '../changes/requestWords.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { buttons, explained, lines, ownButton, section, text } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
 import { deletionBanners } from './deletionBanners.ts';
 import { type ComparisonReading, comparisonSection } from './deletionComparison.ts';
+import { requestedByText } from './deletionConfirmations.ts';
 import { alongLines, haLines, lostLines } from './deletionLoss.ts';
 import type { DeletionAddress } from './deletionRows.ts';
+import { requestPageMessages } from './requestPageMessages.ts';
 
-/** How long a comparison says something about a guest that somebody may change meanwhile, milliseconds. */
+/** The page of an approval request: its impact, changes to the guest, history and available actions. */
+
+/** How long a comparison with the live guest stays valid. */
 const comparedForMs = 15_000;
 
-/** What the page of a request is about, as text. */
+/** Returns the key that identifies the page of a request. */
 export function aboutDeletion({ connectionId, requestId }: DeletionAddress): string {
   return `${connectionId}/${requestId}`;
 }
 
-/** Opens the page of a deletion request: what would be lost, whether it is still the same guest, who may do what. */
+/** Opens the page of a request. Returns `null` if the key is invalid. */
 export function openDeletionPage(
   about: string,
   surroundings: PageSurroundings,
@@ -42,7 +48,7 @@ export function openDeletionPage(
   return new DeletionPage({ connectionId, requestId: Number(requestId) }, surroundings, desk);
 }
 
-/** The request as the desk reads it, compared with its guest whenever it changed or the last comparison is old. */
+/** Shows the polled request. Compares it with the live guest whenever the request changes or the comparison expires. */
 class DeletionPage extends BasePage implements ConsolePage {
   readonly about: string;
   readonly #address: DeletionAddress;
@@ -63,7 +69,7 @@ class DeletionPage extends BasePage implements ConsolePage {
     this.#desk = desk;
     this.owned.add(
       desk.onDidChange(() => {
-        // A page that is shown again looks anew.
+        // A hidden page refreshes when it becomes visible again.
         if (this.#watch !== null) void this.#look();
       }),
     );
@@ -86,7 +92,7 @@ class DeletionPage extends BasePage implements ConsolePage {
     });
   }
 
-  /** Console id of the guest while it runs. */
+  /** Returns the guest's record ID if the guest is running. */
   #runningGuest(): string | null {
     const { model } = this.#surroundings;
     const entry = model
@@ -127,7 +133,7 @@ class DeletionPage extends BasePage implements ConsolePage {
     super.dispose();
   }
 
-  /** Takes the request from the desk, or from its server: those beyond the newest hundred are not in the desk's list. */
+  /** Gets the request from the poller, or from the server if it is too old to be in the poller's list. */
   async #look(): Promise<void> {
     const { connectionId, requestId } = this.#address;
     const connection = this.#desk.connection(connectionId);
@@ -172,30 +178,29 @@ class DeletionPage extends BasePage implements ConsolePage {
 
 export interface DeletionFacts {
   readonly requestId: number;
-  /** `null` until it was read. */
+  /** `null` until the request is loaded. */
   readonly request: DeletionRequest | null;
   readonly comparison: ComparisonReading;
   readonly me: Me | null;
-  /** Why the newest reading of the server failed. */
+  /** The error of the latest poll. */
   readonly failure: string | null;
-  /** Add to a server time to get the console's, milliseconds. */
+  /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
   readonly nowMs: number;
-  /** Console id of the guest while it runs: it has to be off to be destroyed. */
+  /** The guest's record ID if it is running. A guest must be stopped before it can be destroyed. */
   readonly runningGuest?: string | null;
 }
 
-/** All that the page of a request shows. */
+/** Builds the content of a request's page. */
 export function deletionContent(facts: DeletionFacts): PageContent {
   const { requestId, request, comparison, failure } = facts;
-  const kind = request === null ? 'Request' : `${capitalized(wordsOf(request).noun)} request`;
-  const title = `${kind} ${requestId}`;
+  const title = wordsOf(request ?? { action: 'unknown' }).title({ id: requestId });
   const head = { tab: title, title, buttons: [] };
   if (request === null)
     return {
       ...head,
       subtitle: '',
-      state: [{ state: notReportedState(failure ?? 'This request has not been read yet.') }],
+      state: [{ state: notReportedState(failure ?? requestPageMessages.notLoaded()) }],
       banners: [],
       summary: '',
       blocks: [],
@@ -204,7 +209,8 @@ export function deletionContent(facts: DeletionFacts): PageContent {
   const serverNowMs = facts.nowMs - facts.clockOffsetMs;
   return {
     ...head,
-    subtitle: `${guestLabel(request)}${request.node === null ? '' : ` on ${plainText(request.node, 60)}`}`,
+    subtitle:
+      request.node === null ? guestLabel(request) : `${guestLabel(request)}/${plainText(request.node, 60)}`,
     state: [{ state }],
     banners: deletionBanners(request, comparison, failure),
     summary: state.label,
@@ -216,18 +222,24 @@ export function deletionContent(facts: DeletionFacts): PageContent {
         lossTitle(request),
         lines([...lostLines(request, serverNowMs), ...alongLines(comparison, serverNowMs)]),
       ),
-      ...(request.action === 'destroy' ? [section('ha', 'HA impact', lines(haLines(request)))] : []),
+      ...(request.action === 'destroy'
+        ? [section('ha', requestPageMessages.haTitle(), lines(haLines(request)))]
+        : []),
       comparisonSection(comparison, request),
-      section('history', 'History', lines(historyLines(request, facts.clockOffsetMs), true)),
+      section(
+        'history',
+        requestPageMessages.historyTitle(),
+        lines(historyLines(request, facts.clockOffsetMs), true),
+      ),
       section(
         'fourEyes',
-        'Four eyes',
+        requestPageMessages.fourEyesTitle(),
         explained(fourEyesState(facts.me)),
-        request.upid === null ? null : text(['Task ', { code: request.upid }]),
+        request.upid === null ? null : text([`${requestPageMessages.task()} `, { code: request.upid }]),
         request.upid === null
           ? null
-          : buttons(ownButton('openTaskLog', 'Open Task Log'), {
-              label: 'Copy Task ID',
+          : buttons(ownButton('openTaskLog', runStateMessages.openTaskLog()), {
+              label: requestPageMessages.copyTaskId(),
               action: { kind: 'copy', text: request.upid },
             }),
       ),
@@ -236,37 +248,41 @@ export function deletionContent(facts: DeletionFacts): PageContent {
 }
 
 function lossTitle({ state, outcome }: DeletionRequest): string {
-  if (state === 'succeeded' || outcome === 'partly_done') return 'Lost';
-  return state === 'failed' ? 'May be lost' : 'Would be lost';
+  if (state === 'succeeded' || outcome === 'partly_done') return requestPageMessages.lostTitle();
+  return state === 'failed'
+    ? requestPageMessages.possiblyLostTitle()
+    : requestPageMessages.wouldBeLostTitle();
 }
 
-/** Who asked, when and why, and how long the request stands. */
+/** Returns the line with the requester, the reason and a countdown to the expiration. */
 function askedLine(request: DeletionRequest, serverNowMs: number, clockOffsetMs: number): Line {
-  const { created_at: createdS, expires_at: expiresS, state } = request;
-  const age = createdS === null ? '' : ` ${formatAge(serverNowMs - createdS * 1000)} ago`;
-  const reason = request.reason === null ? 'no reason given' : `"${plainText(request.reason, 255)}"`;
-  const asked = `Asked by ${nameOf(request.requested_by)}${age}: ${reason}.`;
-  if (expiresS === null || (state !== 'pending' && state !== 'approved')) return asked;
-  return [
-    `${asked} `,
-    { quiet: 'Expires in ' },
-    { untilMs: expiresS * 1000 + clockOffsetMs },
-    { quiet: ` unless ${state === 'pending' ? 'somebody decides' : 'somebody executes it'}.` },
-  ];
+  const { expires_at: expiresAtS, state } = request;
+  const reason =
+    request.reason === null
+      ? requestPageMessages.noReason()
+      : approvalViewMessages.quotedReason({ reason: plainText(request.reason, 255) });
+  const summary = `${requestedByText(request, serverNowMs)} ${reason}`;
+  if (expiresAtS === null || (state !== 'pending' && state !== 'approved')) return summary;
+  const deadline =
+    state === 'pending' ? requestPageMessages.approvalDeadline() : requestPageMessages.executionDeadline();
+  return [`${summary} `, { quiet: `${deadline} ` }, { untilMs: expiresAtS * 1000 + clockOffsetMs }];
 }
 
-/** What can be done with the request, each with the reason why the person at the keyboard may not. */
+/** Returns the buttons for a request. Those that the user may not use are disabled with the reason. */
 function decisions(request: DeletionRequest): (ActionButton | null)[] {
   const isPending = request.state === 'pending';
   const isOpen = isPending || request.state === 'approved';
   const button = (name: 'approve' | 'reject' | 'execute', label: string): ActionButton =>
     ownButton(name, label, whyOff(allowanceOf(request, name)));
   return [
-    isPending ? { ...button('approve', 'Approve…'), isMain: true } : null,
-    isOpen ? button('reject', 'Reject…') : null,
-    ownButton('compare', 'Compare with Live Guest'),
+    isPending ? { ...button('approve', requestPageMessages.approve()), isMain: true } : null,
+    isOpen ? button('reject', requestPageMessages.reject()) : null,
+    ownButton('compare', requestPageMessages.compare()),
     isOpen
-      ? { ...button('execute', `${wordsOf(request).command} ${guestLabel(request)}…`), isDanger: true }
+      ? {
+          ...button('execute', `${wordsOf(request).command({ guest: guestLabel(request) })}…`),
+          isDanger: true,
+        }
       : null,
   ];
 }
@@ -279,46 +295,55 @@ function shutDownButton({ request, runningGuest }: DeletionFacts): ActionButton 
 }
 
 function whyOff(allowance: Allowance | undefined): string | null {
-  if (allowance === undefined) return 'The server did not say whether you may.';
-  return allowance.allowed ? null : plainText(allowance.message ?? 'Not allowed.', 200);
+  if (allowance === undefined) return requestPageMessages.permissionNotReported();
+  return allowance.allowed ? null : plainText(allowance.message ?? requestPageMessages.notAllowed(), 200);
 }
 
 function fourEyesState(me: Me | null): StateView {
-  if (me === null) return notReportedState('The server did not say who you are.');
-  const who = `You are ${nameOf(me.actor)}${me.permissions.includes('authorize_deletion_request') ? ' (may decide)' : ' (may not decide)'}.`;
+  if (me === null) return notReportedState(requestPageMessages.identityNotReported());
+  const user = nameOf(me.actor);
+  const identity = me.permissions.includes('authorize_deletion_request')
+    ? requestPageMessages.youCanApprove({ user })
+    : requestPageMessages.youCannotApprove({ user });
   if (!me.four_eyes)
     return stateView(
-      'server does not enforce four eyes',
+      approvalViewMessages.fourEyesNotEnforced,
       'warn',
       'unverified',
-      `This server does not check who asked. Four eyes rest on trust here. ${who}`,
+      `${approvalViewMessages.fourEyesNotEnforcedExplanation()} ${identity}`,
     );
   if (me.self_approval_allowed === true)
     return stateView(
-      'own requests may be approved',
+      requestPageMessages.selfApprovalAllowed,
       'warn',
       'unverified',
-      `An administrator allowed people to approve their own requests. ${who}`,
+      `${approvalViewMessages.selfApprovalExplanation()} ${identity}`,
     );
-  return stateView('four eyes enforced by the server', 'calm', 'shield', who);
+  return stateView(approvalViewMessages.fourEyesEnforced, 'calm', 'shield', identity);
 }
 
-const stepWords: Readonly<Record<Exclude<DeletionRequest['state'], 'succeeded'>, string>> = {
-  pending: 'asked',
-  approved: 'approved',
-  rejected: 'rejected',
-  executing: 'execution begun',
-  failed: 'failed',
-  unknown: 'not reported',
+const stepLabels: Readonly<Record<Exclude<DeletionRequest['state'], 'succeeded'>, () => string>> = {
+  pending: requestPageMessages.stepRequested,
+  approved: requestPageMessages.stepApproved,
+  rejected: requestPageMessages.stepRejected,
+  executing: requestPageMessages.stepExecuting,
+  failed: requestPageMessages.stepFailed,
+  unknown: stateMessages.notReported,
 };
 
-/** "approved by tom (key made by anna)": whoever made a key could have used it. */
+/** Names the creator of the user's API key if that is a different user, because the creator could have used the key. */
+function stepWithUser(step: string, actor: string | null, keyCreator: string | null): string {
+  if (actor === null) return step;
+  const user = nameOf(actor);
+  return keyCreator === null || keyCreator === actor
+    ? requestPageMessages.stepByUser({ step, user })
+    : requestPageMessages.stepByUserWithKey({ step, user, creator: nameOf(keyCreator) });
+}
+
 function historyLines(request: DeletionRequest, clockOffsetMs: number): Line[] {
-  const { done } = wordsOf(request);
-  return request.history.map(({ at, to_state: state, actor, key_made_by: maker, note }) => {
-    const key = maker === null || maker === actor ? '' : ` (key made by ${nameOf(maker)})`;
-    const who = actor === null ? '' : ` by ${nameOf(actor)}${key}`;
-    const step = `${state === 'succeeded' ? done : stepWords[state]}${who}${note === null ? '' : `: ${plainText(note, 255)}`}`;
+  return request.history.map(({ at, to_state: state, actor, key_made_by: keyCreator, note }) => {
+    const label = state === 'succeeded' ? wordsOf(request).succeeded() : stepLabels[state]();
+    const step = `${stepWithUser(label, actor, keyCreator)}${note === null ? '' : `: ${plainText(note, 255)}`}`;
     return at === null ? step : [{ atMs: at * 1000 + clockOffsetMs }, ` ${step}`];
   });
 }

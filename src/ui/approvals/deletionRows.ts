@@ -6,23 +6,27 @@ import { nameOf } from '../../domain/text/actorName.ts';
 import type { DeskPicture } from '../changes/changesPoller.ts';
 import { allowanceOf, deletionState, needsMyDecision } from '../changes/deletionStates.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
-import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
+import { changeLabel } from '../changes/planWords.ts';
+import { withSnapshot, wordsOf } from '../changes/requestWords.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
 
-/** Closed requests are shown for so long, milliseconds. */
+/** Builds the rows and the badge of the Approvals view. */
+
+/** How long closed requests stay in the view. */
 const closedShownMs = 30 * 24 * 3600_000;
 
-/** What a row of the view hands to commands. */
+/** Identifies a request in command arguments. */
 export interface DeletionAddress {
   readonly connectionId: string;
   readonly requestId: number;
 }
 
 /**
- * Rows of the Approvals view: who we are on each server, then the requests by what they wait for, last the
- * servers that keep no requests.
+ * Returns the rows of the Approvals view: the user's identity on each server, the requests grouped by state, and
+ * finally the servers that do not support approvals.
  *
- * @param serverNowMs the time by the clock of a connection's server, which wrote the times shown.
+ * @param serverNowMs returns the current time on a server's clock, which its requests' timestamps use
  */
 export function deletionRows(
   pictures: readonly DeskPicture[],
@@ -46,24 +50,29 @@ export function deletionRows(
       return rows.length === 0 ? [] : [heading(id, title, isOpen, rows)];
     }),
     ...(shown.length === 0 && offered.some(({ readAtMs }) => readAtMs !== null)
-      ? [wordRow('deletions/none', 'Nothing waits for a second person.')]
+      ? [wordRow('deletions/none', approvalViewMessages.empty())]
       : []),
     ...pictures.filter(({ isOffered }) => isOffered === false).map(withoutRequests),
   ];
 }
 
-/** How many requests wait for the decision of the person at the keyboard. */
+/** Counts the requests that the current user can approve. */
 export function decisionsWaiting(pictures: readonly DeskPicture[]): number {
   return pictures.reduce((sum, { requests }) => sum + requests.filter(needsMyDecision).length, 0);
 }
 
-/** Tooltip of the badge; what is not known is named rather than counted as zero. */
+/**
+ * Returns the tooltip of the badge. It lists unavailable servers, so that they are not mistaken for having no
+ * requests.
+ */
 export function badgeText(pictures: readonly DeskPicture[]): string {
   const count = decisionsWaiting(pictures);
   const unknown = pictures.filter(({ failure, isOffered }) => failure !== null && isOffered !== false);
   return [
-    `${count} ${count === 1 ? 'waits' : 'wait'} for your decision`,
-    ...unknown.map(({ connectionName }) => `${plainText(connectionName, 60)} not readable`),
+    approvalViewMessages.badge({ count }),
+    ...unknown.map(({ connectionName }) =>
+      approvalViewMessages.serverUnavailable({ connection: plainText(connectionName, 60) }),
+    ),
   ].join('; ');
 }
 
@@ -76,10 +85,10 @@ interface Placed {
 }
 
 const groups: readonly { readonly id: GroupId; readonly title: string; readonly isOpen: boolean }[] = [
-  { id: 'mine', title: 'Needs my decision', isOpen: true },
-  { id: 'others', title: 'Waiting for others', isOpen: true },
-  { id: 'approved', title: 'Approved', isOpen: true },
-  { id: 'closed', title: 'Closed (30 days)', isOpen: false },
+  { id: 'mine', title: approvalViewMessages.groupMine(), isOpen: true },
+  { id: 'others', title: approvalViewMessages.groupOthers(), isOpen: true },
+  { id: 'approved', title: approvalViewMessages.groupApproved(), isOpen: true },
+  { id: 'closed', title: approvalViewMessages.groupClosed(), isOpen: false },
 ];
 
 function groupOf(request: DeletionRequest): GroupId {
@@ -102,27 +111,35 @@ function identityRows(picture: DeskPicture): ListRow[] {
   const rows: ListRow[] = [];
   if (me !== null) {
     const may = me.permissions.includes('authorize_deletion_request');
-    const actor = nameOf(me.actor);
-    const description = `${name} · ${may ? 'may decide' : 'may not decide'}`;
+    const user = nameOf(me.actor);
+    const label = may ? approvalViewMessages.approver({ user }) : approvalViewMessages.nonApprover({ user });
+    const state = me.four_eyes
+      ? stateView(
+          approvalViewMessages.fourEyesEnforced,
+          'calm',
+          'account',
+          approvalViewMessages.fourEyesEnforcedExplanation(),
+        )
+      : stateView(
+          approvalViewMessages.fourEyesNotEnforced,
+          'warn',
+          'unverified',
+          approvalViewMessages.fourEyesNotEnforcedExplanation(),
+        );
     rows.push({
       id: `identity/${connectionId}`,
-      label: `You are ${actor}`,
-      description,
-      state: stateView(
-        me.four_eyes ? 'four eyes enforced' : 'server does not enforce four eyes',
-        me.four_eyes ? 'calm' : 'warn',
-        me.four_eyes ? 'account' : 'unverified',
-        me.four_eyes
-          ? 'The requester cannot decide; the server checks this by the API key.'
-          : 'This server does not check who asked. Four eyes rest on trust here.',
-      ),
-      accessibleLabel: `You are ${actor} on ${name}, ${may ? 'you may decide' : 'you may not decide'} requests, ${me.four_eyes ? 'the server enforces four eyes' : 'the server does not enforce four eyes'}`,
+      label,
+      description: name,
+      state,
+      accessibleLabel: [label, name, state.label].join(', '),
       tooltip: [
-        `${actor} on ${name}`,
-        me.permissions.length === 0 ? 'No permission reported.' : `May: ${me.permissions.join(', ')}`,
+        approvalViewMessages.userOnServer({ user, connection: name }),
+        me.permissions.length === 0
+          ? approvalViewMessages.noPermissions()
+          : approvalViewMessages.permissions({ permissions: me.permissions.join(', ') }),
         me.self_approval_allowed === true
-          ? 'Own requests may be approved here: an administrator allowed it.'
-          : 'Own requests need somebody else.',
+          ? approvalViewMessages.selfApprovalExplanation()
+          : approvalViewMessages.ownRequestsNeedApproval(),
       ].join('\n'),
       contextValue: 'identity',
       children: [],
@@ -134,26 +151,32 @@ function identityRows(picture: DeskPicture): ListRow[] {
     rows.push(
       wordRow(
         `failure/${connectionId}`,
-        `${name}: not readable`,
-        stateView('not readable', 'unknown', 'warning', failure, 'Refresh.'),
+        approvalViewMessages.serverUnavailable({ connection: name }),
+        stateView(
+          approvalViewMessages.unavailable,
+          'unknown',
+          'warning',
+          failure,
+          approvalViewMessages.refreshView(),
+        ),
         failure,
       ),
     );
   return rows;
 }
 
-/** A server of the first generation, or one without a store. */
+/** Returns the row for a server without approvals: proxbox-api, or an aggregator without a database. */
 function withoutRequests({ connectionId, connectionName }: DeskPicture): ListRow {
   return wordRow(
     `unoffered/${connectionId}`,
     plainText(connectionName, 60),
     stateView(
-      'does not enforce four eyes',
+      approvalViewMessages.fourEyesNotEnforced,
       'off',
       'unverified',
-      'This server keeps no requests and does not check who asked. Nothing is deleted through it from here.',
+      approvalViewMessages.approvalsNotSupportedExplanation(),
     ),
-    'keeps no requests, does not enforce four eyes',
+    approvalViewMessages.approvalsNotSupported(),
   );
 }
 
@@ -179,11 +202,12 @@ function requestRow({ picture, request }: Placed, nowMs: number): ListRow {
   const age = request.created_at === null ? null : roughDuration(nowMs - request.created_at * 1000);
   const left = timeLeft(request, nowMs);
   const address: DeletionAddress = { connectionId: picture.connectionId, requestId: request.id };
-  const { noun, verb } = wordsOf(request);
+  const messages = wordsOf(request);
+  const user = nameOf(request.requested_by);
   const parts = [
-    request.action === 'destroy' ? null : `${verb}${toSnapshot(request)}`,
+    request.action === 'destroy' ? null : withSnapshot(messages.name(), request),
     cluster,
-    `by ${nameOf(request.requested_by)}`,
+    approvalViewMessages.byUser({ user }),
     age,
     request.state === 'pending' ? left : state.label,
   ];
@@ -193,20 +217,22 @@ function requestRow({ picture, request }: Placed, nowMs: number): ListRow {
     description: parts.filter((part) => part !== null && part !== '').join(' · '),
     state,
     accessibleLabel: [
-      `${noun} request ${request.id}`,
-      `${request.kind === 'lxc' ? 'container' : 'vm'} ${guest}`,
-      `cluster ${cluster}`,
+      messages.title({ id: request.id }),
+      changeLabel(request),
+      approvalViewMessages.onCluster({ cluster }),
       state.label,
-      `asked by ${nameOf(request.requested_by)}`,
-      age === null ? null : `${age} ago`,
+      approvalViewMessages.requestedBy({ user }),
+      age === null ? null : approvalViewMessages.ago({ age }),
       left,
     ]
       .filter((part) => part !== null)
       .join(', '),
     tooltip: [
       `${state.label}. ${state.explanation}`,
-      request.reason === null ? null : `Reason: ${plainText(request.reason, 255)}`,
-      request.error === null ? null : `Error: ${plainText(request.error, 300)}`,
+      request.reason === null
+        ? null
+        : approvalViewMessages.reason({ reason: plainText(request.reason, 255) }),
+      request.error === null ? null : approvalViewMessages.error({ error: plainText(request.error, 300) }),
       left,
     ]
       .filter((line) => line !== null)
@@ -219,12 +245,14 @@ function requestRow({ picture, request }: Placed, nowMs: number): ListRow {
   };
 }
 
-/** "6 d left"; `null` when it does not end by itself. */
+/** Formats the time until a request expires; `null` if it cannot expire. */
 export function timeLeft(request: DeletionRequest, nowMs: number): string | null {
   if ((request.state !== 'pending' && request.state !== 'approved') || request.expires_at === null)
     return null;
   const leftMs = request.expires_at * 1000 - nowMs;
-  return leftMs <= 0 ? 'ends now' : `${formatAge(leftMs)} left`;
+  return leftMs <= 0
+    ? approvalViewMessages.expiresNow()
+    : approvalViewMessages.expiresIn({ duration: formatAge(leftMs) });
 }
 
 function contextOf(request: DeletionRequest): string {

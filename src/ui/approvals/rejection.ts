@@ -1,36 +1,38 @@
-import { plural } from '../../base/format.ts';
-import { capitalized } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
 import { wordsOf } from '../changes/requestWords.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
 
-/** Guests that are named when several requests are rejected at once; the others are counted. */
+/** The prompt and the result message for rejecting approval requests. */
+
+/** Maximum number of guests that the prompt lists by name. */
 const named = 5;
 
-/** What is asked of somebody who rejects one request, or several with one reason. */
+/** Returns the prompt that asks for the reason to reject one or more requests. */
 export function rejectionQuestion(requests: readonly DeletionRequest[]): {
   readonly title: string;
   readonly prompt: string;
 } {
   const guests = requests.map(guestLabel);
   const askers = [...new Set(requests.map(({ requested_by: asker }) => nameOf(asker)))];
-  const why = `Why? ${askers.join(', ')} will read this, and it stays in the journal. (3 to 255 characters)`;
-  if (guests.length === 1)
-    return {
-      title: `Reject ${requests.map((request) => capitalized(wordsOf(request).noun)).join()} of ${guests.join()}`,
-      prompt: why,
-    };
-  const others = guests.length > named ? ` and ${guests.length - named} more` : '';
+  const prompt = approvalViewMessages.rejectPrompt({ requesters: askers.join(', ') });
+  const [first] = requests;
+  if (requests.length === 1 && first !== undefined)
+    return { title: wordsOf(first).rejectTitle({ guest: guestLabel(first) }), prompt };
+  const others =
+    guests.length > named ? ` ${changeTextMessages.andMore({ count: guests.length - named })}` : '';
   return {
-    title: `Reject ${guests.length} Requests`,
-    prompt: `${guests.slice(0, named).join(', ')}${others}. ${why}`,
+    title: approvalViewMessages.rejectManyTitle({ count: guests.length }),
+    prompt: `${guests.slice(0, named).join(', ')}${others}. ${prompt}`,
   };
 }
 
-/** How rejecting them went; each failure is a sentence of its own. */
+/** Formats the result of rejecting requests. Each failure must be a complete sentence. */
 export function rejectionReport(count: number, failures: readonly string[]): string {
-  if (failures.length === 0) return `${plural(count, 'request')} rejected.`;
-  const head = count === 1 ? [] : [`${count - failures.length} of ${count} requests rejected.`];
-  return [...head, ...failures].join(' ');
+  if (failures.length === 0) return approvalViewMessages.rejectedCount({ count });
+  const summary =
+    count === 1 ? [] : [approvalViewMessages.rejectedSome({ rejected: count - failures.length, count })];
+  return [...summary, ...failures].join(' ');
 }

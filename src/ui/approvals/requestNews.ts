@@ -1,5 +1,4 @@
-import { plural } from '../../base/format.ts';
-import { capitalized, plainText } from '../../base/text.ts';
+import { plainText } from '../../base/text.ts';
 import type { DeletionRequest, DeletionState } from '../../contract/intent/deletionRequest.ts';
 import type { Notice, NoticeSettings } from '../../domain/notifications/noticeKinds.ts';
 import { linkFree } from '../../domain/notifications/noticeWords.ts';
@@ -7,17 +6,21 @@ import { nameOf } from '../../domain/text/actorName.ts';
 import type { DeskPicture } from '../changes/changesPoller.ts';
 import { needsMyDecision } from '../changes/deletionStates.ts';
 import { guestLabel } from '../changes/guestLabel.ts';
-import { toSnapshot, wordsOf } from '../changes/requestWords.ts';
+import { requestStateMessages } from '../changes/requestStateMessages.ts';
+import { withSnapshot, wordsOf } from '../changes/requestWords.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
 
-/** Requests of a server as they were seen last, and as whom. */
+/** Creates notifications when other users create, approve or reject requests. */
+
+/** The request states of one server at the previous check, and the user they were polled for. */
 interface Seen {
   readonly actor: string | null;
   readonly states: ReadonlyMap<number, DeletionState>;
 }
 
 /**
- * Tells what others did to deletion requests: one that waits for our decision has come, or one of ours was decided. What is
- * found at the first look, or as somebody else, is no news: the badge counts it.
+ * Detects new requests that need the user's approval, and decisions on the user's own requests. Requests found at the
+ * first check, or after the identity changes, appear only in the badge.
  */
 export class RequestNews {
   readonly #settings: Pick<NoticeSettings, 'isOn'>;
@@ -27,7 +30,7 @@ export class RequestNews {
     this.#settings = settings;
   }
 
-  /** What is new in the pictures against those of the last look. */
+  /** Returns the notifications for everything that has changed since the previous check. */
   look(pictures: readonly DeskPicture[]): Notice[] {
     const news = pictures.flatMap((picture) => this.#newsOf(picture));
     return this.#settings.isOn('deletion') ? news : [];
@@ -47,7 +50,7 @@ export class RequestNews {
       text: linkFree(text),
       buttons: [
         {
-          label: 'Review',
+          label: approvalViewMessages.review(),
           command: 'proxbox.deletion.open',
           argument: `request/${connectionId}/${request.id}`,
         },
@@ -72,31 +75,39 @@ export class RequestNews {
       );
     });
     return [
-      ...(first === undefined ? [] : [tell(`${askedText(shown(first))}${moreText(others.length)}`, first)]),
+      ...(first === undefined ? [] : [tell(askedText(shown(first), others.length), first)]),
       ...decided.map((request) => tell(decidedText(shown(request)), request)),
     ];
   }
 }
 
-function askedText(request: DeletionRequest): string {
-  const reason = request.reason === null ? '' : `: "${plainText(request.reason, 120)}"`;
-  return `${nameOf(request.requested_by)} asks to ${wordsOf(request).verb} ${guestLabel(request)}${toSnapshot(request)}${reason}. It waits for your decision.`;
-}
-
-function moreText(count: number): string {
-  return count === 0 ? '' : ` So ${count === 1 ? 'does' : 'do'} ${plural(count, 'other request')}.`;
+function askedText(request: DeletionRequest, otherCount: number): string {
+  const guest = withSnapshot(guestLabel(request), request);
+  return [
+    wordsOf(request).requested({ requester: nameOf(request.requested_by), guest }),
+    ...(request.reason === null
+      ? []
+      : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
+    otherCount === 0
+      ? approvalViewMessages.needsYourApproval()
+      : approvalViewMessages.othersNeedYourApproval({ count: otherCount }),
+  ].join(' ');
 }
 
 function decidedText(request: DeletionRequest): string {
-  const which = `your request ${request.id} (${guestLabel(request)})`;
+  const subject = { id: request.id, guest: guestLabel(request) };
   if (request.state === 'rejected' && request.reject_reason === 'TTL')
-    return `${capitalized(which)} was not decided or not executed in time, so it is rejected.`;
+    return approvalViewMessages.yourRequestExpired(subject);
   if (request.state === 'approved')
-    return `${nameOf(request.authorizer)} approved ${which}. Nothing is ${wordsOf(request).done} before somebody executes it.`;
-  return `${nameOf(deciderOf(request))} rejected ${which}: "${plainText(request.reject_reason ?? 'no reason given', 120)}".`;
+    return `${approvalViewMessages.yourRequestApproved({ ...subject, user: nameOf(request.authorizer) })} ${wordsOf(request).pendingExecution()}`;
+  return approvalViewMessages.yourRequestRejected({
+    ...subject,
+    user: nameOf(deciderOf(request)),
+    reason: plainText(request.reject_reason ?? requestStateMessages.noReason(), 120),
+  });
 }
 
-/** Who decided last; a rejection names nobody but in the history. */
+/** Returns the user who made the latest decision. For a rejection, only the history records that user. */
 function deciderOf({ history, state, authorizer }: DeletionRequest): string | null {
   return history.findLast(({ to_state }) => to_state === state)?.actor ?? authorizer;
 }

@@ -1,8 +1,9 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { GuestDetail } from '../../contract/model/guestDetail.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
 
-/** A snapshot to roll back to, the newest first, with what it costs: everything since. */
+/** A quick pick item for a snapshot that a guest can be rolled back to. */
 export interface SnapshotChoice {
   readonly label: string;
   readonly description: string;
@@ -10,19 +11,27 @@ export interface SnapshotChoice {
   readonly name: string;
 }
 
-/** @param serverNowMs the time by the clock of the server that reported of the guest */
+/**
+ * Returns the quick pick items for a guest's snapshots, newest first.
+ *
+ * @param serverNowMs the current time on the server's clock, which the snapshot times use
+ */
 export function snapshotChoices(
   snapshots: NonNullable<GuestDetail['snapshots']>,
   serverNowMs: number,
 ): SnapshotChoice[] {
   return [...snapshots].reverse().map(({ name, takenS, description, withMemory }) => {
-    const age = takenS === null ? 'at an unknown time' : `${formatAge(serverNowMs - takenS * 1000)} ago`;
+    const age =
+      takenS === null
+        ? approvalViewMessages.snapshotAgeUnknown()
+        : approvalViewMessages.ago({ age: formatAge(serverNowMs - takenS * 1000) });
     const note = plainText((description ?? '').trim(), 120);
     return {
       name,
       label: plainText(name, 40),
-      description: `${age}${withMemory === true ? ' · with memory' : ''}`,
-      detail: note === '' ? `Loses what was written since.` : `${note}. Loses what was written since.`,
+      description: withMemory === true ? approvalViewMessages.snapshotIncludesRam({ age }) : age,
+      detail:
+        note === '' ? approvalViewMessages.snapshotLoss() : `${note}. ${approvalViewMessages.snapshotLoss()}`,
     };
   });
 }

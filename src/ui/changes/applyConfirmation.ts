@@ -1,13 +1,16 @@
-import { formatDuration, plural } from '../../base/format.ts';
+import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { PlanReply } from '../../contract/intent/plan.ts';
+import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
 import { changeLabel, changesOf, countsOf, countsSentence, haChanges, haText, shortId } from './planWords.ts';
 
-/** How much somebody has to say before a plan of a cluster is applied. */
+/** Confirmation prompts for applying a plan and for enabling writes. */
+
+/** Protection levels of a cluster. A higher level requires a stricter confirmation before a plan is applied. */
 export const protectionLevels = ['open', 'guarded', 'protected'] as const;
 export type ProtectionLevel = (typeof protectionLevels)[number];
 
-/** What somebody has to confirm, in words. */
+/** A confirmation prompt: a modal dialog, or an input box in which the user must type a given text. */
 export type Confirmation =
   | { readonly kind: 'modal'; readonly title: string; readonly detail: string; readonly button: string }
   | {
@@ -19,15 +22,15 @@ export type Confirmation =
       readonly mistake: string;
     };
 
-/** Phrase of the published contract that turns writes on. */
+/** The phrase that the published API requires to enable writes. */
 export const writesPhrase = 'allow-edit-and-add-actions';
 
 const listed = 12;
 
 /**
- * Question before a plan is applied, by the cluster's protection.
+ * Returns the confirmation for applying a plan, according to the cluster's protection level.
  *
- * @param shownName the cluster with what tells it from namesakes; only its own name is typed
+ * @param shownName the display name, which distinguishes clusters with the same key. The user types only the key.
  */
 export function applyConfirmation(
   plan: PlanReply,
@@ -36,37 +39,44 @@ export function applyConfirmation(
   expiresInMs: number | null,
   shownName = cluster,
 ): Confirmation {
-  const counts = countsOf(plan.verdicts);
-  const changes = plural(changesOf(counts), 'change');
+  const verdictCounts = countsOf(plan.verdicts);
+  const count = changesOf(verdictCounts);
+  const counts = countsSentence(verdictCounts);
   const name = plainText(shownName, 60);
-  const plans = shortId(plan.plan_hash);
-  const valid = expiresInMs === null ? '' : `, valid ${formatDuration(expiresInMs)}`;
+  const planId = shortId(plan.plan_hash);
   if (level === 'protected')
     return {
       kind: 'typed',
-      title: `Apply Plan to ${name}`,
-      prompt: `${capital(countsSentence(counts))}. Plan ${plans ?? 'without name'}${valid}. ${name} is protected. Type ${plainText(cluster, 60)} to apply.`,
+      title: changeTextMessages.applyProtectedTitle({ cluster: name }),
+      prompt: [
+        planId === null
+          ? changeTextMessages.planSummaryWithoutId({ counts })
+          : changeTextMessages.planSummary({ plan: planId, counts }),
+        ...(expiresInMs === null
+          ? []
+          : [changeTextMessages.planExpiresIn({ duration: formatDuration(expiresInMs) })]),
+        changeTextMessages.typeClusterToApply({ cluster: name, expected: plainText(cluster, 60) }),
+      ].join(' '),
       expected: cluster,
-      mistake: 'That is not the name of this cluster.',
+      mistake: changeTextMessages.clusterNameMismatch(),
     };
-  const button = `Apply ${changesOf(counts)} ${changesOf(counts) === 1 ? 'Change' : 'Changes'}`;
-  const summary = `${capital(countsSentence(counts))}. Protection of ${name}: ${level}.`;
+  const summary = changeTextMessages.applySummary({ counts, cluster: name, level });
   return {
     kind: 'modal',
-    title: `Apply ${changes} to ${name}?`,
+    title: changeTextMessages.applyQuestion({ count, cluster: name }),
     detail: level === 'open' ? summary : [summary, '', ...consequences(plan)].join('\n'),
-    button,
+    button: changeTextMessages.applyButton({ count }),
   };
 }
 
-/** Question before somebody lets everyone of a server change Proxmox. */
+/** Returns the confirmation for enabling writes, which affects all users of the server. */
 export function writesConfirmation(connectionName: string): Confirmation {
   return {
     kind: 'typed',
-    title: `Turn On Writes on ${plainText(connectionName, 60)}`,
-    prompt: `Everyone using this server can then change Proxmox within their rights. Type ${writesPhrase} to go on.`,
+    title: changeTextMessages.enableWritesTitle({ connection: plainText(connectionName, 60) }),
+    prompt: changeTextMessages.enableWritesPrompt({ phrase: writesPhrase }),
     expected: writesPhrase,
-    mistake: 'That is not the phrase.',
+    mistake: changeTextMessages.phraseMismatch(),
   };
 }
 
@@ -75,26 +85,30 @@ function consequences(plan: PlanReply): string[] {
   const lines = verdicts
     .slice(0, listed)
     .flatMap((verdict) => [
-      `${verbs[verdict.op]} ${changeLabel(verdict)}${verdict.node === null ? '' : ` on ${plainText(verdict.node, 60)}`}`,
+      changeLine(verdict),
       ...(verdict.verdict === 'warning' && verdict.op !== 'delete' && verdict.message !== null
         ? [`    ${plainText(verdict.message, 200)}`]
         : []),
-      ...haChanges(verdict).map((consequence) => `    HA: ${haText(consequence)}`),
+      ...haChanges(verdict).map(
+        (consequence) => `    ${changeTextMessages.haConsequence({ consequence: haText(consequence) })}`,
+      ),
     ]);
-  if (verdicts.length > listed) lines.push(`and ${verdicts.length - listed} more`);
-  lines.push('', 'Running guests are not stopped.');
-  if (verdicts.some(({ op }) => op === 'delete'))
-    lines.push('Nothing is destroyed: a deletion becomes a request that a second person decides.');
+  if (verdicts.length > listed) lines.push(changeTextMessages.andMore({ count: verdicts.length - listed }));
+  lines.push('', changeTextMessages.guestsKeepRunning());
+  if (verdicts.some(({ op }) => op === 'delete')) lines.push(changeTextMessages.deletionsNeedApproval());
   return lines;
 }
 
-const verbs = {
-  create: 'Create',
-  update: 'Change',
-  delete: 'Ask to delete',
-  unknown: 'Unknown action on',
+const changeFormats = {
+  create: changeTextMessages.createGuest,
+  update: changeTextMessages.updateGuest,
+  delete: changeTextMessages.deleteGuest,
+  unknown: changeTextMessages.unknownGuestChange,
 } as const;
 
-function capital(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+function changeLine(verdict: PlanVerdict): string {
+  const change = changeFormats[verdict.op]({ guest: changeLabel(verdict) });
+  return verdict.node === null
+    ? change
+    : changeTextMessages.changeOnNode({ change, node: plainText(verdict.node, 60) });
 }

@@ -7,37 +7,39 @@ import type { IntentRun } from '../../contract/intent/run.ts';
 import { type DeskServer, ServerPoller } from '../polling/serverPoller.ts';
 import { intentSentence } from './intentErrors.ts';
 
-/** A connection that may have a write side. */
+/** Polls each server for the user's identity, approval requests, runs and audit entries. */
+
+/** A connection to a server that may support changes. */
 export interface DeskConnection extends DeskServer {
   readonly intent: IntentClient;
   readonly nameCluster: DeskPicture['nameCluster'];
 }
 
-/** What is known of one server's write side. Last known stays, with the reason why it is old. */
+/** The latest data polled from one server. After a failed poll, the previous data is kept along with the error. */
 export interface DeskPicture {
   readonly connectionId: string;
   readonly connectionName: string;
-  /** What a cluster of this server is called on screen, by its key. */
+  /** Returns the display name for the key of one of this server's clusters. */
   readonly nameCluster: (key: string) => string;
   readonly me: Me | null;
   readonly requests: readonly DeletionRequest[];
   readonly runs: readonly IntentRun[];
   readonly entries: readonly AuditEntry[];
-  /** Console clock; `null` before the first answer. */
+  /** Local time of the last successful poll; `null` before the first one. */
   readonly readAtMs: number | null;
-  /** Why the newest reading failed; `null` when it did not. */
+  /** The error of the latest poll; `null` if it succeeded. */
   readonly failure: string | null;
-  /** `false`: the server has no write side; `null`: not known yet. */
+  /** Whether the server supports changes; `null` until that is known. */
   readonly isOffered: boolean | null;
 }
 
-/** Pauses between readings, milliseconds: while something is destroyed or a run is under way, on screen, and for the badge. */
+/** Poll intervals: while a request or run is executing, while a view is visible, and in the background for the badge. */
 const busyEveryMs = 1_500;
 const seenEveryMs = 5_000;
 const restEveryMs = 30_000;
 
-/** Newest rows of each list. Requests that are not decided yet are never cut off at that. */
-const rows = 100;
+/** Maximum length of each list. Open requests have a separate, higher limit, so that closed ones cannot displace them. */
+const maxRows = 100;
 const openRows = 500;
 
 const openStates = ['pending', 'approved', 'executing'];
@@ -49,10 +51,10 @@ export class ChangesPoller extends ServerPoller<DeskConnection, DeskPicture> {
     return this.known.get(connectionId)?.requests.find(({ id }) => id === requestId);
   }
 
-  /** Forgets what was read with another identity, and reads anew. */
+  /** Discards the data polled under the previous identity and polls again. */
   async identityChanged(connectionId: string): Promise<void> {
     this.known.delete(connectionId);
-    // A reading under way still asks as the one before, and would leave what that one may do.
+    // A poll in progress still uses the previous identity and would store that identity's permissions.
     await this.reading.underWay;
     this.known.delete(connectionId);
     await this.refresh();
@@ -78,7 +80,7 @@ export class ChangesPoller extends ServerPoller<DeskConnection, DeskPicture> {
         this.known.set(id, { ...start, ...nothing, me, isOffered: false, readAtMs: this.clock.now() });
         return;
       }
-      // Each list fails alone, and one that fails leaves what it reported before.
+      // Each list can fail independently. A failed list keeps its previous rows.
       const faults: string[] = [];
       const reported = async <Row>(
         ask: Promise<Page<Row>>,
@@ -91,7 +93,7 @@ export class ChangesPoller extends ServerPoller<DeskConnection, DeskPicture> {
             return known;
           },
         );
-      // Servers that do not report it know deletions alone, and refuse the question for more.
+      // Older servers support only deletions and reject the `action` filter.
       const which = me.guarded_actions.length > 1 ? { action: 'any' as const } : {};
       const [open, closed, runs, entries] = await Promise.all([
         reported(
@@ -99,11 +101,11 @@ export class ChangesPoller extends ServerPoller<DeskConnection, DeskPicture> {
           before?.requests.filter(isOpen),
         ),
         reported(
-          intent.deletionRequests({ ...which, states: closedStates, limit: rows }),
+          intent.deletionRequests({ ...which, states: closedStates, limit: maxRows }),
           before?.requests.filter((request) => !isOpen(request)),
         ),
-        reported(intent.runs({ limit: rows }), before?.runs),
-        reported(intent.audit({ limit: rows }), before?.entries),
+        reported(intent.runs({ limit: maxRows }), before?.runs),
+        reported(intent.audit({ limit: maxRows }), before?.entries),
       ]);
       this.known.set(id, {
         ...start,

@@ -4,96 +4,120 @@ import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameOf } from '../../domain/text/actorName.ts';
 import { guestLabel } from './guestLabel.ts';
+import { requestStateMessages } from './requestStateMessages.ts';
 import { wordsOf } from './requestWords.ts';
+import { runStateMessages } from './runStateMessages.ts';
 
-/** How a deletion request stands, for the person whose key asked. */
+/** Returns the state of an approval request from the current user's point of view. */
 export function deletionState(request: DeletionRequest): StateView {
-  const { doing, done, ends } = wordsOf(request);
+  const messages = wordsOf(request);
   switch (request.state) {
     case 'pending':
       return needsMyDecision(request)
-        ? stateView('needs your decision', 'warn', 'inbox', 'You may decide.', 'Review the request.')
+        ? stateView(
+            requestStateMessages.needsYourApproval,
+            'warn',
+            'inbox',
+            requestStateMessages.needsYourApprovalExplanation(),
+            requestStateMessages.reviewRequest(),
+          )
         : stateView(
-            'waiting for a second person',
+            requestStateMessages.awaitingApproval,
             'held',
             'person',
-            'Somebody else decides: you asked, or you may not.',
+            requestStateMessages.awaitingApprovalExplanation(),
           );
-    case 'approved':
-      if (request.error !== null)
-        return stateView(
-          `approved by ${nameOf(request.authorizer)}, held up`,
-          'warn',
-          'verified',
-          `Approved, but something blocked it, and nothing is ${done} yet.`,
-          'Read the reason.',
-        );
-      return stateView(
-        `approved by ${nameOf(request.authorizer)}`,
-        'busy',
-        'verified',
-        `Approved; nothing is ${done} yet.`,
-        'Execute',
-      );
+    case 'approved': {
+      const approver = nameOf(request.authorizer);
+      return request.error === null
+        ? stateView(
+            requestStateMessages.approved.message({ approver }),
+            'busy',
+            'verified',
+            messages.pendingExecution(),
+            requestStateMessages.executeRequest(),
+          )
+        : stateView(
+            requestStateMessages.approvedButBlocked.message({ approver }),
+            'warn',
+            'verified',
+            messages.blocked(),
+            requestStateMessages.seeReason(),
+          );
+    }
     case 'executing':
-      return stateView(doing, 'busy', 'sync', 'Proxmox is working on it.');
+      return stateView(messages.executing, 'busy', 'sync', runStateMessages.runningExplanation());
     case 'succeeded':
       return request.outcome === 'done_with_warnings'
-        ? stateView(`${done} with warnings`, 'warn', 'warning', ends.warned, 'Read the task log.')
-        : stateView(done, 'off', 'pass', ends.well);
+        ? stateView(
+            messages.succeededWithWarnings,
+            'warn',
+            'warning',
+            messages.warningsExplanation(),
+            runStateMessages.seeTaskLog(),
+          )
+        : stateView(messages.succeeded, 'off', 'pass', messages.succeededExplanation());
     case 'failed':
-      if (request.outcome === 'partly_done')
-        return stateView(
-          `partly ${done}`,
-          'fail',
-          'error',
-          ends.partly,
-          'Read the reason, and finish it in Proxmox.',
-        );
-      if (request.outcome === 'unknown')
-        return stateView(
-          'outcome unknown',
-          'unknown',
-          'question',
-          `Whether the guest was ${done} is not known.`,
-          'Look at the guest in Proxmox before you ask again.',
-        );
-      return stateView(
-        'failed, guest state unclear',
-        'fail',
-        'error',
-        'Stopped partway.',
-        'Compare with the live guest.',
-      );
+      return failedState(request);
     case 'rejected':
       return request.reject_reason === 'TTL'
-        ? stateView('expired', 'off', 'history', 'Nobody decided or executed it in time.')
+        ? stateView(requestStateMessages.expired, 'off', 'history', requestStateMessages.expiredExplanation())
         : stateView(
-            `rejected: ${plainText(request.reject_reason ?? 'no reason given', 80)}`,
+            requestStateMessages.rejected.message({
+              reason: plainText(request.reject_reason ?? requestStateMessages.noReason(), 80),
+            }),
             'off',
             'circle-slash',
-            'Somebody rejected it.',
+            requestStateMessages.rejectedExplanation(),
           );
     case 'unknown':
-      return notReportedState('The server did not report the state of this request.');
+      return notReportedState(requestStateMessages.stateNotReported());
   }
 }
 
-/** How a request ended, for a notice: "vm 105 db-01: destroyed. The guest and its disks are gone." */
-export function endSentence(request: DeletionRequest): string {
-  const { label, explanation } = deletionState(request);
-  const said = request.error ?? request.warning;
-  return `${guestLabel(request)}: ${label}. ${said === null ? explanation : plainText(said, 300)}`;
+function failedState(request: DeletionRequest): StateView {
+  const messages = wordsOf(request);
+  if (request.outcome === 'partly_done')
+    return stateView(
+      messages.partial,
+      'fail',
+      'error',
+      messages.partialExplanation(),
+      requestStateMessages.finishInProxmox(),
+    );
+  if (request.outcome === 'unknown')
+    return stateView(
+      runStateMessages.outcomeUnknown,
+      'unknown',
+      'question',
+      messages.outcomeUnknown(),
+      requestStateMessages.checkGuestBeforeRetry(),
+    );
+  return stateView(
+    requestStateMessages.failed,
+    'fail',
+    'error',
+    requestStateMessages.failedExplanation(),
+    requestStateMessages.compareWithLiveGuest(),
+  );
 }
 
-/** Whether the person whose key asked may decide a request that waits. Not reported reads as no. */
+/** Formats the result of a request for a notification. The server's error or warning replaces the generic explanation. */
+export function endSentence(request: DeletionRequest): string {
+  const { label, explanation } = deletionState(request);
+  const serverMessage = request.error ?? request.warning;
+  const details = serverMessage === null ? explanation : plainText(serverMessage, 300);
+  return requestStateMessages.result({ guest: guestLabel(request), state: label, details });
+}
+
+/** Whether the current user may approve a pending request. Returns `false` if the server did not report it. */
 export function needsMyDecision(request: DeletionRequest): boolean {
   return request.state === 'pending' && request.may?.approve.allowed === true;
 }
 
 /**
- * Whether the person whose key asked may do this now; `undefined` when the server did not report. The server takes a second
- * approval or rejection as a repetition of the first; nobody is asked for one.
+ * Returns whether the current user may perform an action on a request; `undefined` if the server did not report it.
+ * The server accepts a repeated approval or rejection as a no-op, so neither is offered.
  */
 export function allowanceOf(
   request: DeletionRequest,
@@ -103,6 +127,9 @@ export function allowanceOf(
     (verb === 'approve' && request.state === 'approved') ||
     (verb === 'reject' && request.state === 'rejected');
   if (!isRepeated) return request.may?.[verb];
-  const by = verb === 'approve' ? ` by ${nameOf(request.authorizer)}` : '';
-  return { allowed: false, code: request.state, message: `It was ${request.state}${by} already.` };
+  const message =
+    verb === 'approve'
+      ? requestStateMessages.alreadyApproved({ approver: nameOf(request.authorizer) })
+      : requestStateMessages.alreadyRejected();
+  return { allowed: false, code: request.state, message };
 }

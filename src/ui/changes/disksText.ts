@@ -1,7 +1,8 @@
-import { formatBytes, plural } from '../../base/format.ts';
+import { formatBytes } from '../../base/format.ts';
 import type { GuestSnapshot } from '../../contract/intent/deletionRequest.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
 
-/** Disks and mount points of a guest; drives for images to install from hold nothing of it. */
+/** Returns the disks and mount points of a guest. CD-ROM drives are excluded, because they hold no guest data. */
 export function disksOf({ config }: GuestSnapshot): [key: string, value: string][] {
   return Object.entries(config).filter(
     ([key, value]) =>
@@ -9,18 +10,19 @@ export function disksOf({ config }: GuestSnapshot): [key: string, value: string]
   );
 }
 
-/** "4 disks, 220 GiB"; disks whose size is not in their line are not in the sum. */
+/** Formats the number and total size of disks: "4 disks, 220 GiB". Disks without a `size` option are not in the total. */
 export function disksText(disks: readonly [key: string, value: string][]): string {
   const sizes = disks.map(([, value]) => sizeOf(value));
   const known = sizes.filter((size) => size !== null);
   const sum = known.reduce((total, size) => total + size, 0);
-  const least = known.length < sizes.length ? 'at least ' : '';
-  return known.length === 0
-    ? plural(disks.length, 'disk')
-    : `${plural(disks.length, 'disk')}, ${least}${formatBytes(sum)}`;
+  const count = disks.length;
+  if (known.length === 0) return changeTextMessages.disks({ count });
+  const format =
+    known.length < count ? changeTextMessages.disksWithMinSize : changeTextMessages.disksWithSize;
+  return format({ count, size: formatBytes(sum) });
 }
 
-/** Bytes of `…,size=32G`, as Proxmox writes them. */
+/** Parses the `size=32G` option of a disk into bytes. */
 function sizeOf(value: string): number | null {
   const [, number, unit = ''] = /(?:^|,)size=(\d+(?:\.\d+)?)([KMGT]?)(?:,|$)/.exec(value) ?? [];
   return number === undefined ? null : Number(number) * 1024 ** ['', 'K', 'M', 'G', 'T'].indexOf(unit);

@@ -2,15 +2,21 @@ import { plainText } from '../../base/text.ts';
 import type { DeletionRequest } from '../../contract/intent/deletionRequest.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
+import { changeLabel } from './planWords.ts';
 
-/** "prod/vm 105 db-01". */
+/** Formats the guest of an approval request: "VM 105 (db-01) on prod". */
 export function guestLabel(request: DeletionRequest): string {
-  const name = plainText(request.name ?? '', 60);
-  const kind = request.kind === 'lxc' ? 'ct' : 'vm';
-  return `${plainText(request.cluster ?? '', 60)}/${kind} ${request.vmid}${name === '' ? '' : ` ${name}`}`;
+  const guest = changeLabel(request);
+  return request.cluster === null
+    ? guest
+    : changeTextMessages.guestOnCluster({ guest, cluster: plainText(request.cluster, 60) });
 }
 
-/** A request whose cluster is named as everywhere on screen. For words only: no server knows the cluster by that name. */
+/**
+ * Replaces the cluster key of a request with its display name. The result is for display only and must not be sent to
+ * a server.
+ */
 export function asShown(model: FleetModel, connectionId: string, request: DeletionRequest): DeletionRequest {
   const { cluster } = request;
   return cluster === null ? request : { ...request, cluster: clusterNameByKey(model, connectionId, cluster) };

@@ -5,14 +5,14 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 
 /**
- * What planning and applying need of one server. Its promises reject with an error whose message is a whole sentence for
- * an operator: who, what, why and what next.
+ * The server API for planning and applying changes. Its promises reject with errors whose messages can be shown to
+ * the user.
  */
 export interface IntentPort {
   plan(cluster: string, diffs: readonly IntentDiff[]): Promise<PlanReply>;
-  /** Begins a run bound to a plan. The same `run_uuid` again is the same run. */
+  /** Starts a run for a plan. Idempotent for the same `run_uuid`. */
   apply(cluster: string, request: ApplyOrder): Promise<IntentRun>;
-  /** A run by its id; `null` when the server knows none. */
+  /** Returns a run by its ID; `null` if the server does not know it. */
   run(runUuid: string): Promise<IntentRun | null>;
   cancelRun(runUuid: string): Promise<IntentRun>;
   followRun(runUuid: string, handlers: RunHandlers): Disposable;
@@ -24,16 +24,16 @@ export interface ApplyOrder {
   readonly planHash: string;
 }
 
-/** The same with what does something to guests. */
+/** The server API for plans and for operations on guests, nodes and HA. */
 export interface OperatePort extends IntentPort {
-  /** Begins a run. The same `run_uuid` again is the same run. */
+  /** Starts a run. Idempotent for the same `run_uuid`. */
   operate(cluster: string, order: OperateOrder): Promise<IntentRun>;
 }
 
 export interface OperateOrder {
   readonly runUuid: string;
   readonly steps: readonly OperateStep[];
-  /** How many steps are under way at a time. Default 1. */
+  /** Number of steps that run concurrently. Defaults to 1. */
   readonly atOnce?: number;
   /** The `node` of the drain plan that the steps come from. */
   readonly drainNode?: string;
@@ -42,13 +42,16 @@ export interface OperateOrder {
 export interface RunHandlers {
   readonly onRun: (run: IntentRun) => void;
   readonly onItem: (item: RunItem) => void;
-  /** Comes once, unless the caller let go before; `null` after a regular end. */
+  /**
+   * Called once, unless the subscription was disposed first. The argument is the error, or `null` if the stream ended
+   * normally.
+   */
   readonly onEnd: (trouble: string | null) => void;
 }
 
-/** A refusal by the server: it was reached, and nothing was changed. */
+/** Thrown when the server received a request and rejected it, so no changes were made. */
 export class IntentRefused extends Error {
-  /** Stable word such as `plan_expired`; `null` when the server gave none. */
+  /** A stable code such as `plan_expired`; `null` if the server sent none. */
   readonly reason: string | null;
 
   constructor(message: string, reason: string | null) {

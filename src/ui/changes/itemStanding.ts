@@ -5,24 +5,26 @@ import type { DeskPicture } from './changesPoller.ts';
 import { deletionState } from './deletionStates.ts';
 import { runItemState } from './runStates.ts';
 
-/** Requests of a server as they were read last; `failure` says that this is a memory. */
+/** Combines a run item with its approval request to get the item's current status. */
+
+/** The last polled approval requests of a server. They are stale if `failure` is set. */
 export type KnownRequests = Pick<DeskPicture, 'requests' | 'failure'>;
 
-/** How a change of a run stands now. */
+/** The current status of one item of a run. */
 export interface ItemStanding {
   readonly state: StateView;
-  /** What was said about it; `null` when nothing was. */
+  /** The server's message about the item, if any. */
   readonly message: string | null;
-  /** Its task in Proxmox. */
+  /** The ID of the item's Proxmox task. */
   readonly upid: string | null;
 }
 
 /**
- * How a change of a run stands now. What needs a second person goes on in its request when the run is long over, so that request
- * tells.
+ * Returns the current status of a run item. An item that requires approval continues as a request after the run has
+ * finished, so the request's state takes precedence.
  *
- * @param known requests of the run's server; `null` while they are not read
- * @param sinceMs when it began, console clock
+ * @param known the requests of the run's server; `null` until they are loaded
+ * @param sinceMs the item's start, in local time
  */
 export function itemStanding(
   item: RunItem,

@@ -1,7 +1,7 @@
 import type { StateView } from '../../contract/stateView.ts';
 import type { TaskAddress } from '../../domain/model/taskAddress.ts';
 
-/** A row of a view of its own, finished words only. */
+/** A fully formatted row of a list view, such as Approvals, Activity or NetBox. */
 export interface ListRow {
   readonly id: string;
   readonly label: string;
@@ -13,14 +13,14 @@ export interface ListRow {
   readonly tooltip: string;
   readonly contextValue: string;
   readonly children: readonly ListRow[];
-  /** Whether a row with children starts open. */
+  /** Whether a row with children is initially expanded. */
   readonly isOpen: boolean;
   readonly open: { readonly command: string; readonly argument: unknown } | null;
-  /** The task of Proxmox whose log the row offers. */
+  /** The Proxmox task whose log can be opened from the row. */
   readonly task?: TaskAddress | null;
 }
 
-/** A row that only says something. */
+/** Creates a row that shows a message and has no actions. */
 export function wordRow(
   id: string,
   label: string,

@@ -1,28 +1,36 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { runStateMessages } from './runStateMessages.ts';
 
-/** How long something is watched before it is asked whether to go on, milliseconds. */
+/** Shows the progress of a long operation and periodically asks the user whether to keep waiting. */
+
+/** Time after which the user is asked whether to keep waiting. */
 export const watchLimitMs = 120_000;
 
-export const longWatchButtons = ['Keep Waiting', 'Stop Watching', 'Open Task Log'] as const;
+/** The labels of the prompt's buttons. */
+export const longWatchButtons = [
+  runStateMessages.keepWaiting(),
+  runStateMessages.stopWatching(),
+  runStateMessages.openTaskLog(),
+] as const;
 export type LongWatchButton = (typeof longWatchButtons)[number];
 
 export interface LongWatchOptions {
   readonly clock: Clock;
   readonly limitMs: number;
-  /** Resolves once the end was seen, or nothing can be seen any more. */
+  /** Resolves when the operation has finished or can no longer be observed. */
   readonly ended: Promise<unknown>;
   /** Shows the progress until the promise resolves. */
   readonly show: (until: Promise<unknown>) => PromiseLike<unknown>;
-  /** Asks what to do about something that takes longer; `undefined` when the question was put away. */
+  /** Shows the prompt. Resolves with `undefined` if the user dismisses it. */
   readonly ask: (watchedMs: number) => PromiseLike<LongWatchButton | undefined>;
   readonly openLog: () => PromiseLike<unknown>;
 }
 
 /**
- * Shows something until its end was seen, or somebody stops watching. Past the limit it asks which, and asks again as long
- * as somebody waits on. The progress stays beside the question, because the editor hides questions after seconds: one that
- * is put away or never seen stops nothing. `stopped` says nothing about the end: nobody saw one.
+ * Shows progress until the operation finishes or the user stops watching, and prompts the user each time the limit
+ * passes. The progress stays visible, because the editor hides prompts after a few seconds and a dismissed prompt
+ * must not stop the watch. `stopped` means that the outcome is unknown.
  */
 export async function watchLong(options: LongWatchOptions): Promise<'ended' | 'stopped'> {
   const { clock, limitMs, ended, show, ask, openLog } = options;
@@ -35,12 +43,12 @@ export async function watchLong(options: LongWatchOptions): Promise<'ended' | 's
   });
   const askOnce = async (): Promise<void> => {
     const choice = await ask(clock.monotonicMs() - beganMs);
-    // The question may still be on screen after the end; its button opens the log all the same.
-    if (choice === 'Open Task Log') await openLog();
+    // The prompt can still be visible after the operation has finished, and its button must still open the log.
+    if (choice === runStateMessages.openTaskLog()) await openLog();
     if (isOver) return;
-    if (choice === 'Open Task Log') return askOnce();
-    if (choice === 'Stop Watching') stop();
-    if (choice === 'Keep Waiting') timer = askLater();
+    if (choice === runStateMessages.openTaskLog()) return askOnce();
+    if (choice === runStateMessages.stopWatching()) stop();
+    if (choice === runStateMessages.keepWaiting()) timer = askLater();
   };
   const askLater = (): Disposable => clock.setTimeout(() => void askOnce(), limitMs);
   let timer = askLater();
@@ -50,7 +58,7 @@ export async function watchLong(options: LongWatchOptions): Promise<'ended' | 's
   return over;
 }
 
-/** What is asked about: "lab/vm 105 db-01: not ended after 2:00.", with what that means. */
-export function longWatchSentence(who: string, watched: string): string {
-  return `${who}: not ended after ${watched}. It continues in Proxmox whether or not you watch.`;
+/** Formats the prompt for an operation that is still running after the given duration. */
+export function longWatchSentence(subject: string, duration: string): string {
+  return runStateMessages.stillRunning({ subject, duration });
 }

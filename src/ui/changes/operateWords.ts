@@ -1,69 +1,105 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import { isVerb } from '../../contract/operate/verbs.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
 import { changeLabel } from './planWords.ts';
+import { runStateMessages } from './runStateMessages.ts';
 import { isItemEnded, isItemGood, runItemState } from './runStates.ts';
 
-/** "Shut Down vm 105 db-01", "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
+/** Formats the titles and results of runs that consist of operations. */
+
+/** Names of the node operations for titles in which the node follows: "Wake Node pve3". */
+const nodeOperationNames: Partial<Record<RunItem['op'], () => string>> = {
+  reboot_node: runStateMessages.reboot,
+  shut_down_node: runStateMessages.shutDown,
+  wake_node: runStateMessages.wake,
+};
+
+const changeNames = {
+  create: runStateMessages.create,
+  update: runStateMessages.update,
+  delete: runStateMessages.delete,
+  unknown: runStateMessages.unknownOperation,
+} as const;
+
+/** Returns a title such as "Shut Down VM 105 (db-01)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
 export function operateTitle({ results }: Pick<IntentRun, 'results'>): string | null {
-  const [first] = results;
-  if (first === undefined || !isVerb(first.op)) return null;
-  const titles = new Set(results.flatMap(({ op }) => (isVerb(op) ? [verbWords[op].title] : [])));
-  const whom = subjects(results) === 1 ? itemLabel(first) : plural(subjects(results), nounOf(first));
-  const title = titles.size > 2 ? 'Operate' : [...titles].join(' and ');
-  // "Wake Node" and "node pve1" name it twice.
-  return `${nounOf(first) === 'node' ? title.replaceAll(' Node', '') : title} ${whom}`;
+  const [firstItem] = results;
+  if (firstItem === undefined || !isVerb(firstItem.op)) return null;
+  const count = subjects(results);
+  const formatCount = isNodeItem(firstItem) ? runStateMessages.nodeCount : runStateMessages.guestCount;
+  const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
+  const [first = '', second, third] = new Set(
+    results.flatMap(({ op }) => (isVerb(op) ? [nodeOperationNames[op]?.() ?? opWord(op)] : [])),
+  );
+  if (third !== undefined) return runStateMessages.multipleOperations({ subject });
+  return `${second === undefined ? first : runStateMessages.twoOperations({ first, second })} ${subject}`;
 }
 
-/** What is done by an item of a run, in a word: "update", "shut down". */
+/** Returns the name of an item's operation: "Update", "Shut Down". */
 export function opWord(op: RunItem['op']): string {
-  return isVerb(op) ? verbWords[op].title.toLowerCase() : op;
+  return isVerb(op) ? verbWords[op].title : changeNames[op]();
 }
 
-/** "vm 105 db-01", "node pve1", "rule web-apart", "HA". */
-export function itemLabel(item: Pick<RunItem, 'op' | 'kind' | 'vmid' | 'name' | 'node'>): string {
-  const on = isVerb(item.op) ? verbWords[item.op].on : undefined;
-  if (on !== undefined) return on === 'HA' ? on : `${on} ${plainText(item.name ?? '', 100)}`;
-  return item.kind === 'unknown' && (item.vmid === null || item.vmid === 0) && item.node !== null
-    ? `node ${plainText(item.node, 63)}`
+type ItemSubject = Pick<RunItem, 'op' | 'kind' | 'vmid' | 'name' | 'node'>;
+
+/** Formats the subject of a run item: "VM 105 (db-01)", "Node pve1", "Rule web-apart" or "HA". */
+export function itemLabel(item: ItemSubject): string {
+  const target = haTargetOf(item);
+  if (target === 'HA') return target;
+  if (target !== undefined) return changeTextMessages[target]({ name: plainText(item.name ?? '', 100) });
+  return isNodeItem(item)
+    ? changeTextMessages.node({ name: plainText(item.node ?? '', 63) })
     : changeLabel(item);
 }
 
 /**
- * How a run of verbs ended: "vm 105 db-01: Shut down." or "Draining node pve3: 3 of 4 guests done." with what went wrong first.
+ * Formats the result of a run of operations. For several subjects, it gives the counts and the first failure.
  *
- * @param doing what the run was for, where it had several parts.
+ * @param doing the purpose of the run, such as "Draining node pve3"
  */
 export function operatedSentence({ results }: Pick<IntentRun, 'results'>, doing: string): string {
-  const [only] = results;
-  if (results.length === 1 && only !== undefined) return itemSentence(only);
-  const good = results.filter(isItemGood).length;
-  const bad = results.find((item) => isItemEnded(item) && !isItemGood(item) && item.status !== 'cancelled');
+  const [first] = results;
+  if (results.length === 1 && first !== undefined) return itemSentence(first);
+  const succeeded = results.filter(isItemGood).length;
+  const failed = results.find(
+    (item) => isItemEnded(item) && !isItemGood(item) && item.status !== 'cancelled',
+  );
   const last = results.at(-1);
-  // Several steps with one guest are one thing, which is as good as its end.
-  if (subjects(results) === 1 && last !== undefined) return itemSentence(bad ?? last);
-  const left = results.filter(({ status }) => status === 'cancelled').length;
+  // Several steps on one guest are reported as one operation.
+  if (subjects(results) === 1 && last !== undefined) return itemSentence(failed ?? last);
+  const canceled = results.filter(({ status }) => status === 'cancelled').length;
+  const formatCounts =
+    first !== undefined && isNodeItem(first)
+      ? runStateMessages.nodesCompleted
+      : runStateMessages.guestsCompleted;
   return [
-    `${doing}: ${good} of ${plural(results.length, only === undefined ? 'guest' : nounOf(only))} done.`,
-    bad === undefined ? null : itemSentence(bad),
-    left === 0 ? null : `${left} left out.`,
+    formatCounts({ activity: doing, succeeded, total: results.length }),
+    failed === undefined ? null : itemSentence(failed),
+    canceled === 0 ? null : runStateMessages.stepsCanceled({ count: canceled }),
   ]
     .filter((part) => part !== null)
     .join(' ');
 }
 
-function nounOf(item: RunItem): 'node' | 'guest' {
-  return itemLabel(item).startsWith('node ') ? 'node' : 'guest';
+function haTargetOf({ op }: ItemSubject): 'HA' | 'rule' | 'group' | undefined {
+  return isVerb(op) ? verbWords[op].on : undefined;
 }
 
-/** How many guests or nodes a run is about. */
+function isNodeItem(item: ItemSubject): boolean {
+  const { kind, vmid, node } = item;
+  return (
+    haTargetOf(item) === undefined && kind === 'unknown' && (vmid === null || vmid === 0) && node !== null
+  );
+}
+
+/** Counts the distinct guests or nodes of a run. */
 function subjects(results: IntentRun['results']): number {
   return new Set(results.map(itemLabel)).size;
 }
 
 function itemSentence(item: RunItem): string {
-  const said = plainText(item.message ?? '', 500);
-  return `${itemLabel(item)}: ${said === '' ? `${runItemState(item).label}.` : said}`;
+  const message = plainText(item.message ?? '', 500);
+  return `${itemLabel(item)}: ${message === '' ? `${runItemState(item).label}.` : message}`;
 }

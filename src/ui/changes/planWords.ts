@@ -1,38 +1,55 @@
-import { plural } from '../../base/format.ts';
+import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaConsequence, PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { RunItem } from '../../contract/intent/run.ts';
+import { changeTextMessages } from './changeTextMessages.ts';
 
-/** "vm 140 web-4", "ct 201", for rows, titles and notices. */
-export function changeLabel(target: Pick<PlanVerdict | RunItem, 'kind' | 'vmid' | 'name'>): string {
-  const kind = { qemu: 'vm', lxc: 'ct', unknown: 'guest' }[target.kind];
-  const id = target.vmid === null || target.vmid === 0 ? 'without VMID' : String(target.vmid);
-  const name = target.name === null || target.name === '' ? '' : ` ${plainText(target.name, 60)}`;
-  return `${kind} ${id}${name}`;
+/** Formats the guests, changes and counts of a plan. */
+
+const guestFormats = {
+  qemu: changeTextMessages.vm,
+  lxc: changeTextMessages.container,
+  unknown: changeTextMessages.guest,
+} as const;
+
+/** Formats the guest that a change applies to: "VM 140 (web-4)", "CT 201". */
+export function changeLabel({
+  kind,
+  vmid,
+  name,
+}: Pick<PlanVerdict | RunItem, 'kind' | 'vmid' | 'name'>): string {
+  const guest = guestFormats[kind]({
+    vmid: vmid === null || vmid === 0 ? changeTextMessages.missingVmid() : vmid,
+  });
+  return name === null || name === ''
+    ? guest
+    : changeTextMessages.guestWithName({ guest, name: plainText(name, 60) });
 }
 
-/** "memory 512 → 1024"; a key that comes or goes without its other side. */
+/** Formats the change of one configuration key: "memory 512 → 1024". An added or removed key has no arrow. */
 export function changeText({ key, before, after }: PlanChange): string {
   const short = (value: string): string => plainText(value, 60);
   if (before === null) return after === null ? plainText(key, 60) : `${plainText(key, 60)} ${short(after)}`;
   return after === null
-    ? `${plainText(key, 60)} removed`
+    ? changeTextMessages.keyRemoved({ key: plainText(key, 60) })
     : `${plainText(key, 60)} ${short(before)} → ${short(after)}`;
 }
 
-/** Consequence for HA as a sentence of the server's. */
+/** Returns the server's description of an HA consequence, or a fallback if it sent none. */
 export function haText(consequence: HaConsequence): string {
   return plainText(
-    consequence.message === '' ? `HA ${consequence.id}: ${consequence.effect}` : consequence.message,
+    consequence.message === ''
+      ? changeTextMessages.haEffect({ id: consequence.id, effect: consequence.effect })
+      : consequence.message,
   );
 }
 
-/** HA consequences that are worth a word: what stays as it is says nothing. */
+/** Returns the HA consequences that change something. */
 export function haChanges(verdict: Pick<PlanVerdict, 'ha'>): HaConsequence[] {
   return verdict.ha.filter(({ effect }) => effect !== 'unchanged');
 }
 
-/** How many changes of each kind a plan has; blocked and unchanged ones apart. */
+/** The number of changes of each kind in a plan. Blocked and unchanged guests are counted separately. */
 export interface PlanCounts {
   readonly create: number;
   readonly update: number;
@@ -40,10 +57,11 @@ export interface PlanCounts {
   readonly blocked: number;
   readonly noChange: number;
   readonly warnings: number;
-  /** Kinds or verdicts that could not be read. */
+  /** Operations or verdicts that this version does not recognize. */
   readonly unknown: number;
 }
 
+/** Counts the verdicts of a plan by kind. */
 export function countsOf(verdicts: readonly PlanVerdict[]): PlanCounts {
   const counts = { create: 0, update: 0, delete: 0, blocked: 0, noChange: 0, warnings: 0, unknown: 0 };
   for (const verdict of verdicts) {
@@ -51,43 +69,51 @@ export function countsOf(verdicts: readonly PlanVerdict[]): PlanCounts {
     else if (verdict.verdict === 'unknown' || verdict.op === 'unknown') counts.unknown += 1;
     else if (verdict.no_change) counts.noChange += 1;
     else counts[verdict.op] += 1;
-    // A deletion warns always, because it goes by request; that is reported by its own word.
+    // Every deletion has the verdict `warning` because it requires approval, so it is not counted as a warning.
     if (verdict.verdict === 'warning' && verdict.op !== 'delete') counts.warnings += 1;
   }
   return counts;
 }
 
-/** Changes that Apply would make. */
+/** Returns the number of changes that applying the plan would make. */
 export function changesOf(counts: PlanCounts): number {
   return counts.create + counts.update + counts.delete;
 }
 
-/** "2 create · 1 update · 1 delete by request · 1 blocked". */
+/** Formats all counts for the plan page: "2 to create, 1 to update, 1 blocked". */
 export function countsText(counts: PlanCounts): string {
-  const parts: readonly (readonly [number, string])[] = [
-    [counts.create, 'create'],
-    [counts.update, 'update'],
-    [counts.delete, 'delete by request'],
-    [counts.blocked, 'blocked'],
-    [counts.unknown, 'not readable'],
-    [counts.noChange, 'no change'],
-  ];
-  const text = parts.flatMap(([count, word]) => (count === 0 ? [] : [`${count} ${word}`])).join(' · ');
-  return text === '' ? 'nothing to change' : text;
+  return joinCounts([
+    ...changeCounts(counts),
+    [counts.blocked, changeTextMessages.blockedCount],
+    [counts.unknown, changeTextMessages.unrecognizedCount],
+    [counts.noChange, changeTextMessages.unchangedCount],
+  ]);
 }
 
-/** "2 creates, 1 update, 1 deletion request; 1 warning". */
+/** Formats the changes and warnings for a confirmation: "2 to create, 1 deletion request, 1 warning". */
 export function countsSentence(counts: PlanCounts): string {
-  const parts = [
-    counts.create === 0 ? null : plural(counts.create, 'create'),
-    counts.update === 0 ? null : plural(counts.update, 'update'),
-    counts.delete === 0 ? null : plural(counts.delete, 'deletion request'),
-  ].filter((part) => part !== null);
-  const text = parts.length === 0 ? 'nothing to change' : parts.join(', ');
-  return counts.warnings === 0 ? text : `${text}; ${plural(counts.warnings, 'warning')}`;
+  const changes = joinCounts(changeCounts(counts));
+  return counts.warnings === 0
+    ? changes
+    : `${changes}, ${changeTextMessages.warningCount({ count: counts.warnings })}`;
 }
 
-/** Short name of a plan or run. */
+type LabeledCount = readonly [count: number, format: MessageFormat<'count'>];
+
+function changeCounts(counts: PlanCounts): LabeledCount[] {
+  return [
+    [counts.create, changeTextMessages.createCount],
+    [counts.update, changeTextMessages.updateCount],
+    [counts.delete, changeTextMessages.deleteCount],
+  ];
+}
+
+function joinCounts(counts: readonly LabeledCount[]): string {
+  const parts = counts.flatMap(([count, format]) => (count === 0 ? [] : [format({ count })]));
+  return parts.length === 0 ? changeTextMessages.noChanges() : parts.join(', ');
+}
+
+/** Abbreviates the ID of a plan or run to six characters. */
 export function shortId(id: string | null): string | null {
   return id === null || id === ''
     ? null

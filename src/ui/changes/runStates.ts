@@ -1,10 +1,14 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { timedText } from '../../contract/timedText.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { changeLabel } from './planWords.ts';
+import { runStateMessages } from './runStateMessages.ts';
 
-/** Result of an item as the console words it. `sinceMs` is the console clock. */
+/** Maps runs and their items to display states. */
+
+/** Returns the state of a run item. `sinceMs` is its start, in local time. */
 export function runItemState(
   item: Pick<RunItem, 'status' | 'outcome'>,
   sinceMs: number | null = null,
@@ -13,171 +17,259 @@ export function runItemState(
   if (outcome !== null && isItemEnded(item)) return outcome;
   switch (item.status) {
     case 'queued':
-      return stateView('waiting', 'off', 'circle-large-outline', 'Not started.');
+      return stateView(
+        runStateMessages.waiting,
+        'off',
+        'circle-large-outline',
+        runStateMessages.waitingExplanation(),
+      );
     case 'running':
-      return stateView('running', 'busy', 'sync', 'Proxmox is working on it.', null, sinceMs);
+      return stateView(
+        runStateMessages.running,
+        'busy',
+        'sync',
+        runStateMessages.runningExplanation(),
+        null,
+        sinceMs,
+      );
     case 'succeeded':
-      return stateView('done', 'calm', 'pass', 'Proxmox finished.');
+      return stateView(runStateMessages.completed, 'calm', 'pass', runStateMessages.completedExplanation());
     case 'skipped':
-      return stateView('no change', 'off', 'circle-slash', 'Already in place, or skipped.');
+      return stateView(
+        runStateMessages.noChange,
+        'off',
+        'circle-slash',
+        runStateMessages.noChangeExplanation(),
+      );
     case 'not_implemented':
-      return stateView('not supported', 'warn', 'circle-slash', 'The server cannot do it.');
+      return stateView(
+        runStateMessages.notSupported,
+        'warn',
+        'circle-slash',
+        runStateMessages.notSupportedExplanation(),
+      );
     case 'cancelled':
-      return stateView('cancelled', 'off', 'circle-slash', 'Cancelled before it started.');
+      return stateView(
+        runStateMessages.canceled,
+        'off',
+        'circle-slash',
+        runStateMessages.canceledExplanation(),
+      );
     case 'failed':
-      return stateView('failed', 'fail', 'error', 'Proxmox or the server refused it.', 'Read the message.');
+      return stateView(
+        runStateMessages.failed,
+        'fail',
+        'error',
+        runStateMessages.failedExplanation(),
+        runStateMessages.seeMessage(),
+      );
     case 'outcome_unknown':
       return stateView(
-        'outcome unknown',
+        runStateMessages.outcomeUnknown,
         'unknown',
         'question',
-        'Contact was lost after sending: it may have happened.',
-        'Check the guest before repeating.',
+        runStateMessages.outcomeUnknownExplanation(),
+        runStateMessages.checkGuestBeforeRetry(),
       );
     case 'delete-pending-approval':
       return stateView(
-        'asked for',
+        runStateMessages.approvalRequested,
         'held',
         'inbox',
-        'A second person decides. The request shows the state.',
-        'Open Request',
+        runStateMessages.approvalRequestedExplanation(),
+        runStateMessages.openRequest(),
       );
     case 'unknown':
-      return notReportedState('The server did not report the state of this change.');
+      return notReportedState(runStateMessages.itemStateNotReported());
   }
 }
 
-/** What is true of the guest now; `null` where the status alone tells. */
+/** Returns the state for an outcome that is more specific than the item's status; otherwise `null`. */
 export function outcomeState(outcome: RunItem['outcome']): StateView | null {
   switch (outcome) {
     case 'done_with_warnings':
-      return stateView('done with warnings', 'warn', 'warning', 'Proxmox finished.', 'Read the task log.');
+      return stateView(
+        runStateMessages.completedWithWarnings,
+        'warn',
+        'warning',
+        runStateMessages.completedExplanation(),
+        runStateMessages.seeTaskLog(),
+      );
     case 'waits_for_restart':
       return stateView(
-        'waits for the next start',
+        runStateMessages.pendingRestart,
         'held',
         'debug-restart',
-        'Saved; it takes effect at the next start of the guest.',
-        'Restart the guest when convenient.',
+        runStateMessages.pendingRestartExplanation(),
+        runStateMessages.restartGuest(),
       );
     case 'refused':
-      return stateView('refused', 'fail', 'error', 'Nothing was changed.', 'Read the message.');
-    case 'partly_done':
       return stateView(
-        'partly done',
+        runStateMessages.rejected,
         'fail',
         'error',
-        'A part was done; the message names what is left.',
-        'Read the message.',
+        runStateMessages.rejectedExplanation(),
+        runStateMessages.seeMessage(),
+      );
+    case 'partly_done':
+      return stateView(
+        runStateMessages.partiallyCompleted,
+        'fail',
+        'error',
+        runStateMessages.partiallyCompletedExplanation(),
+        runStateMessages.seeMessage(),
       );
     default:
       return null;
   }
 }
 
-/** Items that ended as wanted: done, nothing to do, or filed as a request. */
+/** Whether an item succeeded, needed no change, or created an approval request. */
 export function isItemGood(item: Pick<RunItem, 'status'>): boolean {
   return (
     item.status === 'succeeded' || item.status === 'skipped' || item.status === 'delete-pending-approval'
   );
 }
 
-/** A run that went as wanted and left nothing to read. */
+/** Whether all items of a run were successful and had no warnings. */
 export function isRunGood({ results }: Pick<IntentRun, 'results'>): boolean {
   return results.every((item) => isItemGood(item) && item.outcome !== 'done_with_warnings');
 }
 
+/** Whether an item has a final status. */
 export function isItemEnded(item: Pick<RunItem, 'status'>): boolean {
   return item.status !== 'queued' && item.status !== 'running' && item.status !== 'unknown';
 }
 
-/** Returns why the next step of a run does not start; `null` when no step is held up. */
+/** Returns why the next step of a run has not started; `null` if no step is blocked. */
 export function waitingMessage({ results }: Pick<IntentRun, 'results'>): string | null {
   const message = results.find((item) => item.status === 'queued' && item.message !== null)?.message ?? null;
   return message === null ? null : plainText(message);
 }
 
-/** A run as a whole. `sinceMs` is when it began, console clock, for its stopwatch. */
+/** Returns the overall state of a run. `sinceMs` is its start, in local time. */
 export function runState(run: IntentRun, sinceMs: number | null = null): StateView {
-  const total = run.results.length;
-  const ended = run.results.filter(isItemEnded).length;
-  if (run.state === 'queued') return stateView('queued', 'busy', 'clock', 'It starts soon.');
-  if (run.state === 'running' && run.is_paused)
+  if (run.state === 'queued')
+    return stateView(runStateMessages.queued, 'busy', 'clock', runStateMessages.queuedExplanation());
+  if (run.state === 'running') return activeRunState(run, sinceMs);
+  if (run.state === 'unknown') return notReportedState(runStateMessages.runStateNotReported());
+  if (run.drain_node != null && run.remaining_guests?.length !== 0) {
+    const node = plainText(run.drain_node, 63);
+    const explanation =
+      run.remaining_guests == null
+        ? runStateMessages.drainGuestsUnknown({ node })
+        : runStateMessages.drainGuestsRemain({
+            node,
+            guests: run.remaining_guests.map(changeLabel).join(', '),
+          });
     return stateView(
-      `paused · ${ended} of ${total}`,
-      'held',
-      'debug-pause',
-      plainText(run.pause_reason ?? 'No further change starts until a user resumes it.'),
-      'Resume or cancel it.',
-    );
-  const waiting = run.state === 'running' ? waitingMessage(run) : null;
-  if (waiting !== null) return stateView(`waiting · ${ended} of ${total}`, 'held', 'clock', waiting);
-  if (run.state === 'running')
-    return stateView(`running · ${ended} of ${total}`, 'busy', 'sync', 'It is being applied.', null, sinceMs);
-  if (run.state === 'unknown') return notReportedState('The server did not report the state of this run.');
-  if (run.drain_node != null && run.remaining_guests?.length !== 0)
-    return stateView(
-      'drain incomplete',
+      runStateMessages.drainIncomplete,
       'warn',
       'warning',
-      run.remaining_guests == null
-        ? `The guests on ${plainText(run.drain_node, 63)} could not be read at the end of the drain.`
-        : `Still on ${plainText(run.drain_node, 63)} at the end of the drain: ${run.remaining_guests.map(changeLabel).join(', ')}.`,
-      'Drain the node again.',
+      explanation,
+      runStateMessages.drainAgain(),
     );
-  const good = run.results.filter(isItemGood).length;
+  }
   switch (run.overall) {
-    case 'succeeded': {
-      const left = run.results.filter(({ outcome }) => outcome === 'done_with_warnings').length;
-      const waiting = run.results.filter(({ outcome }) => outcome === 'waits_for_restart').length;
-      if (left > 0)
-        return stateView(
-          'applied with warnings',
-          'warn',
-          'warning',
-          'Proxmox wrote warnings.',
-          'Read the task logs.',
-        );
-      return waiting > 0
-        ? stateView(
-            `applied · ${waiting} ${waiting === 1 ? 'waits' : 'wait'} for a restart`,
-            'held',
-            'debug-restart',
-            'Pending changes take effect at the next start of the guest.',
-          )
-        : stateView('applied', 'ok', 'pass-filled', 'Everything went as planned.');
-    }
-    case 'partial': {
-      const open = run.results.filter(({ status }) => status === 'outcome_unknown').length;
-      if (open === total)
-        return stateView(
-          'outcome unknown',
-          'unknown',
-          'question',
-          'It may have happened.',
-          'Read the rows below, and look at the guests.',
-        );
-      return stateView(
-        `${good === 0 ? 'not applied as planned' : 'applied in part'} ${good}/${total}`,
-        'warn',
-        'warning',
-        open === 0 ? 'Some changes were not applied.' : `What became of ${open} is not known.`,
-        'Read the rows below.',
-      );
-    }
+    case 'succeeded':
+      return succeededRunState(run);
+    case 'partial':
+      return partialRunState(run);
     case 'failed':
       return run.results.some(({ outcome }) => outcome === 'partly_done')
         ? stateView(
-            'partly done',
+            runStateMessages.partiallyCompleted,
             'fail',
             'error',
-            'No change was applied as planned; some were applied in part.',
-            'Read the rows below.',
+            runStateMessages.onlyPartiallyApplied(),
+            runStateMessages.seeRows(),
           )
-        : stateView('failed', 'fail', 'error', 'No change was applied.', 'Read the rows below.');
+        : stateView(
+            runStateMessages.failed,
+            'fail',
+            'error',
+            runStateMessages.noneApplied(),
+            runStateMessages.seeRows(),
+          );
     case 'no_op':
-      return stateView('nothing to do', 'off', 'pass', 'Everything was already in place.');
+      return stateView(
+        runStateMessages.nothingToDo,
+        'off',
+        'pass',
+        runStateMessages.nothingToDoExplanation(),
+      );
     default:
-      return notReportedState('The server did not report the result of this run.');
+      return notReportedState(runStateMessages.runResultNotReported());
   }
+}
+
+function activeRunState(run: IntentRun, sinceMs: number | null): StateView {
+  const progress = { done: run.results.filter(isItemEnded).length, total: run.results.length };
+  if (run.is_paused)
+    return stateView(
+      runStateMessages.runPaused.message(progress),
+      'held',
+      'debug-pause',
+      plainText(run.pause_reason ?? runStateMessages.runPausedExplanation()),
+      runStateMessages.resumeOrCancel(),
+    );
+  const waitReason = waitingMessage(run);
+  if (waitReason !== null)
+    return stateView(runStateMessages.runWaiting.message(progress), 'held', 'clock', waitReason);
+  return {
+    ...stateView(
+      runStateMessages.runRunning.message(progress),
+      'busy',
+      'sync',
+      runStateMessages.runRunningExplanation(),
+      null,
+      sinceMs,
+    ),
+    timedLabel: timedText((age) => runStateMessages.runRunningFor({ age, ...progress })),
+  };
+}
+
+function succeededRunState({ results }: IntentRun): StateView {
+  if (results.some(({ outcome }) => outcome === 'done_with_warnings'))
+    return stateView(
+      runStateMessages.appliedWithWarnings,
+      'warn',
+      'warning',
+      runStateMessages.appliedWithWarningsExplanation(),
+      runStateMessages.seeTaskLog(),
+    );
+  const count = results.filter(({ outcome }) => outcome === 'waits_for_restart').length;
+  return count > 0
+    ? stateView(
+        runStateMessages.appliedPendingRestart.message({ count }),
+        'held',
+        'debug-restart',
+        runStateMessages.appliedPendingRestartExplanation(),
+      )
+    : stateView(runStateMessages.applied, 'ok', 'pass-filled', runStateMessages.appliedExplanation());
+}
+
+function partialRunState({ results }: IntentRun): StateView {
+  const total = results.length;
+  const succeeded = results.filter(isItemGood).length;
+  const unknown = results.filter(({ status }) => status === 'outcome_unknown').length;
+  if (unknown === total)
+    return stateView(
+      runStateMessages.outcomeUnknown,
+      'unknown',
+      'question',
+      runStateMessages.runOutcomeUnknownExplanation(),
+      runStateMessages.seeRowsAndGuests(),
+    );
+  return stateView(
+    succeeded === 0
+      ? runStateMessages.notAppliedAsPlanned.message({ total })
+      : runStateMessages.partiallyApplied.message({ succeeded, total }),
+    'warn',
+    'warning',
+    unknown === 0
+      ? runStateMessages.someNotApplied()
+      : runStateMessages.someOutcomesUnknown({ count: unknown }),
+    runStateMessages.seeRows(),
+  );
 }

@@ -8,14 +8,17 @@ import { opWord } from './operateWords.ts';
 import { changeLabel } from './planWords.ts';
 import { wordsOf } from './requestWords.ts';
 import { isItemGood } from './runStates.ts';
+import { taskLogTextMessages } from './taskLogTextMessages.ts';
 
-/** A task that the console knows of, to pick from. */
+/** Finds the Proxmox tasks of runs and approval requests, and formats their logs as documents. */
+
+/** An entry of the task picker. */
 export interface KnownTask {
   readonly label: string;
   readonly address: TaskAddress;
 }
 
-/** The task that a request or another thing of a cluster names; `null` when it has none that is known. */
+/** Returns the address of a request's task; `null` if it has none. */
 export function taskOfRequest(
   connectionId: string,
   { cluster, upid }: Pick<DeletionRequest, 'cluster' | 'upid'>,
@@ -23,7 +26,10 @@ export function taskOfRequest(
   return cluster === null || upid === null ? null : { connectionId, cluster, upid };
 }
 
-/** The task that a run is at, or one that went wrong, or its newest; `null` when it has begun none. */
+/**
+ * Returns the most relevant task of a run: the running one, else the first with a problem, else the latest. Returns
+ * `null` if the run has started no task.
+ */
 export function taskOfRun(connectionId: string, run: IntentRun | null): TaskAddress | null {
   const begun = (run?.results ?? []).filter(({ proxmox_upid: upid }) => upid !== null);
   const item =
@@ -35,7 +41,7 @@ export function taskOfRun(connectionId: string, run: IntentRun | null): TaskAddr
     : { connectionId, cluster: run.cluster, upid: item.proxmox_upid };
 }
 
-/** Tasks of runs and requests, newest first. */
+/** Returns the tasks of all runs and requests, newest first. */
 export function knownTasks(picture: {
   readonly connectionId: string;
   readonly nameCluster: (key: string) => string;
@@ -45,11 +51,9 @@ export function knownTasks(picture: {
   const { connectionId, nameCluster } = picture;
   const asked = picture.requests.flatMap((request) => {
     const address = taskOfRequest(connectionId, request);
-    const verb = wordsOf(request).command.toLowerCase();
     if (address === null) return [];
-    return [
-      { label: `${verb} ${guestLabel({ ...request, cluster: nameCluster(address.cluster) })}`, address },
-    ];
+    const guest = guestLabel({ ...request, cluster: nameCluster(address.cluster) });
+    return [{ label: wordsOf(request).command({ guest }), address }];
   });
   const applied = picture.runs.flatMap(({ cluster, results }) =>
     results.flatMap((item): KnownTask[] =>
@@ -57,7 +61,11 @@ export function knownTasks(picture: {
         ? []
         : [
             {
-              label: `${opWord(item.op)} ${changeLabel(item)} on ${plainText(nameCluster(cluster), 60)}`,
+              label: taskLogTextMessages.pickerLabel({
+                operation: opWord(item.op),
+                guest: changeLabel(item),
+                cluster: plainText(nameCluster(cluster), 60),
+              }),
               address: { connectionId, cluster, upid: item.proxmox_upid },
             },
           ],
@@ -66,39 +74,48 @@ export function knownTasks(picture: {
   return [...asked, ...applied].sort((a, b) => begunS(b) - begunS(a));
 }
 
-/** Name of the document: "qmclone 9000 on pve1". */
+/** Returns the title of a task's log document: "qmclone 9000 on pve1". */
 export function taskTitle(upid: string): string {
   const [, node = '', , , , type = '', id = ''] = upid.split(':');
-  const what = [type, id].filter((part) => part !== '').join(' ');
-  return plainText(`${what === '' ? 'task' : what} on ${node}`, 80).replaceAll('/', ' ');
+  const task = [type, id].filter((part) => part !== '').join(' ');
+  const title =
+    task === '' ? taskLogTextMessages.untypedTitle({ node }) : taskLogTextMessages.title({ task, node });
+  return plainText(title, 80).replaceAll('/', ' ');
 }
 
-/** A task's log as a text: what it is and how it stands, then what it wrote. */
+/** Formats a task log as a document: a header with the task and its status, followed by the output. */
 export function taskLogText(log: TaskLog, connectionName: string, clusterName: string): string {
-  const at =
-    log.read_at === null ? '' : `, read ${new Date(log.read_at * 1000).toISOString().slice(11, 19)} UTC`;
-  const lines = [
-    `# Task ${plainText(log.upid ?? '', 255)} of ${plainText(clusterName, 80)}, through ${plainText(connectionName, 60)}${at}.`,
-    `# ${standing(log)}`,
-    '',
-  ];
-  if (log.left_out === 'beginning') lines.push('# The beginning is left out; Proxmox has all of it.', '');
-  // The lines are cut and cleaned where they are read; a document is no place for what steers a terminal either.
+  const task = {
+    upid: plainText(log.upid ?? '', 255),
+    cluster: plainText(clusterName, 80),
+    connection: plainText(connectionName, 60),
+  };
+  const header =
+    log.read_at === null
+      ? taskLogTextMessages.header(task)
+      : taskLogTextMessages.headerWithTime({
+          ...task,
+          time: new Date(log.read_at * 1000).toISOString().slice(11, 19),
+        });
+  const lines = [`# ${header}`, `# ${standing(log)}`, ''];
+  if (log.left_out === 'beginning') lines.push(`# ${taskLogTextMessages.startOmitted()}`, '');
+  // The server already sanitizes the lines. Sanitize them again, so that no control character reaches the document.
   lines.push(...log.lines.map((line) => plainText(line, 2_000)));
-  if (log.lines.length === 0) lines.push('# No output so far.');
-  if (log.left_out === 'end')
-    lines.push('', '# It wrote more than could be read in time. Open it again, or look in Proxmox.');
-  if (log.left_out === 'unknown') lines.push('', '# Whether lines are missing was not reported.');
+  if (log.lines.length === 0) lines.push(`# ${taskLogTextMessages.noOutput()}`);
+  if (log.left_out === 'end') lines.push('', `# ${taskLogTextMessages.endOmitted()}`);
+  if (log.left_out === 'unknown') lines.push('', `# ${taskLogTextMessages.mayBeIncomplete()}`);
   return `${lines.join('\n')}\n`;
 }
 
-function standing({ state, exit_status: exit }: TaskLog): string {
-  if (state === 'running') return 'It is still running. Open the log again for newer lines.';
-  if (state === 'unknown') return 'Whether it has ended was not reported.';
-  return exit === null ? 'It has ended without a status.' : `It has ended: ${plainText(exit)}.`;
+function standing({ state, exit_status: exitStatus }: TaskLog): string {
+  if (state === 'running') return taskLogTextMessages.running();
+  if (state === 'unknown') return taskLogTextMessages.stateNotReported();
+  return exitStatus === null
+    ? taskLogTextMessages.finishedWithoutStatus()
+    : taskLogTextMessages.finished({ status: plainText(exitStatus) });
 }
 
-/** Start of a task, from its id; tasks whose id tells none are last. */
+/** Parses the start time from a task's UPID. Returns 0 if it has none, which sorts the task last. */
 function begunS({ address }: KnownTask): number {
   const seconds = Number.parseInt(address.upid.split(':')[4] ?? '', 16);
   return Number.isFinite(seconds) ? seconds : 0;

@@ -1,16 +1,19 @@
 import type { SchemaNode } from './documentSchema.ts';
+import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
 import { fieldsAt, namedValues, schemasAt, typeText } from './schemaGuide.ts';
 import { readSource, type SourcePath, type SourceRange } from './sourceTree.ts';
 
-/** What is known of the clusters, offered as values. */
+/** Completions and hovers for intent documents. */
+
+/** Provides the clusters, nodes and guests to suggest as values. */
 export interface IntentFacts {
   clusters(): readonly FactValue[];
   nodes(cluster: string): readonly FactValue[];
   guests(cluster: string): readonly GuestFact[];
 }
 
-/** A guest's number as a value. */
+/** A suggested VMID. */
 export interface GuestFact extends FactValue {
   readonly kind: 'qemu' | 'lxc' | null;
   readonly template: boolean;
@@ -21,12 +24,12 @@ export interface FactValue {
   readonly detail: string;
 }
 
-/** One offer at the caret. `insert` replaces `range`. */
+/** A completion item. `insert` replaces `range`. */
 export interface IntentCompletion {
   readonly label: string;
   readonly kind: 'key' | 'value' | 'fact';
   readonly insert: string;
-  /** `insert` has places to fill in, in the editor's snippet form. */
+  /** Whether `insert` uses the editor's snippet syntax. */
   readonly snippet: boolean;
   readonly detail: string;
   readonly documentation: string;
@@ -38,10 +41,10 @@ export interface IntentHover {
   readonly range: SourceRange;
 }
 
-/** Word that stands for the caret while the text around it is read. No document holds it. */
+/** A token that is inserted at the caret so that incomplete text can be parsed. It does not occur in real documents. */
 const caretWord = 'caret0f3c9d';
 
-/** What the key or value at an offset means; `null` where the schema says nothing. */
+/** Returns the hover for the key or value at an offset; `null` if the schema has no description for it. */
 export function hoverAt(
   text: string,
   language: IntentLanguage,
@@ -60,8 +63,8 @@ export function hoverAt(
 }
 
 /**
- * Keys and values that fit at an offset. YAML gets all of them; JSON only what is known of the clusters, because the
- * editor's own JSON support offers what the schema says.
+ * Returns the completions at an offset. For JSON it suggests only clusters, nodes and guests, because the editor's
+ * built-in JSON support already completes from the schema.
  */
 export function completionsAt(
   text: string,
@@ -103,23 +106,24 @@ function yamlOffers(
   const keys = fieldsAt(schema, owner, source.value)
     .filter(({ key }) => !written.has(key))
     .map((field): IntentCompletion => {
-      // The editor indents new lines as far as the line's own white space; after "- " they need more.
+      // The editor repeats only the line's leading whitespace, so lines after "- " need extra indentation.
       const insert = keyInsert(field.key, field.schema, lead.trimStart().replace(/-$/, '- ').length);
+      const type = typeText(field.schema).replaceAll('`', '');
       return {
         label: field.key,
         kind: 'key',
         insert: `${space}${insert}`,
         snippet: true,
-        detail: `${field.required ? 'required, ' : ''}${typeText(field.schema).replaceAll('`', '')}`,
+        detail: field.required ? intentEditorMessages.requiredType({ type }) : type,
         documentation: field.schema.description ?? '',
         range,
       };
     });
-  // "- " at the start of an entry that is plain text or a number rather than keys.
+  // The caret is at the start of a list entry that is a scalar rather than a mapping.
   return keys.length > 0 ? keys : values(owner, source.value, schema, facts, range, space);
 }
 
-/** Text of a new key: lists and mappings open their next line, this much further in. */
+/** Returns the snippet for a new key. Lists and mappings continue on an indented line. */
 function keyInsert(key: string, schema: SchemaNode, indent: number): string {
   const inner = `${key}:\n${' '.repeat(indent + 2)}`;
   if (schema.type === 'array') return `${inner}- $0`;
@@ -166,7 +170,7 @@ function offer(
   return { label: value, kind, insert: `${space}${value}`, snippet: false, detail, documentation, range };
 }
 
-/** Values that only the clusters know; `null` for every other place. */
+/** Returns the clusters, nodes or guests to suggest at a path; `null` if the path takes other values. */
 function factValues(path: SourcePath, root: unknown, facts: IntentFacts): readonly FactValue[] | null {
   if (path.length === 1 && path[0] === 'cluster') return facts.clusters();
   if (path.length !== 3 || path[0] !== 'guests') return null;
@@ -202,7 +206,7 @@ function jsonValues(text: string, offset: number, facts: IntentFacts): IntentCom
   }));
 }
 
-/** The data without the caret's word, so that it contradicts no form. */
+/** Removes the caret placeholder from the data, so that it does not rule out any schema variant. */
 function withoutCaret(root: unknown, path: SourcePath): unknown {
   const [step, ...rest] = path;
   if (step === undefined || typeof root !== 'object' || root === null) return undefined;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { intentDocumentSchema } from '../../contract/intent/intentDocument.ts';
 
-/** The parts of a JSON schema that are read here. */
+/** The subset of JSON Schema that completions and hovers use. */
 export interface SchemaNode {
   readonly type?: string;
   readonly description?: string;
@@ -20,15 +20,15 @@ export interface SchemaNode {
 }
 
 /**
- * JSON schema of an intent document, made from the contract. The editor's own JSON support reads it from
- * `schemas`; completion and hover of YAML read the same.
+ * Generates the JSON schema of intent documents from the contract. The editor's JSON support loads a copy from
+ * `schemas`, and the YAML completions and hovers use it directly.
  */
 export function intentJsonSchema(): SchemaNode & { readonly title: string } {
   const schema = z.toJSONSchema(intentDocumentSchema, {
     target: 'draft-7',
     io: 'input',
     override: ({ jsonSchema }) => {
-      // The editor shows the Markdown form in hovers; the plain one is for other readers.
+      // The editor shows `markdownDescription` in hovers. Other tools use `description`.
       if (jsonSchema.description !== undefined) jsonSchema.markdownDescription = jsonSchema.description;
     },
   });

@@ -1,20 +1,22 @@
 import type * as z from 'zod';
+import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import { intentOps } from '../../contract/intent/diff.ts';
+import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { SourcePath } from './sourceTree.ts';
 
-/** One thing that does not fit the schema, in words. */
+/** Converts Zod validation issues into readable problems for an intent document. */
+
+/** A schema violation with its message and location. */
 export interface IssueProblem {
   readonly code: string;
   readonly message: string;
   readonly path: SourcePath;
-  /** Whether the key itself is wrong, or what it says. */
+  /** Whether the problem is with the key or with its value. */
   readonly at: 'key' | 'value';
 }
 
-const emptyText = 'is empty. Enter a value, or remove the line.';
-
-/** Faults of a document against its schema, one per place: the last one said there is the narrowest. */
+/** Returns the schema violations of a document. For each path, only the last and most specific issue is kept. */
 export function issueProblems(error: z.ZodError, value: unknown): IssueProblem[] {
   const problems = error.issues.flatMap((issue) => problemsOf(issue, [], value));
   return [...new Map(problems.map((problem) => [JSON.stringify(problem.path), problem])).values()];
@@ -22,8 +24,9 @@ export function issueProblems(error: z.ZodError, value: unknown): IssueProblem[]
 
 function problemsOf(issue: z.core.$ZodIssue, above: SourcePath, value: unknown): IssueProblem[] {
   const path = [...above, ...issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step))];
-  const problem = (message: string, at: 'key' | 'value' = 'value'): IssueProblem[] => [
-    { code: issue.code, message: `${fieldName(path)}${message}`, path, at },
+  const field = fieldName(path);
+  const problem = (message: string, code: string = issue.code): IssueProblem[] => [
+    { code, message, path, at: 'value' },
   ];
   switch (issue.code) {
     case 'unrecognized_keys':
@@ -34,55 +37,73 @@ function problemsOf(issue: z.core.$ZodIssue, above: SourcePath, value: unknown):
         at: 'key',
       }));
     case 'invalid_type':
-      return valueAt(value, path) === undefined
-        ? [{ code: 'missing', message: `${fieldName(path)}is missing.`, path, at: 'value' }]
-        : valueAt(value, path) === null
-          ? problem(emptyText)
-          : problem(`takes ${typeWord(issue.expected)}.`);
-    case 'invalid_value': {
       if (valueAt(value, path) === undefined)
-        return [{ code: 'missing', message: `${fieldName(path)}is missing.`, path, at: 'value' }];
-      return problem(`takes ${oneOf(issue.values)}.`);
-    }
+        return problem(intentEditorMessages.missing({ field }), 'missing');
+      if (valueAt(value, path) === null) return problem(intentEditorMessages.emptyValue({ field }));
+      return problem(
+        typeErrors[issue.expected]?.({ field }) ??
+          intentEditorMessages.expectedType({ field, type: issue.expected }),
+      );
+    case 'invalid_value':
+      if (valueAt(value, path) === undefined)
+        return problem(intentEditorMessages.missing({ field }), 'missing');
+      return problem(intentEditorMessages.invalidChoice({ field, values: oneOf(issue.values) }));
     case 'invalid_union': {
-      // The choice of a guest's form hangs on its "op"; every other union is reported as a whole.
+      // A guest's `op` selects its schema variant, so report the problem there. Other unions are reported as a whole.
       if ('discriminator' in issue && issue.discriminator === 'op') {
         const opPath = path.at(-1) === 'op' ? path : [...path, 'op'];
         const missing = valueAt(value, opPath) === undefined;
+        const format = missing ? intentEditorMessages.missingChoice : intentEditorMessages.invalidChoice;
         return [
           {
             code: missing ? 'missing' : 'invalid_value',
-            message: missing ? `op is missing: ${oneOf(intentOps)}.` : `op takes ${oneOf(intentOps)}.`,
+            message: format({ field: 'op', values: oneOf(intentOps) }),
             path: opPath,
             at: 'value',
           },
         ];
       }
-      if (valueAt(value, path) === null) return problem(emptyText);
+      if (valueAt(value, path) === null) return problem(intentEditorMessages.emptyValue({ field }));
       const nested = issue.errors.find((issues) => issues.some(({ code }) => code !== 'invalid_type'));
       return nested === undefined
-        ? problem('does not fit.')
+        ? problem(intentEditorMessages.invalid({ field }))
         : nested.flatMap((inner) => problemsOf(inner, path, value));
     }
     case 'too_small':
-      return problem(
-        issue.origin === 'number' || issue.origin === 'int'
-          ? `is at least ${issue.minimum}.`
-          : `has at least ${issue.minimum} ${issue.origin === 'string' ? 'characters' : 'entries'}.`,
-      );
-    case 'too_big':
-      return problem(
-        issue.origin === 'number' || issue.origin === 'int'
-          ? `is at most ${issue.maximum}.${inBytes(path.at(-1), valueAt(value, path))}`
-          : `has at most ${issue.maximum} ${issue.origin === 'string' ? 'characters' : 'entries'}.`,
-      );
+      return problem(limitErrors[limitKind(issue.origin)].min({ field, limit: String(issue.minimum) }));
+    case 'too_big': {
+      const message = limitErrors[limitKind(issue.origin)].max({ field, limit: String(issue.maximum) });
+      const hint = inBytes(path.at(-1), valueAt(value, path));
+      return problem(hint === null ? message : `${message} ${hint}`);
+    }
     default:
-      return problem(`does not fit: ${issue.message}.`);
+      return problem(intentEditorMessages.invalidWithReason({ field, reason: issue.message }));
   }
 }
 
-/** What a number of bytes is in the unit of its field. */
-function inBytes(field: string | number | undefined, value: unknown): string {
+const typeErrors: Readonly<Record<string, MessageFormat<'field'>>> = {
+  string: intentEditorMessages.expectedString,
+  number: intentEditorMessages.expectedNumber,
+  int: intentEditorMessages.expectedInteger,
+  boolean: intentEditorMessages.expectedBoolean,
+  array: intentEditorMessages.expectedList,
+  object: intentEditorMessages.expectedMapping,
+  record: intentEditorMessages.expectedMapping,
+};
+
+const limitErrors = {
+  number: { min: intentEditorMessages.tooSmall, max: intentEditorMessages.tooBig },
+  string: { min: intentEditorMessages.tooFewCharacters, max: intentEditorMessages.tooManyCharacters },
+  list: { min: intentEditorMessages.tooFewEntries, max: intentEditorMessages.tooManyEntries },
+} as const;
+
+function limitKind(origin: string): keyof typeof limitErrors {
+  if (origin === 'number' || origin === 'int') return 'number';
+  return origin === 'string' ? 'string' : 'list';
+}
+
+/** Suggests the value in the field's unit if a size appears to be given in bytes; otherwise returns `null`. */
+function inBytes(field: string | number | undefined, value: unknown): string | null {
   const [bytes, unit] =
     field === 'memory_mib' || field === 'swap'
       ? [1024 ** 2, 'MiB']
@@ -90,45 +111,30 @@ function inBytes(field: string | number | undefined, value: unknown): string {
         ? [1024 ** 3, 'GiB']
         : [0, ''];
   return typeof value === 'number' && bytes > 0 && value >= bytes && value % bytes === 0
-    ? ` This looks like bytes: write ${value / bytes}, which is ${unit}.`
-    : '';
+    ? intentEditorMessages.looksLikeBytes({ unit, value: value / bytes })
+    : null;
 }
 
 function unknownKeyText(key: string, owner: unknown): string {
   const name = plainText(key, 60);
-  if (/passw/i.test(key))
-    return `"${name}" has no place in a document: files are shared and kept. Use public keys in cloud_init.ssh_keys.`;
+  if (/passw/i.test(key)) return intentEditorMessages.passwordKey({ key: name });
   const op = typeof owner === 'object' && owner !== null && 'op' in owner ? owner.op : undefined;
   return typeof op === 'string'
-    ? `"${name}" is not known for op "${plainText(op, 20)}".`
-    : `"${name}" is not known here.`;
+    ? intentEditorMessages.unknownKeyForOperation({ key: name, op: plainText(op, 20) })
+    : intentEditorMessages.unknownKey({ key: name });
 }
 
-/** Name of the field that a sentence begins with; the document itself for an empty path. */
+/** Returns the subject of a message: the field's path within its guest entry, the entry itself, or the document. */
 function fieldName(path: SourcePath): string {
   const inner = path[0] === 'guests' && typeof path[1] === 'number' ? path.slice(2) : path;
-  if (inner.length > 0) return `${inner.join('.')} `;
-  return path.length > 0 ? 'The guest ' : 'The document ';
-}
-
-function typeWord(expected: string): string {
-  const words: Readonly<Record<string, string>> = {
-    string: 'text; put a number in quotes',
-    number: 'a number',
-    int: 'a whole number',
-    boolean: 'true or false',
-    array: 'a list',
-    object: 'keys with values',
-    record: 'keys with values',
-  };
-  return words[expected] ?? expected;
+  if (inner.length > 0) return inner.join('.');
+  return path.length > 0 ? intentEditorMessages.theGuest() : intentEditorMessages.theDocument();
 }
 
 function oneOf(values: readonly unknown[]): string {
-  return values
-    .map((value) => String(value))
-    .join(', ')
-    .replace(/, ([^,]*)$/, ' or $1');
+  const names = values.map(String);
+  const last = names.pop() ?? '';
+  return names.length === 0 ? last : intentEditorMessages.alternatives({ values: names.join(', '), last });
 }
 
 function valueAt(value: unknown, path: SourcePath): unknown {

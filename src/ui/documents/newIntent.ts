@@ -2,16 +2,19 @@ import { compareNatural, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { intentEditorMessages } from './intentEditorMessages.ts';
 
-/** What the first guest of a new document is filled with, so that its first plan can go. */
+/** Templates for new intent documents. */
+
+/** The values for the first guest of a new document, chosen so that the document can be planned without edits. */
 export interface NewIntentPlace {
   /** Cluster key. */
   readonly cluster: string;
   readonly node: string;
-  /** A number that no known guest has. */
+  /** A VMID that no known guest uses. */
   readonly vmid: number;
   readonly storage: string;
-  /** Guests of this cluster for the examples: one to change, then one to delete. */
+  /** Existing guests for the commented examples: one to update, then one to delete. */
   readonly examples: readonly ExampleGuest[];
 }
 
@@ -21,7 +24,7 @@ export interface ExampleGuest {
   readonly name: string | null;
 }
 
-/** Picks them from what is known of a cluster; Proxmox's own names where nothing is. */
+/** Chooses the values from the cluster's current state, and falls back to Proxmox's default names. */
 export function newIntentPlace(cluster: string, entry: ClusterEntry | undefined): NewIntentPlace {
   const store = entry?.connection.connection.store;
   const nodes = [...(store?.list('nodes').values() ?? [])].filter((node) => node.cluster === cluster);
@@ -38,7 +41,7 @@ export function newIntentPlace(cluster: string, entry: ClusterEntry | undefined)
   const [changed, ...others] = guests
     .filter(({ template, kind }) => !template && (kind === 'qemu' || kind === 'lxc'))
     .sort((a, b) => a.vmid - b.vmid);
-  // One that runs cannot be destroyed.
+  // Prefer a stopped guest, because a running one cannot be destroyed.
   const removed = others.find(({ status }) => status === 'stopped') ?? others[0];
   const examples = [changed, removed]
     .filter((guest) => guest !== undefined)
@@ -46,21 +49,21 @@ export function newIntentPlace(cluster: string, entry: ClusterEntry | undefined)
   return { cluster, node: node?.name ?? 'pve1', vmid, storage: storageOf(node, withDisks), examples };
 }
 
-/** One that holds disks of other guests already; else any but `local`, which takes no disks as Proxmox sets it up. */
+/** Prefers a storage that already holds guest disks, then any except `local`, which by default cannot hold disks. */
 function storageOf(node: ClusterNode | undefined, withDisks: ReadonlySet<string>): string {
   const names = (node?.storages ?? []).filter(({ available }) => available === true).map(({ name }) => name);
   return names.find((name) => withDisks.has(name)) ?? names.find((name) => name !== 'local') ?? 'local-lvm';
 }
 
-/** Stands in the examples of a cluster of which no guest is known. */
+/** Used in the examples when the cluster has no known guests. */
 const unknownGuest: ExampleGuest = { kind: 'qemu', vmid: 105, name: null };
 
-/** A new document: one guest to create, and the other kinds of change as comments. */
+/** Returns a new document that creates one guest and shows the other operations as comments. */
 export function newIntentText({ cluster, node, vmid, storage, examples }: NewIntentPlace): string {
   const [changed = unknownGuest, removed = changed] = examples;
   const named = ({ vmid: number, name }: ExampleGuest): string =>
     name === null ? String(number) : `${number} # ${plainText(name, 60)}`;
-  return `# Guests to create, change or delete on one cluster. Nothing happens before Apply.
+  return `# ${intentEditorMessages.newDocumentComment()}
 version: 1
 cluster: ${cluster}
 guests:
@@ -74,13 +77,13 @@ guests:
     storage: ${storage}
     disk_gb: 16
 
-  # Change a guest; what is left out stays as it is.
+  # ${intentEditorMessages.updateComment()}
   # - op: update
   #   kind: ${changed.kind}
   #   vmid: ${named(changed)}
   #   tags: [web]
 
-  # Ask for a deletion; a second person decides, and nothing is destroyed before that.
+  # ${intentEditorMessages.deleteComment()}
   # - op: delete
   #   kind: ${removed.kind}
   #   vmid: ${named(removed)}
@@ -89,9 +92,9 @@ guests:
 }
 
 /**
- * A document that changes one guest: what it has now stands there, to be written over.
+ * Returns a document that updates one guest, prefilled with its current settings.
  *
- * @param config its configuration; `null` when it cannot be read.
+ * @param config the guest's configuration; `null` if it could not be loaded
  */
 export function changeGuestText(guest: Guest, config: Readonly<Record<string, string>> | null): string {
   const { cluster, kind, vmid, name, maxMemoryBytes } = guest;
@@ -104,16 +107,16 @@ export function changeGuestText(guest: Guest, config: Readonly<Record<string, st
       ? []
       : [`    #   - { key: ${key}, size_gib: ${Number(size[1]) * (size[2] === 'T' ? 1024 : 1)} }`];
   });
-  return `# Edit or uncomment what should change, then plan. Nothing happens before Apply.
+  return `# ${intentEditorMessages.editGuestComment()}
 version: 1
 cluster: ${cluster}
 guests:
   - op: update
     kind: ${kind === 'lxc' ? 'lxc' : 'qemu'}
     vmid: ${vmid}${name === null ? '' : ` # ${plainText(name, 60)}`}
-    ${cores == null ? '# cores: 4' : `cores: ${cores}`}${kind === 'lxc' ? '' : ' # of each socket'}
+    ${cores == null ? '# cores: 4' : `cores: ${cores}`}${kind === 'lxc' ? '' : ` # ${intentEditorMessages.coresComment()}`}
     ${memory === null ? '# memory_mib: 2048' : `memory_mib: ${memory}`}
-    # disks: # they grow to a larger size, also while the guest runs
+    # disks: # ${intentEditorMessages.disksComment()}
 ${(disks.length === 0 ? [`    #   - { key: ${kind === 'lxc' ? 'rootfs' : 'scsi0'}, size_gib: 64 }`] : disks.sort(compareNatural)).join('\n')}
 `;
 }

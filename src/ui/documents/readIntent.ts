@@ -1,35 +1,41 @@
 import type * as z from 'zod';
 import { type IntentDocument, intentDocumentSchema } from '../../contract/intent/intentDocument.ts';
+import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
 import { issueProblems } from './issueWords.ts';
 import { readSource, type SourcePath, type SourceRange, type SourceTree } from './sourceTree.ts';
 
-/** Something that is wrong with a document, at its place. */
+/** Parses and validates intent documents. */
+
+/** A problem in a document, with its location. */
 export interface IntentFinding {
   readonly severity: 'error' | 'warning' | 'information';
-  /** Stable word; plan findings carry the server's. */
+  /** A stable code. Diagnostics from a plan use the server's code. */
   readonly code: string;
   readonly message: string;
   readonly path: SourcePath;
   readonly range: SourceRange;
-  /** `syntax` and `schema` are also found by an editor that has the JSON schema; `meaning` only here. */
+  /**
+   * An editor with the JSON schema also reports `syntax` and `schema` problems. Only this extension reports `meaning`
+   * problems.
+   */
   readonly origin: 'syntax' | 'schema' | 'meaning';
-  /** What the range should say, and how that is offered. */
+  /** A quick fix: its title and the replacement text for the range. */
   readonly fix?: { readonly title: string; readonly text: string };
-  /** Another place that belongs to it. */
+  /** A related location. */
   readonly related?: { readonly message: string; readonly range: SourceRange };
 }
 
-/** A document as read. `document` is there only when nothing is wrong with it. */
+/** The result of parsing. `document` is set only if there are no errors. */
 export interface ReadIntent {
   readonly document: IntentDocument | null;
-  /** Cluster key as far as it could be read, also of a document with faults. */
+  /** The cluster key, which may be available even if the document has errors. */
   readonly cluster: string | null;
   readonly findings: readonly IntentFinding[];
   readonly source: SourceTree;
 }
 
-/** Reads a document and finds everything that is wrong with it by itself, without asking a server. */
+/** Parses a document and runs all checks that do not need a server. */
 export function readIntent(text: string, language: IntentLanguage): ReadIntent {
   const source = readSource(text, language);
   const findings: IntentFinding[] = source.faults.map(({ message, range }) => ({
@@ -46,7 +52,7 @@ export function readIntent(text: string, language: IntentLanguage): ReadIntent {
       findings.push(
         schemaFinding(source, {
           code: 'empty',
-          message: 'The document is empty. It needs "version: 1", "cluster" and "guests".',
+          message: intentEditorMessages.emptyDocument(),
           path: [],
           at: 'value',
         }),
@@ -54,7 +60,7 @@ export function readIntent(text: string, language: IntentLanguage): ReadIntent {
     return { document: null, cluster, findings, source };
   }
   const parsed = intentDocumentSchema.safeParse(source.value);
-  // After a fault of syntax the reader's guess at the rest would raise faults that are none.
+  // After a syntax error the parsed data is unreliable and would cause false schema errors.
   if (!parsed.success && findings.length === 0) findings.push(...schemaFindings(parsed.error, source));
   findings.push(...repeatedVmids(source));
   const usable = parsed.success && findings.every(({ severity }) => severity !== 'error');
@@ -80,7 +86,7 @@ function schemaFinding(
   };
 }
 
-/** One guest cannot be changed twice by one document: which change comes last would decide. */
+/** Reports guests that appear twice, because the result would depend on the order of their entries. */
 function repeatedVmids(source: SourceTree): IntentFinding[] {
   const first = new Map<number, number>();
   const findings: IntentFinding[] = [];
@@ -96,11 +102,14 @@ function repeatedVmids(source: SourceTree): IntentFinding[] {
     findings.push({
       severity: 'error',
       code: 'vmid_repeated',
-      message: `VMID ${vmid} is in this document already. Each guest has one entry.`,
+      message: intentEditorMessages.duplicateVmid({ vmid }),
       path,
       range: source.valueRange(path),
       origin: 'meaning',
-      related: { message: 'first entry', range: source.valueRange(['guests', earlier, 'vmid']) },
+      related: {
+        message: intentEditorMessages.firstEntry(),
+        range: source.valueRange(['guests', earlier, 'vmid']),
+      },
     });
   }
   return findings;

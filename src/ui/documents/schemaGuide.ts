@@ -1,7 +1,10 @@
 import type { SchemaNode } from './documentSchema.ts';
+import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { SourcePath } from './sourceTree.ts';
 
-/** Fields that apply at a place of a document, with the words of the schema. */
+/** Looks up the schema, keys and allowed values for a path in an intent document. */
+
+/** A key that is allowed in a mapping, with its schema. */
 export interface SchemaField {
   readonly key: string;
   readonly schema: SchemaNode;
@@ -9,8 +12,8 @@ export interface SchemaField {
 }
 
 /**
- * Forms that the thing at a path may have. Where several exist (the three operations), those that contradict what is
- * written already are left out; all remain when everything contradicts.
+ * Returns the schema variants for the value at a path. Variants that contradict the existing data, such as those for
+ * another `op`, are omitted unless all of them do.
  */
 export function schemasAt(root: SchemaNode, path: SourcePath, value: unknown): SchemaNode[] {
   let forms = fitting(root, value);
@@ -25,7 +28,7 @@ export function schemasAt(root: SchemaNode, path: SourcePath, value: unknown): S
   return forms;
 }
 
-/** Keys that may stand in the mapping at a path, each once, required ones first. */
+/** Returns the distinct keys that are allowed in the mapping at a path, required ones first. */
 export function fieldsAt(root: SchemaNode, path: SourcePath, value: unknown): SchemaField[] {
   const fields = new Map<string, SchemaField>();
   for (const form of schemasAt(root, path, value))
@@ -39,36 +42,38 @@ export function fieldsAt(root: SchemaNode, path: SourcePath, value: unknown): Sc
   return [...fields.values()].sort((a, b) => Number(b.required) - Number(a.required));
 }
 
-/** Values that a schema names: its constant, its choices, or the two flags. */
+/** Returns the values that a schema enumerates: its `enum`, its `const`, or `true` and `false`. */
 export function namedValues(schema: SchemaNode): readonly unknown[] {
   if (schema.enum !== undefined) return schema.enum;
   if (schema.const !== undefined) return [schema.const];
   return schema.type === 'boolean' ? [true, false] : [];
 }
 
-/** Type and bounds in words: "whole number, 100 to 999999999". */
+/** Formats a schema's type and limits: "integer, 100 to 999999999". */
 export function typeText(schema: SchemaNode): string {
   const values = namedValues(schema);
   if (values.length > 0 && schema.type !== 'boolean') return values.map((value) => `\`${value}\``).join(', ');
-  const words: Readonly<Record<string, string>> = {
-    integer: 'whole number',
-    number: 'number',
-    string: 'text',
-    boolean: 'true or false',
-    array: 'list',
-    object: 'keys with values',
+  const typeNames: Readonly<Record<string, () => string>> = {
+    integer: intentEditorMessages.typeInteger,
+    number: intentEditorMessages.typeNumber,
+    string: intentEditorMessages.typeString,
+    boolean: intentEditorMessages.typeBoolean,
+    array: intentEditorMessages.typeList,
+    object: intentEditorMessages.typeMapping,
   };
-  const type = words[schema.type ?? ''] ?? 'several forms';
+  const type = typeNames[schema.type ?? '']?.() ?? intentEditorMessages.typeUnion();
   if (schema.minimum !== undefined && schema.maximum !== undefined)
-    return `${type}, ${schema.minimum} to ${schema.maximum}`;
+    return intentEditorMessages.typeWithRange({ type, min: schema.minimum, max: schema.maximum });
   if (schema.minLength !== undefined && schema.maxLength !== undefined)
-    return `${type}, ${schema.minLength} to ${schema.maxLength} characters`;
+    return intentEditorMessages.typeWithLength({ type, min: schema.minLength, max: schema.maxLength });
   return type;
 }
 
 function bothConstants(left: SchemaNode, right: SchemaNode): Pick<SchemaNode, 'enum' | 'description'> {
   const values = new Set([...namedValues(left), ...namedValues(right)]);
-  return values.size === 1 ? {} : { enum: [...values], description: 'What is to be done with the guest.' };
+  return values.size === 1
+    ? {}
+    : { enum: [...values], description: intentEditorMessages.operationDescription() };
 }
 
 function childOf(form: SchemaNode, key: string): SchemaNode | undefined {
@@ -87,7 +92,7 @@ function fitting(schema: SchemaNode, value: unknown): SchemaNode[] {
   }));
 }
 
-/** A form is out once a constant of it says something else than what is written. */
+/** Whether one of a variant's constants differs from the value in the document. */
 function contradicts(form: SchemaNode, value: unknown): boolean {
   return Object.entries(form.properties ?? {}).some(([key, schema]) => {
     const written = stepInto(value, key);

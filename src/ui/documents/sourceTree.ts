@@ -12,63 +12,66 @@ import {
   type YAMLError,
 } from 'yaml';
 import { plainText } from '../../base/text.ts';
+import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
 
-/** Part of a text: offsets in UTF-16 units, the end not included. */
+/** Parses YAML or JSON text and maps between data paths and text ranges. */
+
+/** A range of text in UTF-16 offsets. The end is exclusive. */
 export interface SourceRange {
   readonly start: number;
   readonly end: number;
 }
 
-/** Where in a document something is: keys and places, as `['guests', 2, 'cores']`. */
+/** A path of keys and indexes, such as `['guests', 2, 'cores']`. */
 export type SourcePath = readonly (string | number)[];
 
-/** What the text breaks of its language. */
+/** A syntax error. */
 export interface SourceFault {
   readonly message: string;
   readonly range: SourceRange;
 }
 
-/** What is at an offset: the path, and whether it is a key, a value or the space of a collection. */
+/** The path at an offset, and whether the offset is on a key, on a value or elsewhere in a collection. */
 export interface SourcePlace {
   readonly path: SourcePath;
   readonly part: 'key' | 'value' | 'collection';
   readonly range: SourceRange;
 }
 
-/** A text read as data, with the place of everything in it. */
+/** Parsed data with its source locations. */
 export interface SourceTree {
-  /** Plain data; `undefined` when the text could not be read at all. */
+  /** The plain data; `undefined` if the text could not be parsed at all. */
   readonly value: unknown;
   readonly faults: readonly SourceFault[];
-  /** Range of the value at a path; of the nearest thing above it when it is missing. */
+  /** Returns the range of the value at a path, or of its nearest ancestor if it is missing. */
   valueRange(path: SourcePath): SourceRange;
-  /** Range of the key at a path; of the value for entries of a list. */
+  /** Returns the range of the key at a path, or of the value for a list entry. */
   keyRange(path: SourcePath): SourceRange;
   at(offset: number): SourcePlace | null;
 }
 
-/** Documents beyond this are refused rather than read: no hand writes them, and reading happens at every change. */
+/** Longer documents are rejected, because the text is parsed on every edit. */
 export const maxTextLength = 2_000_000;
 
 /**
- * References (`*name`) that are followed: enough for every guest of a full document to have some, far from what would
- * unfold without end.
+ * Limit on resolved aliases (`*name`). It allows several per guest in a full document, but prevents exponential
+ * expansion.
  */
 const maxReferences = 10_000;
 
 /**
- * Reads YAML, or JSON by the same reader with JSON's own check on top, so that both behave the same. Merge keys (`<<`) are
- * followed; what comes after a fault is still read as far as it goes.
+ * Parses YAML or JSON. JSON goes through the YAML parser plus a strict JSON check, so that both behave the same.
+ * Merge keys (`<<`) are resolved, and parsing continues after an error where possible.
  */
 export function readSource(text: string, language: IntentLanguage): SourceTree {
   if (text.length > maxTextLength)
     return emptyTree({
-      message: `The document has ${text.length} characters; at most ${maxTextLength} are read. Split it.`,
+      message: intentEditorMessages.tooLong({ length: text.length, max: maxTextLength }),
       range: { start: 0, end: 0 },
     });
   const document = parseDocument(text, { uniqueKeys: true, merge: true, prettyErrors: false });
-  // What the reader only warns of, a tag that it does not know, would change what a value means.
+  // Treat warnings as errors: an unknown tag, for example, would change the meaning of a value.
   const faults = [...document.errors, ...document.warnings].map((error) => syntaxFault(error, text));
   if (language === 'json' && faults.length === 0) faults.push(...jsonFaults(text));
   let value: unknown;
@@ -79,8 +82,8 @@ export function readSource(text: string, language: IntentLanguage): SourceTree {
   } catch (error) {
     const message =
       error instanceof ReferenceError
-        ? `References (*name) unfold into more than ${maxReferences} places. Write some of them out.`
-        : firstLine(error instanceof Error ? error.message : 'It cannot be read');
+        ? intentEditorMessages.tooManyAliases({ max: maxReferences })
+        : firstLine(error instanceof Error ? error.message : intentEditorMessages.unparsable());
     faults.push({ message, range: { start: 0, end: 1 } });
   }
   const root: unknown = document.contents;
@@ -103,31 +106,31 @@ function emptyTree(fault: SourceFault): SourceTree {
   };
 }
 
-/** A fault in the reader's words, or in ours where those speak to programmers. */
+/** Converts a parser error, and replaces the messages that are aimed at programmers. */
 function syntaxFault({ code, message, pos: [start, end] }: YAMLError, text: string): SourceFault {
   if (code === 'DUPLICATE_KEY') {
     const key = /^"[^"\n]*"|^[^\s:]+/.exec(text.slice(start, start + 200))?.[0] ?? '';
     return {
-      message: `"${plainText(key.replaceAll('"', ''), 60)}" appears twice in the same place. Remove one.`,
+      message: intentEditorMessages.duplicateKey({ key: plainText(key.replaceAll('"', ''), 60) }),
       range: { start, end: start + Math.max(1, key.length) },
     };
   }
   if (code === 'MULTIPLE_DOCS')
     return {
-      message: 'One file holds one document. Put what follows "---" in a file of its own.',
+      message: intentEditorMessages.multipleDocuments(),
       range: { start, end: start + 3 },
     };
   const line = lineOf(text, start);
   const tab = /^[ ]*\t/.exec(text.slice(text.lastIndexOf('\n', start - 1) + 1, line.end));
   if (tab !== null)
     return {
-      message: 'This line is indented with a tab. YAML allows only spaces.',
+      message: intentEditorMessages.tabIndentation(),
       range: { start: line.start, end: Math.max(line.end, line.start + 1) },
     };
   return { message: firstLine(message), range: { start, end: Math.max(end, start + 1) } };
 }
 
-/** A reference to nothing, or to what it is a part of itself. */
+/** Finds the first alias that is undefined or circular. */
 function referenceFault(document: Document): SourceFault | null {
   const named = new Set<string>();
   let fault: SourceFault | null = null;
@@ -141,7 +144,9 @@ function referenceFault(document: Document): SourceFault | null {
       const [start, end] = range ?? [0, 1];
       const name = plainText(source, 60);
       fault = {
-        message: isInside ? `*${name} would contain itself.` : `Nothing above is named &${name}.`,
+        message: isInside
+          ? intentEditorMessages.circularAlias({ name })
+          : intentEditorMessages.undefinedAnchor({ name }),
         range: { start, end },
       };
       return visit.BREAK;
@@ -150,7 +155,7 @@ function referenceFault(document: Document): SourceFault | null {
   return fault;
 }
 
-/** What JSON forbids and YAML allows: comments, single quotes, trailing commas. */
+/** Reports syntax that YAML allows but JSON does not: comments, single quotes and trailing commas. */
 function jsonFaults(text: string): SourceFault[] {
   try {
     JSON.parse(text);
@@ -159,14 +164,14 @@ function jsonFaults(text: string): SourceFault[] {
     const message = error instanceof Error ? error.message : '';
     const at = Number(/at position (\d+)/.exec(message)?.[1] ?? text.length);
     const start = Math.max(0, Math.min(at, text.length - 1));
-    return [{ message: 'This is not JSON.', range: { start, end: start + 1 } }];
+    return [{ message: intentEditorMessages.invalidJson(), range: { start, end: start + 1 } }];
   }
 }
 
 function rangeOf(root: unknown, path: SourcePath, part: 'key' | 'value', text: string): SourceRange {
   let node: unknown = root;
   let nearest = nodeRange(root, text) ?? { start: 0, end: Math.min(1, text.length) };
-  // A whole document is no useful place for a finding, so the nearest thing at the root is its first line.
+  // Underlining the whole document would not help, so problems at the root use its first line.
   if (path.length === 0 || !isNode(node)) return lineOf(text, nearest.start);
   for (const [index, step] of path.entries()) {
     const pair: Pair | null = isMap(node)
@@ -185,7 +190,7 @@ function rangeOf(root: unknown, path: SourcePath, part: 'key' | 'value', text: s
   return nearest;
 }
 
-/** The first line of a thing, so that a fault of a whole guest does not underline all of it. */
+/** Limits a range to its first line, so that a problem with a guest does not underline its whole entry. */
 function headOf(range: SourceRange, text: string): SourceRange {
   const line = lineOf(text, range.start);
   return { start: range.start, end: Math.max(range.start + 1, Math.min(range.end, line.end)) };
@@ -201,7 +206,7 @@ function keyOf(item: unknown): string | null {
   return isPair(item) && isScalar(item.key) ? String(item.key.value) : null;
 }
 
-/** Range without the white space behind it; an empty value has none. */
+/** Returns a node's range without trailing whitespace; `null` for an empty value. */
 function nodeRange(node: unknown, text: string): SourceRange | null {
   if (!isNode(node) || !node.range) return null;
   const [start, valueEnd] = node.range;

@@ -1,13 +1,16 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { GuestPageModel } from './guestModel.ts';
+import { guestPageMessages } from './guestPageMessages.ts';
+
+/** Groups a guest's configuration keys into sections. */
 
 type Section = GuestPageModel['config']['sections'][number];
 
 const disk = /^(scsi|ide|sata|virtio|mp|unused|efidisk|tpmstate)\d+$|^rootfs$/;
 const network = /^net\d+$/;
 const cloudInit = /^(ci[a-z]+|ipconfig\d+|sshkeys)$/;
-/** Resolver settings belong to cloud-init on a VM and to the network of a container. */
+/** DNS settings belong to the cloud-init section for a VM and to the network section for a container. */
 const resolver = /^(nameserver|searchdomain)$/;
 const system = new Set([
   'name',
@@ -50,17 +53,17 @@ const system = new Set([
   'rng0',
 ]);
 
-/** A guest's configuration in sections; empty ones are left out. Keys keep Proxmox's own names. */
+/** Returns the non-empty sections of a configuration. Keys keep their Proxmox names. */
 export function configSections(
   config: Readonly<Record<string, string>>,
   kind: Guest['kind'],
 ): readonly Section[] {
   const sections: { title: string; keys: string[] }[] = [
-    { title: 'System', keys: [] },
-    { title: 'Disks', keys: [] },
-    { title: 'Network', keys: [] },
-    { title: 'Cloud-init', keys: [] },
-    { title: 'Other', keys: [] },
+    { title: guestPageMessages.systemSection(), keys: [] },
+    { title: guestPageMessages.disksSection(), keys: [] },
+    { title: guestPageMessages.network(), keys: [] },
+    { title: guestPageMessages.cloudInitSection(), keys: [] },
+    { title: guestPageMessages.otherSection(), keys: [] },
   ];
   for (const key of Object.keys(config)) sections[sectionIndex(key, kind)]?.keys.push(key);
   return sections

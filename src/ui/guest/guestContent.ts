@@ -7,15 +7,16 @@ import { stateView } from '../../domain/states/states.ts';
 import { buttons, ownButton, section, text, timeframeChoice } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/consolePage.ts';
 import { placementBlock } from '../prediction/placementBlock.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestPageModel } from './guestModel.ts';
+import { guestPageMessages } from './guestPageMessages.ts';
 
 /**
- * A guest as a page: what HA does for it, how it runs, then load, tasks and configuration.
+ * Lays out the guest page: cards for HA, status, network and backups, followed by load, snapshots, tasks and
+ * configuration.
  *
- * @param noConsole why its console cannot be opened; `null` when it can.
- * @param verbs what can be done with it.
- * @param haVerbs what HA can be told to do with it.
- * @param revert takes back what waits for its next start.
+ * @param noConsole why the console cannot be opened; `null` if it can
+ * @param revert the button that reverts pending configuration changes
  */
 export function guestContent(
   guest: GuestPageModel,
@@ -31,11 +32,15 @@ export function guestContent(
     subtitle: guest.subtitle,
     state: [{ state: header.freshness }],
     buttons: [
-      // Nothing can be done with a guest that is not known (any more).
-      ...(timeline === null ? [] : [{ ...ownButton('console', 'Open Console'), off: noConsole }]),
-      ...(timeline === null ? [] : [{ label: 'Timeline', action: timeline }]),
-      ...(openInProxmox === null ? [] : [{ label: 'Open in Proxmox', action: openInProxmox }]),
-      ownButton('refresh', 'Refresh'),
+      // A guest that was not found has no actions.
+      ...(timeline === null
+        ? []
+        : [{ ...ownButton('console', guestPageMessages.openConsole()), off: noConsole }]),
+      ...(timeline === null ? [] : [{ label: guestPageMessages.timeline(), action: timeline }]),
+      ...(openInProxmox === null
+        ? []
+        : [{ label: guestPageMessages.openInProxmox(), action: openInProxmox }]),
+      ownButton('refresh', commonMessages.refresh()),
     ],
     banners: header.banners,
     ...(timeline === null ? {} : { record: guest.id }),
@@ -49,13 +54,13 @@ export function guestContent(
           haCard(ha, haVerbs),
           {
             id: 'guest',
-            title: 'Guest',
+            title: commonMessages.guest(),
             state: guest.guest.state,
             facts: guest.guest.facts,
             buttons: verbs,
           },
-          { id: 'network', title: 'Network and system', facts: guest.network },
-          { id: 'safety', title: 'Backup and replication', facts: guest.safety },
+          { id: 'network', title: guestPageMessages.networkTitle(), facts: guest.network },
+          { id: 'safety', title: guestPageMessages.backupTitle(), facts: guest.safety },
         ],
       },
       ...(ha.placement === null || ha.placement === 'folded' ? [] : [placementBlock(ha.placement)]),
@@ -68,9 +73,14 @@ export function guestContent(
 }
 
 const managedStates = {
-  yes: stateView('managed', 'calm', 'shield', 'HA watches this guest.'),
-  no: stateView('not HA-managed', 'off', 'dash', 'HA does not watch this guest.'),
-  unknown: stateView('not known', 'unknown', 'question', 'Whether HA watches this guest is not known.'),
+  yes: stateView(guestPageMessages.managed, 'calm', 'shield', guestPageMessages.managedExplanation()),
+  no: stateView(guestPageMessages.notManaged, 'off', 'dash', guestPageMessages.notManagedExplanation()),
+  unknown: stateView(
+    guestPageMessages.managementUnknown,
+    'unknown',
+    'question',
+    guestPageMessages.managementUnknownExplanation(),
+  ),
 };
 
 function haCard(
@@ -79,18 +89,18 @@ function haCard(
 ): Card {
   const isExpanded = placement !== 'folded';
   const explain: ActionButton = {
-    label: 'Explain Placement',
+    label: guestPageMessages.explainPlacement(),
     action: { kind: 'input', name: 'placement', value: isExpanded ? 'fold' : 'unfold' },
     isExpanded,
   };
   return {
     id: 'ha',
-    title: 'High availability',
+    title: guestPageMessages.haTitle(),
     state: managedStates[managed],
     text: sentence,
     facts,
     buttons: [
-      { label: 'HA Status of the Cluster', action: clusterPage },
+      { label: guestPageMessages.clusterHaStatus(), action: clusterPage },
       ...(placement === null ? [] : [explain]),
       ...verbs,
     ],
@@ -106,7 +116,7 @@ function loadBlock({ timeframe, points, notice: why }: GuestPageModel['load']): 
   const memory = points.map(memoryPercent);
   return section(
     'load',
-    'Load',
+    guestPageMessages.loadTitle(),
     timeframeChoice(timeframe),
     notice(why),
     ...(points.length === 0
@@ -116,8 +126,8 @@ function loadBlock({ timeframe, points, notice: why }: GuestPageModel['load']): 
             kind: 'chart',
             timesS: points.map(({ timeS }) => timeS),
             series: [
-              { label: 'CPU', percent: cpu },
-              { label: 'Memory', percent: memory },
+              { label: commonMessages.cpu(), percent: cpu },
+              { label: commonMessages.memory(), percent: memory },
             ],
           },
           loadTable(points, cpu, memory),
@@ -125,23 +135,28 @@ function loadBlock({ timeframe, points, notice: why }: GuestPageModel['load']): 
   );
 }
 
-/** The same for those who do not see the chart; at most thirty points of it. */
+/** An accessible alternative to the chart, with at most 30 of its points. */
 function loadTable(
   points: readonly LoadPoint[],
   cpu: readonly (number | null)[],
   memory: readonly (number | null)[],
 ): Block {
   const step = Math.max(1, Math.ceil(points.length / 30));
-  const words = (value: number | null | undefined): string => (value == null ? 'no data' : `${value} %`);
+  const words = (value: number | null | undefined): string =>
+    value == null ? guestPageMessages.noData() : `${value}%`;
   return {
     kind: 'section',
-    title: 'Show as table',
+    title: guestPageMessages.showAsTable(),
     isFolded: true,
     blocks: [
       {
         kind: 'list',
-        caption: 'Load',
-        columns: [{ title: 'Time' }, { title: 'CPU', isNeeded: true }, { title: 'Memory', isNeeded: true }],
+        caption: guestPageMessages.loadTitle(),
+        columns: [
+          { title: guestPageMessages.time() },
+          { title: commonMessages.cpu(), isNeeded: true },
+          { title: commonMessages.memory(), isNeeded: true },
+        ],
         rows: points.flatMap(({ timeS }, at) =>
           at % step === 0 ? [{ cells: [[{ atMs: timeS * 1000 }], words(cpu[at]), words(memory[at])] }] : [],
         ),
@@ -161,31 +176,34 @@ function memoryPercent({ memoryBytes, maxMemoryBytes }: LoadPoint): number | nul
 function snapshotsBlock({ rows, notice: why }: GuestPageModel['snapshots']): PageBlock {
   return section(
     'snapshots',
-    'Snapshots',
+    guestPageMessages.snapshotsTitle(),
     notice(why),
     ...(rows.length === 0
       ? []
       : [
           {
             kind: 'list' as const,
-            caption: 'Snapshots',
+            caption: guestPageMessages.snapshotsTitle(),
             columns: [
-              ...[{ title: 'Name' }, { title: 'Taken' }, { title: 'Memory' }, { title: 'Description' }],
-              { title: 'Difference' },
+              { title: guestPageMessages.name() },
+              { title: guestPageMessages.created() },
+              { title: guestPageMessages.ram() },
+              { title: guestPageMessages.description() },
+              { title: guestPageMessages.changes() },
             ],
             rows: rows.map(({ name, takenS, withMemory, description }) => ({
               cells: [
                 plainText(name, 40),
-                takenS === null ? 'not reported' : [{ atMs: takenS * 1000 }],
-                withMemory === true ? 'kept' : '',
+                takenS === null ? commonMessages.notReported() : [{ atMs: takenS * 1000 }],
+                withMemory === true ? guestPageMessages.ramIncluded() : '',
                 plainText((description ?? '').trim(), 160),
                 compareLink(name),
               ],
             })),
           },
           buttons(
-            ownButton('rollBack', 'Roll Back to Snapshot…'),
-            ...(rows.length > 1 ? [ownButton('compare', 'Compare Snapshots…')] : []),
+            ownButton('rollBack', guestPageMessages.rollBack()),
+            ...(rows.length > 1 ? [ownButton('compare', guestPageMessages.compareSnapshots())] : []),
           ),
         ]),
   );
@@ -193,32 +211,35 @@ function snapshotsBlock({ rows, notice: why }: GuestPageModel['snapshots']): Pag
 
 function compareLink(snapshot: string): Line {
   const action = { kind: 'input', name: 'compare', value: snapshot } as const;
-  return [{ link: 'Compare with Now', about: plainText(snapshot, 40), action }];
+  return [{ link: guestPageMessages.compareWithCurrent(), about: plainText(snapshot, 40), action }];
 }
 
 function tasksBlock({ rows, notice: why }: GuestPageModel['tasks']): PageBlock {
   return section(
     'tasks',
-    'Recent tasks',
+    guestPageMessages.tasksTitle(),
     notice(why),
     rows.length === 0
       ? null
       : {
           kind: 'list',
-          caption: 'Recent tasks',
+          caption: guestPageMessages.tasksTitle(),
           columns: [
-            { title: 'Task' },
-            { title: 'Result' },
-            { title: 'Started' },
-            { title: 'Took', isNeeded: true },
-            { title: 'User' },
+            { title: guestPageMessages.task() },
+            { title: guestPageMessages.result() },
+            { title: guestPageMessages.started() },
+            { title: guestPageMessages.duration(), isNeeded: true },
+            { title: guestPageMessages.user() },
           ],
           rows: rows.map(({ what, result, startMs, durationMs, user, log }) => ({
             tone: result.tone,
             cells: [
               what,
-              [{ state: result }, ...(log === null ? [] : [' ', { link: 'Log', about: what, action: log }])],
-              startMs === null ? 'not reported' : [{ atMs: startMs }],
+              [
+                { state: result },
+                ...(log === null ? [] : [' ', { link: guestPageMessages.log(), about: what, action: log }]),
+              ],
+              startMs === null ? commonMessages.notReported() : [{ atMs: startMs }],
               durationMs === null ? '' : formatDuration(durationMs),
               user,
             ],
@@ -235,14 +256,14 @@ function configBlock(
     entries.map(({ key, value }) => ({ label: key, value, isCode: true }));
   const waiting: Card = {
     id: 'pending',
-    title: 'Pending changes',
-    text: 'Saved in Proxmox; they take effect at the next start.',
+    title: guestPageMessages.pendingTitle(),
+    text: guestPageMessages.pendingExplanation(),
     facts: facts(pending),
     ...(revert === null ? {} : { buttons: [revert] }),
   };
   return section(
     'config',
-    'Configuration',
+    guestPageMessages.configTitle(),
     notice(why),
     sections.length === 0
       ? null

@@ -1,141 +1,196 @@
-import { formatAge, formatBytes, plural } from '../../base/format.ts';
+import { formatAge, formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guestFacts.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { stateMessages } from '../../domain/states/stateMessages.ts';
+import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { ofProxmox } from './guestDetailParts.ts';
+import { guestPageMessages } from './guestPageMessages.ts';
+import { guestTaskMessages } from './guestTaskMessages.ts';
 
-/** Something that was read beside the rest of a guest, or why not. */
+/** Builds the network and backup cards of the guest page. */
+
+/** The value of a request, or its error. Both are `null` while it is loading. */
 interface Reading<T> {
   readonly value: T | null;
   readonly error: FleetError | null;
 }
 
-/** What was read of a guest's inside and replication, and of its backups. */
+/** The results of the slower requests: guest agent data, replication and backups. */
 export interface FactsReading {
   readonly facts: Reading<GuestFacts>;
   readonly backups: Reading<GuestBackups>;
 }
 
+/** The result before anything has been loaded. */
 export const nothingRead: FactsReading = {
   facts: { value: null, error: null },
   backups: { value: null, error: null },
 };
 
-/** Addresses, name and system of a guest, and whether its agent answers. */
+/** Returns a guest's addresses, hostname, operating system and agent status. */
 export function networkFacts({ facts: { value, error } }: FactsReading): Fact[] {
-  if (value === null) return [{ label: 'Addresses', value: unread(error) }];
+  if (value === null) return [{ label: guestPageMessages.addresses(), value: unread(error) }];
   const { nics, agent, hostName, osName, insideError } = value;
-  if (insideError !== null) return [{ label: 'Addresses', value: unread(insideError) }];
+  if (insideError !== null) return [{ label: guestPageMessages.addresses(), value: unread(insideError) }];
   const state = agent === null ? null : agentStates[agent];
   return [
     ...nics.map(({ name, mac, addresses }) => ({
       label: nameText(name),
-      value: addresses?.map((address) => plainText(address, 60)).join(', ') || 'no address reported',
-      ...(mac === null ? {} : { hint: `MAC address ${plainText(mac, 20)}` }),
+      value: addresses?.map((address) => plainText(address, 60)).join(', ') || guestPageMessages.noAddress(),
+      ...(mac === null ? {} : { hint: guestPageMessages.macAddress({ mac: plainText(mac, 20) }) }),
     })),
-    ...(nics.length === 0 ? [{ label: 'Network', value: 'no network card' }] : []),
-    ...(hostName === null ? [] : [{ label: 'Host name', value: nameText(hostName) }]),
-    ...(osName === null ? [] : [{ label: 'Operating system', value: plainText(osName, 80) }]),
-    ...(state === null ? [] : [{ label: 'Guest agent', value: state.label, state }]),
+    ...(nics.length === 0
+      ? [{ label: guestPageMessages.network(), value: guestPageMessages.noNetworkDevice() }]
+      : []),
+    ...(hostName === null ? [] : [{ label: guestPageMessages.hostName(), value: nameText(hostName) }]),
+    ...(osName === null
+      ? []
+      : [{ label: guestPageMessages.operatingSystem(), value: plainText(osName, 80) }]),
+    ...(state === null ? [] : [{ label: guestPageMessages.guestAgent(), value: state.label, state }]),
   ];
 }
 
 const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>> = {
-  answering: stateView('answers', 'calm', 'pass', 'It reports addresses and shuts the guest down cleanly.'),
+  answering: stateView(
+    guestPageMessages.agentRunning,
+    'calm',
+    'pass',
+    guestPageMessages.agentRunningExplanation(),
+  ),
   silent: stateView(
-    'does not answer',
+    guestPageMessages.agentUnresponsive,
     'warn',
     'warning',
-    'It is enabled for this guest, but does not respond. Backups cannot freeze its file systems.',
-    'Install and start qemu-guest-agent in the guest.',
+    guestPageMessages.agentUnresponsiveExplanation(),
+    guestPageMessages.agentUnresponsiveNextStep(),
   ),
   forbidden: stateView(
-    'not reported',
+    stateMessages.notReported,
     'unknown',
     'key',
-    'The token may not ask it (VM.GuestAgent.Audit, before Proxmox VE 9 VM.Monitor).',
+    guestPageMessages.agentForbiddenExplanation(),
   ),
-  off: stateView('disabled', 'off', 'dash', 'The configuration of this guest has no agent.'),
-  stopped: stateView('guest is off', 'off', 'dash', 'It answers only while the guest runs.'),
-  unknown: notReportedState('Its answer was not understood.'),
+  off: stateView(
+    guestPageMessages.agentDisabled,
+    'off',
+    'dash',
+    guestPageMessages.agentDisabledExplanation(),
+  ),
+  stopped: stateView(
+    guestPageMessages.agentGuestStopped,
+    'off',
+    'dash',
+    guestPageMessages.agentGuestStoppedExplanation(),
+  ),
+  unknown: notReportedState(guestPageMessages.agentUnknownExplanation()),
 };
 
-/** The last backup of a guest, and how its replication goes. */
+/** Returns a guest's last backup and the status of its replication jobs. */
 export function safetyFacts({ facts, backups }: FactsReading, nowMs: number, clockOffsetMs: number): Fact[] {
-  const agoText = (seconds: number): string => `${formatAge(nowMs - seconds * 1000 - clockOffsetMs)} ago`;
+  const agoText = (seconds: number): string =>
+    commonMessages.ago({ age: formatAge(nowMs - seconds * 1000 - clockOffsetMs) });
   return [
     backups.value === null
-      ? { label: 'Last backup', value: unread(backups.error) }
+      ? { label: guestPageMessages.lastBackup(), value: unread(backups.error) }
       : backupFact(backups.value, agoText),
     ...(facts.value === null
-      ? [{ label: 'Replication', value: unread(facts.error) }]
+      ? [{ label: guestPageMessages.replication(), value: unread(facts.error) }]
       : replicationFacts(facts.value, agoText)),
   ];
 }
 
 function backupFact({ backups, hasAllBackups }: GuestBackups, agoText: (seconds: number) => string): Fact {
-  const label = 'Last backup';
+  const label = guestPageMessages.lastBackup();
   const [newest] = backups ?? [];
-  const hint = 'The token may not see every backup, or a storage did not answer.';
+  const hint = guestPageMessages.backupsIncomplete();
   if (newest === undefined) {
-    if (backups === null || hasAllBackups !== true) return { label, value: 'not reported', hint };
-    return { label, value: 'none', state: noBackup };
+    if (backups === null || hasAllBackups !== true)
+      return { label, value: commonMessages.notReported(), hint };
+    return { label, value: noBackup.label, state: noBackup };
   }
   const { storage, takenS, sizeBytes, verification } = newest;
   const parts = [
-    takenS === null ? 'time not reported' : agoText(takenS),
-    `on ${nameText(storage)}`,
+    guestPageMessages.backupAgeOnStorage({
+      age: takenS === null ? guestPageMessages.backupTimeUnknown() : agoText(takenS),
+      storage: nameText(storage),
+    }),
     sizeBytes === null ? null : formatBytes(sizeBytes),
-    verification === null ? null : `verification ${plainText(verification, 20)}`,
+    verification === null ? null : guestPageMessages.verification({ result: plainText(verification, 20) }),
   ];
-  const text = parts.filter((part) => part !== null).join(' · ');
+  const details = parts.filter((part) => part !== null).join(' · ');
   const isBroken = verification !== null && verification !== 'ok';
   return {
     label,
-    value: text,
-    ...(isBroken ? { state: stateView(text, 'fail', 'error', 'The backup server found it damaged.') } : {}),
-    ...(hasAllBackups === true ? {} : { hint: `There may be a newer one. ${hint}` }),
+    value: details,
+    ...(isBroken ? { state: withLabel(corruptBackup, details) } : {}),
+    ...(hasAllBackups === true ? {} : { hint: `${guestPageMessages.newerBackupPossible()} ${hint}` }),
   };
 }
 
-const noBackup = stateView('none', 'warn', 'warning', 'No backup storage holds a backup of this guest.');
+const noBackup = stateView(commonMessages.none, 'warn', 'warning', guestPageMessages.noBackupExplanation());
+const corruptBackup = stateView(
+  guestPageMessages.corruptBackup,
+  'fail',
+  'error',
+  guestPageMessages.corruptBackupExplanation(),
+);
 
 function replicationFacts(
   { replications, replicationError }: GuestFacts,
   agoText: (seconds: number) => string,
 ): Fact[] {
+  const label = guestPageMessages.replication();
   if (replications === null)
     return [
-      { label: 'Replication', value: replicationError === null ? 'not reported' : unread(replicationError) },
+      { label, value: replicationError === null ? commonMessages.notReported() : unread(replicationError) },
     ];
-  if (replications.length === 0) return [{ label: 'Replication', value: 'none' }];
+  if (replications.length === 0) return [{ label, value: commonMessages.none() }];
   return replications.map((job) => {
     const state = replicationState(job, agoText);
-    return { label: `Replication to ${nameText(job.target)}`, value: state.label, state };
+    return {
+      label: guestPageMessages.replicationTo({ target: nameText(job.target) }),
+      value: state.label,
+      state,
+    };
   });
 }
 
 function replicationState(job: GuestReplication, agoText: (seconds: number) => string): StateView {
   const { isOff, lastSyncS, failures, error } = job;
-  const last = lastSyncS === null ? 'never done' : `last ${agoText(lastSyncS)}`;
-  if (isOff) return stateView(`off · ${last}`, 'off', 'dash', 'This job is disabled.');
+  const lastSync = lastSyncS === null ? guestPageMessages.never() : agoText(lastSyncS);
+  if (isOff)
+    return stateView(
+      guestPageMessages.replicationDisabled.message({ lastSync }),
+      'off',
+      'dash',
+      guestPageMessages.replicationDisabledExplanation(),
+    );
   if (failures !== null && failures > 0)
     return stateView(
-      `failed ${failures === 1 ? 'once' : plural(failures, 'time')} · ${last}`,
+      guestPageMessages.replicationFailed.message({ count: failures, lastSync }),
       'fail',
       'error',
-      `Proxmox said: "${plainText(error ?? 'nothing', 200)}".`,
-      'Fix the cause; Proxmox tries again by itself.',
+      error === null
+        ? guestPageMessages.noErrorMessage()
+        : guestTaskMessages.proxmoxError({ error: plainText(error, 200) }),
+      guestPageMessages.replicationFailedNextStep(),
     );
-  if (failures === null) return notReportedState('Its result was not reported.');
-  return stateView(last, 'calm', 'pass', 'The replica dates from then.');
+  if (failures === null) return notReportedState(guestPageMessages.replicationNotReported());
+  const label =
+    lastSyncS === null
+      ? guestPageMessages.neverSynced
+      : guestPageMessages.lastSync.message({ age: lastSync });
+  return stateView(label, 'calm', 'pass', guestPageMessages.lastSyncExplanation());
 }
 
 function unread(error: FleetError | null): string {
-  return error === null ? 'being read…' : `not readable: ${explainFleetError(error, ofProxmox).what}`;
+  return error === null
+    ? guestPageMessages.loading()
+    : guestPageMessages.unavailable({ reason: explainFleetError(error, ofProxmox).what });
 }

@@ -1,5 +1,5 @@
 import { clockText } from '../../base/clockText.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { Cell, Fact, PageAction } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -15,25 +15,32 @@ import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { resourceWords } from '../haStatus/resourceWords.ts';
 import { fateSentence } from '../prediction/fateSentence.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { ofProxmox, whyNotListed } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageFacts } from './guestPageFacts.ts';
+import { guestPageMessages } from './guestPageMessages.ts';
 
-/** All but the explanation of its place, which is worked out only when asked for. */
+/** Builds the HA card of the guest page. */
+
+/** The HA card without the placement explanation, which is computed only on request. */
 type HaPart = Omit<GuestPageModel['ha'], 'placement'>;
 
-/** Three things that are never mixed up: managed, not managed, and nobody knows. */
+/**
+ * Returns the HA card. It distinguishes managed, not managed and unknown, and never treats missing data as not
+ * managed.
+ */
 export function guestHaPart(
   facts: GuestPageFacts,
   clusterId: string | null,
   resourceId: string | undefined,
 ): HaPart {
   const { model, guest, detail, context, entry } = facts;
-  // The live list is newer than the detail: what it calls not managed is so, whatever was read before.
+  // The guest list is newer than the details, so it wins if it reports the guest as not managed.
   const fromDetail = guest?.haManaged === 'notManaged' ? null : (detail?.resource ?? null);
   const resource = (resourceId === undefined ? undefined : model.resource(resourceId)) ?? fromDetail;
   const clusterPage: PageAction = { kind: 'open', id: clusterId ?? 'all' };
-  const where = entry === undefined ? 'its cluster' : clusterDisplayName(model, entry);
+  const where = entry === undefined ? guestPageMessages.itsCluster() : clusterDisplayName(model, entry);
   const isMemory =
     context === undefined || context.lastKnown !== null || memoriesOf('ha', context.cluster) !== 'none';
   if (resource !== null) {
@@ -47,24 +54,37 @@ export function guestHaPart(
   if (guest?.haManaged === 'managed') {
     return {
       managed: 'yes',
-      sentence: `This guest is HA-managed by ${where}, but its HA rows could not be read, so its state is not known.`,
+      sentence: joinSentences(
+        guestPageMessages.managedBy({ cluster: where }),
+        guestPageMessages.haStatusUnavailable(),
+      ),
       facts: [
-        { label: 'State', value: 'not reported', state: notReportedState('Its HA rows could not be read.') },
-        { label: 'CRM state', value: guest.haState === null ? 'not reported' : plainText(guest.haState, 60) },
-        { label: 'Node', value: guest.node === null ? 'not reported' : nameText(guest.node) },
+        {
+          label: commonMessages.state(),
+          value: commonMessages.notReported(),
+          state: notReportedState(guestPageMessages.haStatusUnavailable()),
+        },
+        {
+          label: guestPageMessages.crmState(),
+          value: guest.haState === null ? commonMessages.notReported() : plainText(guest.haState, 60),
+        },
+        {
+          label: commonMessages.node(),
+          value: guest.node === null ? commonMessages.notReported() : nameText(guest.node),
+        },
       ],
       clusterPage,
     };
   }
   const notManaged = guest?.haManaged === 'notManaged';
   if (notManaged && !isOld(context) && doubtOf(context) === null) {
-    const node = guest.node === null ? 'its node' : nameText(guest.node);
+    const node = guest.node === null ? guestPageMessages.itsNode() : nameText(guest.node);
     const isNodeLost = entry !== undefined && model.isLost(entry.id, guest.node);
     return {
       managed: 'no',
       sentence: isNodeLost
-        ? `This guest is not HA-managed: ${node} is lost, and nothing starts it on another node.`
-        : `This guest is not HA-managed: if ${node} dies, it stays stopped until somebody starts it.`,
+        ? guestPageMessages.unmanagedNodeOffline({ node })
+        : guestPageMessages.unmanaged({ node }),
       facts: [],
       clusterPage,
     };
@@ -72,53 +92,52 @@ export function guestHaPart(
   return { managed: 'unknown', sentence: unknownSentence(facts, notManaged), facts: [], clusterPage };
 }
 
-/** Old data can still say what was; it cannot say that nobody has put the guest into HA since. */
+/** Stale data cannot rule out that the guest has been added to HA since. */
 function isOld(context: ClusterContext | undefined): boolean {
   return context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
 }
 
-/** Why a guest that no HA row names may be managed all the same; `null` when the rows were read whole. */
+/** Returns why the HA resource list may be incomplete; `null` if it was loaded in full. */
 function doubtOf(context: ClusterContext | undefined): string | null {
   return context === undefined
     ? null
     : (unreadParts(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
 }
 
-function lowerFirst(text: string): string {
-  return text.replace(/^./, (letter) => letter.toLowerCase());
-}
-
-function managedSentence(resource: HaResource, where: string, isMemory: boolean, fate: string): string {
-  const node = resource.node === null ? 'its node' : nameText(resource.node);
-  const wanted = wantedWord(resource);
-  const then =
-    wanted === 'ignored'
-      ? 'HA is set to ignore it, so it is neither watched nor recovered.'
-      : wanted === 'disabled'
-        ? `Its request state is disabled, so it stays where it is if ${node} dies.`
-        : wanted === 'stopped'
-          ? `Its request state is stopped: if ${node} dies, it is moved but not started.`
-          : fate;
-  return `${isMemory ? 'When last read, this guest was' : 'This guest is'} HA-managed by ${where}. ${then}`;
+function managedSentence(resource: HaResource, cluster: string, isMemory: boolean, fate: string): string {
+  const node = resource.node === null ? guestPageMessages.itsNode() : nameText(resource.node);
+  const management = isMemory
+    ? guestPageMessages.wasManagedBy({ cluster })
+    : guestPageMessages.managedBy({ cluster });
+  switch (wantedWord(resource)) {
+    case 'ignored':
+      return joinSentences(management, guestPageMessages.requestedIgnored());
+    case 'disabled':
+      return joinSentences(management, guestPageMessages.requestedDisabled({ node }));
+    case 'stopped':
+      return joinSentences(management, guestPageMessages.requestedStopped({ node }));
+    default:
+      return joinSentences(management, fate);
+  }
 }
 
 function unknownSentence(facts: GuestPageFacts, notManaged: boolean): string {
-  const { context, detail, reading, guest, entry } = facts;
-  const reason =
-    reading.state === 'failed'
-      ? explainFleetError(reading.error, { connectionName: '' }).what
-      : detail?.haError
-        ? explainFleetError(detail.haError, ofProxmox).what
-        : isOld(context)
-          ? 'the cluster does not answer.'
-          : lowerFirst(
-              doubtOf(context) ?? (guest === null ? whyNotListed(entry) : 'This server does not report it.'),
-            );
-  const was =
-    notManaged && context !== undefined && context.readAtMs !== null
-      ? ` When last read at ${clockText(context.readAtMs)}, it was not.`
-      : '';
-  return `Whether this guest is HA-managed is not known: ${reason}${was} It may or may not be restarted if its node dies.`;
+  const readAtMs = facts.context?.readAtMs ?? null;
+  return joinSentences(
+    guestPageMessages.managementUnknownExplanation(),
+    unknownReason(facts),
+    notManaged && readAtMs !== null ? guestPageMessages.wasUnmanaged({ time: clockText(readAtMs) }) : null,
+    guestPageMessages.recoveryUnknown(),
+  );
+}
+
+function unknownReason({ context, detail, reading, guest, entry }: GuestPageFacts): string {
+  if (reading.state === 'failed') return explainFleetError(reading.error, { connectionName: '' }).what;
+  if (detail?.haError) return explainFleetError(detail.haError, ofProxmox).what;
+  if (isOld(context)) return guestPageMessages.clusterUnreachable();
+  return (
+    doubtOf(context) ?? (guest === null ? whyNotListed(entry) : guestPageMessages.managementNotReported())
+  );
 }
 
 function resourceFacts(facts: GuestPageFacts, resource: HaResource, isMemory: boolean): Fact[] {
@@ -134,25 +153,27 @@ function resourceFacts(facts: GuestPageFacts, resource: HaResource, isMemory: bo
   const crm = shown(crmState(resource, { nowMs }));
   const { wanted, restarts, moves, failback } = resourceWords(model, entry?.id ?? null, resource);
   return [
-    { label: 'State', value: state.label, state },
-    { label: 'CRM state', value: crm.label, state: crm },
-    cellFact('Request state', wanted),
+    { label: commonMessages.state(), value: state.label, state },
+    { label: guestPageMessages.crmState(), value: crm.label, state: crm },
+    cellFact(guestPageMessages.requestState(), wanted),
     {
-      label: 'Node',
-      value: resource.node === null ? 'not reported' : nameText(resource.node),
+      label: commonMessages.node(),
+      value: resource.node === null ? commonMessages.notReported() : nameText(resource.node),
       ...(resource.node === null || entry === undefined
         ? {}
         : { action: { kind: 'reveal', id: model.nodeId(entry.id, resource.node) } as const }),
     },
     ...placementFacts(facts, resource),
-    cellFact('Max restart', restarts),
-    cellFact('Max relocate', moves),
-    cellFact('Failback', failback),
-    ...(resource.comment === null ? [] : [{ label: 'Comment', value: plainText(resource.comment) }]),
+    cellFact(guestPageMessages.maxRestart(), restarts),
+    cellFact(guestPageMessages.maxRelocate(), moves),
+    cellFact(guestPageMessages.failback(), failback),
+    ...(resource.comment === null
+      ? []
+      : [{ label: commonMessages.comment(), value: plainText(resource.comment) }]),
   ];
 }
 
-/** The group on Proxmox VE 8, the rules on 9, both while they move. */
+/** Returns the group on Proxmox VE 8, the rules on Proxmox VE 9, and both during the migration to rules. */
 function placementFacts(facts: GuestPageFacts, resource: HaResource): Fact[] {
   const { model, entry, detail } = facts;
   const placementModel = entry?.record.placementModel ?? 'unknown';
@@ -160,22 +181,31 @@ function placementFacts(facts: GuestPageFacts, resource: HaResource): Fact[] {
   const list: Fact[] = [];
   const groups = placementModel === 'groups' || placementModel === 'both' || resource.group !== null;
   if (groups) {
-    const none = sections?.haResources.state === 'read' ? 'none' : 'not reported';
-    list.push({ label: 'Group', value: resource.group === null ? none : nameText(resource.group) });
+    const none =
+      sections?.haResources.state === 'read' ? commonMessages.none() : commonMessages.notReported();
+    list.push({
+      label: guestPageMessages.group(),
+      value: resource.group === null ? none : nameText(resource.group),
+    });
   }
   if (placementModel === 'groups') return list;
   const known = entry === undefined ? [] : model.rulesNaming(entry.id, resource.sid);
   const rules: readonly HaRule[] = known.length > 0 ? known : (detail?.rules ?? []);
   const state = sections?.haRules.state;
-  const none = state === 'read' ? 'none' : state === 'notOffered' ? 'not offered' : 'not reported';
-  if (rules.length === 0) return [...list, { label: 'Rules', value: none }];
+  const none =
+    state === 'read'
+      ? commonMessages.none()
+      : state === 'notOffered'
+        ? guestPageMessages.notSupported()
+        : commonMessages.notReported();
+  if (rules.length === 0) return [...list, { label: guestPageMessages.rules(), value: none }];
   return [
     ...list,
     ...rules.map((rule, index): Fact => {
       const verdict = entry === undefined ? undefined : model.state(toRuleId(entry, rule.name));
       const state = verdict ?? ruleState(rule);
       return {
-        label: index === 0 ? 'Rules' : '',
+        label: index === 0 ? guestPageMessages.rules() : '',
         value: `${nameText(rule.name)} (${state.label})`,
         state,
         hint: ruleWords(rule),

@@ -5,6 +5,8 @@ import type { StateView } from '../../contract/stateView.ts';
 import type { Standing } from '../pages/consolePage.ts';
 import type { PlacementPart } from '../prediction/placementWords.ts';
 
+/** The view model of the guest page. */
+
 export interface GuestTaskRow {
   readonly upid: string;
   readonly what: string;
@@ -12,29 +14,28 @@ export interface GuestTaskRow {
   readonly startMs: number | null;
   readonly durationMs: number | null;
   readonly result: StateView;
-  /** Opens what it wrote; `null` while its cluster is not known. */
+  /** Opens the task's log; `null` if the cluster is unknown. */
   readonly log: PageAction | null;
 }
 
-/** All that is known of a guest, in words. */
+/** Everything that the guest page shows, formatted for display. */
 export interface GuestPageModel {
-  /** Console id of the guest. */
+  /** The guest's record ID. */
   readonly id: string;
-  /** "105 db-01". */
+  /** The title of the editor tab. */
   readonly tab: string;
   readonly header: Standing;
-  /** "VM on prod/pve2". */
+  /** For example, "VM on prod/pve2". */
   readonly subtitle: string;
   readonly ha: {
-    /** Three different things, worded differently. */
     readonly managed: 'yes' | 'no' | 'unknown';
     readonly sentence: string;
     readonly facts: readonly Fact[];
     readonly clusterPage: PageAction;
-    /** Why it is where it is; `folded` until somebody asks, `null` where HA places nothing. */
+    /** The placement explanation; `folded` until the user expands it, and `null` if HA does not manage the guest. */
     readonly placement: PlacementPart | 'folded' | null;
   };
-  /** Addresses and what the guest reports of itself. */
+  /** Addresses and data from the guest agent. */
   readonly network: readonly Fact[];
   /** Last backup and replication. */
   readonly safety: readonly Fact[];
@@ -42,7 +43,7 @@ export interface GuestPageModel {
   readonly load: {
     readonly timeframe: LoadTimeframe;
     readonly points: readonly LoadPoint[];
-    /** Why there is no series; `null` when there is one. */
+    /** Explains missing or stale data; `null` if the data is current. */
     readonly notice: string | null;
   };
   readonly snapshots: { readonly rows: readonly GuestSnapshotRow[]; readonly notice: string | null };
@@ -52,7 +53,7 @@ export interface GuestPageModel {
       readonly title: string;
       readonly entries: readonly { readonly key: string; readonly value: string }[];
     }[];
-    /** What changes with the next start, as "2 → 4". */
+    /** Changes that take effect at the next start, formatted as "2 → 4". */
     readonly pending: readonly { readonly key: string; readonly value: string }[];
     readonly notice: string | null;
   };

@@ -17,16 +17,19 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import { serverOf } from '../serverOf.ts';
 import { guestContent } from './guestContent.ts';
 import type { GuestReading } from './guestPageFacts.ts';
+import { guestPageMessages } from './guestPageMessages.ts';
 import { GuestReadings } from './guestReadings.ts';
 import { GuestView } from './guestView.ts';
 
-/** How often configuration, tasks and load are read while the page is seen, milliseconds. */
+/** The guest page: polls a guest's details and handles the user's input. */
+
+/** Poll interval for the configuration, tasks and load while the page is visible. */
 const detailMs = 30_000;
 
-/** How often what lies on storages and inside the guest is read, which takes longer and hardly changes, milliseconds. */
+/** Poll interval for backups and guest agent data, which are slow to load and rarely change. */
 const factsMs = 5 * 60_000;
 
-/** Opens the page of a guest: live records as they change, the rest read every half minute while it is seen. */
+/** Opens the page of a guest. Returns `null` if the ID is not a guest's. */
 export function openGuestPage(
   about: string,
   surroundings: PageSurroundings,
@@ -46,9 +49,9 @@ class GuestPage extends BasePage implements ConsolePage {
   readonly #backups: PagePoller<GuestBackups>;
   #timeframe: LoadTimeframe = 'hour';
   #isExplained = false;
-  /** Newest run of the server, and how it stood when it was last looked at. */
+  /** The UUID and state of the server's latest run at the last check. */
   #lastRun = '';
-  /** Whether the guest ran when the fleet was looked at last; `null` before that. */
+  /** The guest's status at the last check; `null` before the first one. */
   #lastStatus: string | null = null;
 
   constructor(
@@ -93,7 +96,7 @@ class GuestPage extends BasePage implements ConsolePage {
     const extras = { isExplained: this.#isExplained, more: { facts: this.#facts, backups: this.#backups } };
     const view = this.#view.build(this.#detail.value ?? { state: 'reading' }, this.#timeframe, nowMs, extras);
     const content = guestContent(view, this.#noConsole(), this.#verbs(), this.#haVerbs(), this.#revert());
-    const gone = { id: 'gone', ...text(['The connection of this guest is switched off or was removed.']) };
+    const gone = { id: 'gone', ...text([guestPageMessages.connectionRemoved()]) };
     return {
       ...content,
       blocks: this.#connection === undefined ? [gone] : content.blocks,
@@ -135,15 +138,15 @@ class GuestPage extends BasePage implements ConsolePage {
     return address === null ? undefined : this.#surroundings.model.connection(address.connectionId);
   }
 
-  /** Where to ask about the guest. */
+  /** Returns the guest's address and server connection. Throws if the connection no longer exists. */
   #server() {
     const { address } = this.#view;
     const entry = this.#connection;
-    if (address === null || entry === undefined) throw new Error('The connection of this guest is gone.');
+    if (address === null || entry === undefined) throw new Error(guestPageMessages.connectionRemoved());
     return { ...address, connection: serverOf(entry) };
   }
 
-  /** Reads what waits for the next start anew once a run moved on: it may just have been reverted. */
+  /** Reloads pending changes when a run progresses, because the run may have reverted them. */
   #noteRun(): void {
     const [newest] = this.#operated().picture?.runs ?? [];
     const run = `${newest?.run_uuid} ${newest?.state}`;
@@ -154,7 +157,7 @@ class GuestPage extends BasePage implements ConsolePage {
       this.#detail.renew();
   }
 
-  /** Reads a guest anew that started or stopped: its figures and what its agent answered are those of before. */
+  /** Reloads a guest that has started or stopped, because its metrics and agent data are then out of date. */
   #noteStatus(): void {
     const status = this.#surroundings.model.guest(this.about)?.status ?? null;
     const before = this.#lastStatus;
@@ -173,7 +176,7 @@ class GuestPage extends BasePage implements ConsolePage {
     const { guest, place, picture } = this.#operated();
     return guest === undefined || place === undefined
       ? null
-      : { ...guestButton('revert', this.about, guest, place, picture), label: 'Revert…' };
+      : { ...guestButton('revert', this.about, guest, place, picture), label: guestPageMessages.revert() };
   }
 
   #haVerbs(): ActionButton[] {
@@ -205,7 +208,7 @@ class GuestPage extends BasePage implements ConsolePage {
     return consoleRefusal(model, subject, this.#desk.picture(subject.connectionId))?.sentence ?? null;
   }
 
-  /** What cannot be read keeps its last known parts, so a failure is an answer as well. */
+  /** Loads the details. A failure also produces a result, which contains the cached parts. */
   async #readDetail(): Promise<GuestReading> {
     const { cluster, vmid, connection } = this.#server();
     return connection.guestDetail(cluster, vmid, this.#timeframe).then(

@@ -4,27 +4,29 @@ import type { GuestDetail } from '../../contract/model/guestDetail.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 
-/** Parts of a guest's detail that fail each by themselves and keep what was read of them last. */
+/** The data from which the guest page is built. */
+
+/** The parts of a guest's details. Each can fail independently and then keeps its cached value. */
 export const guestParts = ['config', 'status', 'snapshots', 'tasks', 'load'] as const;
 export type GuestPart = (typeof guestParts)[number];
 
 interface KeptParts {
-  /** When a part that is older than this reading was read, console clock. */
+  /** For each part that comes from the cache, the local time at which it was loaded. */
   readonly keptFromMs?: Readonly<Partial<Record<GuestPart, number>>>;
 }
 
-/** What was read for one guest beyond the fleet: the detail, or why there is none. */
+/** The loading state or result of the request for a guest's details. */
 export type GuestReading =
   | { readonly state: 'reading' }
   | ({ readonly state: 'read'; readonly detail: GuestDetail } & KeptParts)
-  /** `detail` is the last one that was read, if any. */
+  /** `detail` holds the last successful response, if any. */
   | ({
       readonly state: 'failed';
       readonly error: FleetError;
       readonly detail: GuestDetail | null;
     } & KeptParts);
 
-/** What the parts of a guest's page are made of. */
+/** The inputs for all sections of the guest page. */
 export interface GuestPageFacts {
   readonly model: FleetModel;
   readonly entry: ClusterEntry | undefined;

@@ -3,14 +3,14 @@ import type { GuestDetail } from '../../contract/model/guestDetail.ts';
 import { type GuestPart, type GuestReading, guestParts } from './guestPageFacts.ts';
 
 /**
- * Readings of one guest, one after the other. A part that cannot be read keeps what was read of it last, with its moment:
- * a page must not lose a configuration because the cluster went away.
+ * Caches a guest's details between polls. A part that fails to load keeps its previous value and load time, so that
+ * the page still shows it while the cluster is unreachable.
  */
 export class GuestReadings {
   #detail: GuestDetail | null = null;
   readonly #readMs = new Map<GuestPart, number>();
 
-  /** The newest answer of the server, completed by what it could not read this time. */
+  /** Stores a response, and fills in its failed parts from the cache. */
   read(reported: GuestDetail, nowMs: number): GuestReading {
     const before = this.#detail;
     let detail = reported;
@@ -29,7 +29,7 @@ export class GuestReadings {
     };
   }
 
-  /** No answer at all: everything is as it was. */
+  /** Returns the cached details after a failed request. */
   failed(error: FleetError): GuestReading {
     return { state: 'failed', error, detail: this.#detail, keptFromMs: this.#times(guestParts) };
   }
@@ -44,7 +44,7 @@ export class GuestReadings {
   }
 }
 
-/** What was read of a part before; `null` when that says nothing of what is asked for now. */
+/** Returns the previous value of a part; `null` if there is none, or if it is for another guest or timeframe. */
 function keptPart(part: GuestPart, before: GuestDetail, reported: GuestDetail): Partial<GuestDetail> | null {
   if (before.cluster !== reported.cluster || before.vmid !== reported.vmid) return null;
   switch (part) {

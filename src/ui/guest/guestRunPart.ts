@@ -1,5 +1,5 @@
 import { clockText } from '../../base/clockText.ts';
-import { formatAge, formatBytes, formatPercent, plural } from '../../base/format.ts';
+import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Fact } from '../../contract/panels.ts';
 import { memoriesOf } from '../../domain/model/unreadParts.ts';
@@ -9,11 +9,16 @@ import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { whyHidden } from '../../ha/checks/hiddenParts.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { keptFrom, ofProxmox } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageFacts } from './guestPageFacts.ts';
+import { guestPageMessages } from './guestPageMessages.ts';
 
-/** Run state and figures of a guest; the figures of its detail are newer than those of the list. */
+/**
+ * Builds the status card of the guest page. Metrics from the details take precedence over the older ones from the
+ * guest list.
+ */
 export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
   const { model, guest, detail, entry, context } = facts;
   const status = detail?.status ?? null;
@@ -23,13 +28,8 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
     const missing = detail !== null && detail.guest === null && facts.reading.state === 'read';
     return {
       state: missing
-        ? stateView(
-            'no such guest',
-            'unknown',
-            'question',
-            'No guest with this VMID is in the last known list.',
-          )
-        : notReportedState('Nothing has been read about this guest yet.'),
+        ? stateView(guestPageMessages.guestNotFound, 'unknown', 'question', guestPageMessages.notListed())
+        : notReportedState(guestPageMessages.notLoaded()),
       facts: [],
     };
   }
@@ -38,7 +38,7 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
   const isMemory =
     context === undefined || context.lastKnown !== null || memoriesOf('guest', context.cluster) !== 'none';
   const run = verdict ?? guestState(guest, { nodeLost: false });
-  // Figures that were read long ago give way to those of the fleet.
+  // Cached details are older than the metrics in the guest list.
   const keptMs = keptFrom(facts.reading, 'status');
   const current = keptMs === null ? status : null;
   const cpu = current?.cpuRatio ?? guest.cpuRatio;
@@ -48,58 +48,65 @@ export function guestRunPart(facts: GuestPageFacts): GuestPageModel['guest'] {
   const disk = current?.maxDiskBytes ?? guest.maxDiskBytes;
   const lock = lockState(guest.lock);
   const isPast = isMemory || (entry !== undefined && model.isLost(entry.id, guest.node));
-  const asOf = isPast ? ' when last seen' : '';
+  const uptime = uptimeText(status?.uptimeS ?? null, guest.status);
   return {
     state: isMemory ? lastKnownState(run) : run,
     facts: [
       {
-        label: 'Lock',
-        value: lock === null ? 'none' : lock.label,
+        label: guestPageMessages.lock(),
+        value: lock === null ? commonMessages.none() : lock.label,
         ...(lock === null ? {} : { state: lock }),
       },
       {
-        label: 'Uptime',
-        value: `${uptimeText(status?.uptimeS ?? null, guest.status)}${keptMs === null ? '' : ` at ${clockText(keptMs)}`}`,
+        label: guestPageMessages.uptime(),
+        value: keptMs === null ? uptime : guestPageMessages.uptimeAt({ uptime, time: clockText(keptMs) }),
       },
       {
-        label: 'CPU',
+        label: commonMessages.cpu(),
         value: usageText(
           cpu === null ? null : formatPercent(cpu),
-          cores === null ? null : plural(cores, 'core'),
-          asOf,
+          cores === null ? null : guestPageMessages.cores({ count: cores }),
+          isPast,
         ),
       },
       {
-        label: 'Memory',
+        label: commonMessages.memory(),
         value: usageText(
           memory === null ? null : formatBytes(memory),
           maxMemory === null ? null : formatBytes(maxMemory),
-          asOf,
+          isPast,
         ),
       },
-      { label: 'Disk', value: disk === null ? 'not reported' : formatBytes(disk) },
-      ...(guest.tags.length === 0 ? [] : [{ label: 'Tags', value: guest.tags.map(nameText).join(', ') }]),
-      ...(guest.pool === null ? [] : [{ label: 'Pool', value: nameText(guest.pool) }]),
-      ...(guest.template ? [{ label: 'Template', value: 'yes' }] : []),
+      {
+        label: guestPageMessages.disk(),
+        value: disk === null ? commonMessages.notReported() : formatBytes(disk),
+      },
+      ...(guest.tags.length === 0
+        ? []
+        : [{ label: guestPageMessages.tags(), value: guest.tags.map(nameText).join(', ') }]),
+      ...(guest.pool === null ? [] : [{ label: guestPageMessages.pool(), value: nameText(guest.pool) }]),
+      ...(guest.template ? [{ label: guestPageMessages.template(), value: commonMessages.yes() }] : []),
       ...(id === null ? [] : netboxFacts(model, id)),
-      ...errorFact('Run state figures', detail?.statusError ?? null),
+      ...errorFact(guestPageMessages.liveStatus(), detail?.statusError ?? null),
     ],
   };
 }
 
-/** "2 GiB of 4 GiB", or as much of it as is reported. */
-function usageText(used: string | null, whole: string | null, asOf: string): string {
-  if (used === null) return whole === null ? 'not reported' : `${whole}, use not reported`;
-  return `${used}${whole === null ? '' : ` of ${whole}`}${asOf}`;
+/** Formats usage as "2 GiB of 4 GiB", and omits what was not reported. */
+function usageText(used: string | null, total: string | null, isLastKnown: boolean): string {
+  if (used === null)
+    return total === null ? commonMessages.notReported() : guestPageMessages.usageNotReported({ total });
+  const usage = total === null ? used : commonMessages.usedOfTotal({ used, total });
+  return isLastKnown ? guestPageMessages.lastKnownUsage({ usage }) : usage;
 }
 
 function uptimeText(uptimeS: number | null, status: string | null): string {
-  if (uptimeS === null) return 'not reported';
-  return uptimeS === 0 && status !== 'running' ? 'not running' : formatAge(uptimeS * 1000);
+  if (uptimeS === null) return commonMessages.notReported();
+  return uptimeS === 0 && status !== 'running' ? guestPageMessages.notRunning() : formatAge(uptimeS * 1000);
 }
 
 function errorFact(label: string, error: FleetError | null): Fact[] {
   return error === null
     ? []
-    : [{ label, value: `not readable: ${explainFleetError(error, ofProxmox).what}` }];
+    : [{ label, value: guestPageMessages.unavailable({ reason: explainFleetError(error, ofProxmox).what }) }];
 }

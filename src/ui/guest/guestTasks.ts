@@ -3,59 +3,64 @@ import { plainText } from '../../base/text.ts';
 import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestTaskRow } from './guestModel.ts';
+import { guestTaskMessages } from './guestTaskMessages.ts';
 
-/** Task types of Proxmox in words; others keep their own name. */
-const taskWords: Readonly<Record<string, string>> = {
-  qmstart: 'start',
-  qmstop: 'stop',
-  qmshutdown: 'shut down',
-  qmreboot: 'reboot',
-  qmreset: 'reset',
-  qmsuspend: 'suspend',
-  qmresume: 'resume',
-  qmpause: 'pause',
-  qmcreate: 'create',
-  qmclone: 'clone',
-  qmconfig: 'change configuration',
-  qmigrate: 'migrate',
-  qmdestroy: 'destroy',
-  qmtemplate: 'make a template',
-  qmrestore: 'restore',
-  qmsnapshot: 'take a snapshot',
-  qmdelsnapshot: 'delete a snapshot',
-  qmrollback: 'roll back to a snapshot',
-  qmmove: 'move a disk',
-  move_volume: 'move a disk',
-  resize: 'resize a disk',
-  vzstart: 'start',
-  vzstop: 'stop',
-  vzshutdown: 'shut down',
-  vzreboot: 'reboot',
-  vzcreate: 'create',
-  vzclone: 'clone',
-  vzmigrate: 'migrate',
-  vzdestroy: 'destroy',
-  vzrestore: 'restore',
-  vzsnapshot: 'take a snapshot',
-  vzdelsnapshot: 'delete a snapshot',
-  vzrollback: 'roll back to a snapshot',
-  vzdump: 'back up',
-  hastart: 'ask HA to start',
-  hastop: 'ask HA to stop',
-  hashutdown: 'ask HA to shut down',
-  hamigrate: 'ask HA to migrate',
-  harelocate: 'ask HA to relocate',
-  vncproxy: 'open console',
-  spiceproxy: 'open console',
+/** Formats the names and results of Proxmox tasks. */
+
+/** Display names by task type. Other types are shown as they are. */
+const taskWords: Readonly<Record<string, () => string>> = {
+  qmstart: guestTaskMessages.start,
+  qmstop: guestTaskMessages.stop,
+  qmshutdown: guestTaskMessages.shutdown,
+  qmreboot: guestTaskMessages.reboot,
+  qmreset: guestTaskMessages.reset,
+  qmsuspend: guestTaskMessages.suspend,
+  qmresume: guestTaskMessages.resume,
+  qmpause: guestTaskMessages.pause,
+  qmcreate: guestTaskMessages.create,
+  qmclone: guestTaskMessages.clone,
+  qmconfig: guestTaskMessages.configure,
+  qmigrate: guestTaskMessages.migrate,
+  qmdestroy: guestTaskMessages.destroy,
+  qmtemplate: guestTaskMessages.template,
+  qmrestore: guestTaskMessages.restore,
+  qmsnapshot: guestTaskMessages.snapshot,
+  qmdelsnapshot: guestTaskMessages.deleteSnapshot,
+  qmrollback: guestTaskMessages.rollback,
+  qmmove: guestTaskMessages.moveDisk,
+  move_volume: guestTaskMessages.moveDisk,
+  resize: guestTaskMessages.resizeDisk,
+  vzstart: guestTaskMessages.start,
+  vzstop: guestTaskMessages.stop,
+  vzshutdown: guestTaskMessages.shutdown,
+  vzreboot: guestTaskMessages.reboot,
+  vzcreate: guestTaskMessages.create,
+  vzclone: guestTaskMessages.clone,
+  vzmigrate: guestTaskMessages.migrate,
+  vzdestroy: guestTaskMessages.destroy,
+  vzrestore: guestTaskMessages.restore,
+  vzsnapshot: guestTaskMessages.snapshot,
+  vzdelsnapshot: guestTaskMessages.deleteSnapshot,
+  vzrollback: guestTaskMessages.rollback,
+  vzdump: guestTaskMessages.backup,
+  hastart: guestTaskMessages.haStart,
+  hastop: guestTaskMessages.haStop,
+  hashutdown: guestTaskMessages.haShutdown,
+  hamigrate: guestTaskMessages.haMigrate,
+  harelocate: guestTaskMessages.haRelocate,
+  vncproxy: guestTaskMessages.console,
+  spiceproxy: guestTaskMessages.console,
 };
 
-/** What a task does: "migrate". */
+/** Returns the display name of a task type, such as "Migrate" for `qmigrate`. */
 export function taskWord(type: string): string {
-  return taskWords[type] ?? plainText(type, 60);
+  return taskWords[type]?.() ?? plainText(type, 60);
 }
 
-/** Result of a task: Proxmox's own text decides; a task that ended without one is not called done. */
+/** Returns the state of a task from its exit status. A task that ended without one has an unknown outcome. */
 export function taskState(
   task: Pick<GuestTask, 'type' | 'status' | 'startS' | 'endS'>,
   clockOffsetMs = 0,
@@ -64,52 +69,51 @@ export function taskState(
   if (status === null || status === '') {
     return task.endS === null
       ? stateView(
-          'running',
+          runStateMessages.running,
           'busy',
           'sync',
-          'Proxmox is working on it.',
+          runStateMessages.runningExplanation(),
           null,
           task.startS === null ? null : task.startS * 1000 + clockOffsetMs,
         )
       : stateView(
-          'outcome unknown',
+          runStateMessages.outcomeUnknown,
           'unknown',
           'question',
-          'It ended, but how is not reported.',
-          'Read its log.',
+          guestTaskMessages.noExitStatus(),
+          runStateMessages.seeTaskLog(),
         );
   }
   if (status === 'OK') {
     return task.type.startsWith('ha')
-      ? stateView('requested', 'calm', 'pass', 'HA accepted the request; the HA state shows the result.')
-      : stateView('done', 'calm', 'pass', 'Proxmox finished.');
+      ? stateView(guestTaskMessages.requested, 'calm', 'pass', guestTaskMessages.requestedExplanation())
+      : stateView(runStateMessages.completed, 'calm', 'pass', runStateMessages.completedExplanation());
   }
-  const words = plainText(redactText(status), 200);
-  if (status.startsWith('WARNINGS')) {
+  const message = plainText(redactText(status), 200);
+  if (status.startsWith('WARNINGS'))
     return stateView(
-      'done with warnings',
+      runStateMessages.completedWithWarnings,
       'warn',
       'warning',
-      `Proxmox finished and said: "${words}".`,
-      'Read its log.',
+      guestTaskMessages.warningsExplanation({ status: message }),
+      runStateMessages.seeTaskLog(),
     );
-  }
   return stateView(
-    `failed: ${plainText(words, 80)}`,
+    guestTaskMessages.failed.message({ error: plainText(message, 80) }),
     'fail',
     'error',
-    `Proxmox said: "${words}".`,
-    'Read its log.',
+    guestTaskMessages.proxmoxError({ error: message }),
+    runStateMessages.seeTaskLog(),
   );
 }
 
-/** A task as a row of the guest page, times on the console's clock. */
+/** Converts a task to a row of the guest page, in local time. */
 export function taskRow(task: GuestTask, clockOffsetMs: number, clusterId: string | null): GuestTaskRow {
   const { startS, endS } = task;
   return {
     upid: plainText(task.upid, 300),
     what: taskWord(task.type),
-    user: task.user === null ? 'not reported' : plainText(task.user, 80),
+    user: task.user === null ? commonMessages.notReported() : plainText(task.user, 80),
     startMs: startS === null ? null : startS * 1000 + clockOffsetMs,
     durationMs: startS === null || endS === null ? null : Math.max(0, endS - startS) * 1000,
     result: taskState(task, clockOffsetMs),

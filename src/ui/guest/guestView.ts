@@ -8,28 +8,36 @@ import { errorBanner } from '../../domain/alarms/bannerParts.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import { parseConsoleId, toConsoleId } from '../../domain/model/fleetIds.ts';
-import { failureState } from '../../domain/states/freshnessStates.ts';
+import { failureState } from '../../domain/states/failureStates.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { orderBanners, pageBanners } from '../banners/pageBanners.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { PlacementMemory } from '../prediction/placementMemory.ts';
 import { hasInterface } from '../proxmoxUrl.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindWord } from '../text/rowWords.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
 import { type FactsReading, networkFacts, nothingRead, safetyFacts } from './guestFactsPart.ts';
 import { guestHaPart } from './guestHaPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageFacts, GuestReading } from './guestPageFacts.ts';
+import { guestPageMessages } from './guestPageMessages.ts';
 import { guestRunPart } from './guestRunPart.ts';
 
-/** What a page has beside the guest's detail. */
+/** Assembles the view model of the guest page. */
+
+/** Optional inputs in addition to the guest's details. */
 export interface GuestExtras {
-  /** Whether somebody asked why the guest is where it is. */
+  /** Whether the user has expanded the placement explanation. */
   readonly isExplained?: boolean;
   readonly more?: FactsReading;
 }
 
-/** The page of one guest, without a page. It remembers where the guest was, so that a move stays reported. */
+/**
+ * Builds the view model for one guest. It remembers the guest's previous node, so that the subtitle can report a
+ * move.
+ */
 export class GuestView {
   readonly #model: FleetModel;
   readonly id: string;
@@ -37,7 +45,7 @@ export class GuestView {
   readonly #placement: PlacementMemory;
   #moved: { readonly from: string; readonly to: string; readonly atMs: number } | null = null;
 
-  /** @param id console id of the guest, `guest:<connection>.<cluster>/<vmid>`. */
+  /** @param id the guest's record ID, `guest:<connection>.<cluster>/<vmid>` */
   constructor(model: FleetModel, id: string) {
     this.#model = model;
     this.#placement = new PlacementMemory(model);
@@ -45,7 +53,7 @@ export class GuestView {
     this.#node = model.guest(id)?.node ?? null;
   }
 
-  /** Cluster key and VMID, as the connection's `guestDetail` takes them; `null` for an id that is none of a guest. */
+  /** The connection, cluster key and VMID; `null` if the ID is not a guest's. */
   get address(): { readonly connectionId: string; readonly cluster: string; readonly vmid: number } | null {
     const parsed = parseConsoleId(this.id);
     const match = /^guest:(.*)\/(\d+)$/su.exec(parsed?.recordId ?? '');
@@ -58,13 +66,15 @@ export class GuestView {
     return address === null ? null : toConsoleId(address.connectionId, `cluster:${address.cluster}`);
   }
 
-  /** "105 db-01". */
+  /** For example, "105 db-01". */
   get title(): string {
     const guest = this.#model.guest(this.id);
-    return guest === undefined ? `Guest ${this.address?.vmid ?? ''}`.trim() : guestLabel(guest);
+    return guest === undefined
+      ? changeTextMessages.guest({ vmid: this.address?.vmid ?? '' }).trim()
+      : guestLabel(guest);
   }
 
-  /** Whether a change of the model can show on this page. */
+  /** Whether a model change can affect this page. */
   isTouchedBy(change: ModelChange): boolean {
     const { clusterId } = this;
     const resourceId = this.#model.resourceIdOf(this.id);
@@ -94,11 +104,14 @@ export class GuestView {
     const facts: GuestPageFacts = { model: this.#model, entry, context, guest, detail, reading, nowMs };
     return {
       id: this.id,
-      // VMIDs and names repeat between clusters.
-      tab: entry === undefined ? this.title : `${this.title} on ${clusterDisplayName(this.#model, entry)}`,
+      // Include the cluster, because VMIDs and names are not unique across clusters.
+      tab:
+        entry === undefined
+          ? this.title
+          : guestPageMessages.tab({ guest: this.title, cluster: clusterDisplayName(this.#model, entry) }),
       header: {
         title: guest === null ? this.title : guestLabel(guest),
-        freshness: context?.freshness ?? notReportedState('The cluster of this guest is not known.'),
+        freshness: context?.freshness ?? notReportedState(guestPageMessages.unknownCluster()),
         banners: banners(facts),
       },
       subtitle: this.#subtitle(guest, entry),
@@ -130,7 +143,7 @@ export class GuestView {
     return isAsked ? this.#placement.explain(clusterId, resource.sid) : 'folded';
   }
 
-  /** A detail that belongs to another guest (a late answer) is not shown. */
+  /** Ignores a late response that belongs to another guest. */
   #detailOf(reading: GuestReading): GuestDetail | null {
     if (reading.state === 'reading' || reading.detail === null) return null;
     const { address } = this;
@@ -147,13 +160,17 @@ export class GuestView {
   #subtitle(guest: Guest | null, entry: ClusterEntry | undefined): string {
     const cluster =
       entry === undefined ? (this.address?.cluster ?? '') : clusterDisplayName(this.#model, entry);
-    const kind = guest === null ? 'Guest' : capitalized(guestKindWord(guest.kind));
-    const place = guest?.node == null ? nameText(cluster) : `${nameText(cluster)}/${nameText(guest.node)}`;
-    const moved =
-      this.#moved === null
-        ? ''
-        : ` · moved ${nameText(this.#moved.from)} to ${nameText(this.#moved.to)} at ${clockText(this.#moved.atMs)}`;
-    return `${kind} on ${place}${moved}`;
+    const kind = guest === null ? commonMessages.guest() : capitalized(guestKindWord(guest.kind));
+    const location = guest?.node == null ? nameText(cluster) : `${nameText(cluster)}/${nameText(guest.node)}`;
+    if (this.#moved === null) return guestPageMessages.subtitle({ kind, location });
+    const { from, to, atMs } = this.#moved;
+    return guestPageMessages.subtitleAfterMove({
+      kind,
+      location,
+      from: nameText(from),
+      to: nameText(to),
+      time: clockText(atMs),
+    });
   }
 }
 
@@ -164,7 +181,7 @@ function banners(facts: GuestPageFacts): readonly Banner[] {
   const list = pageBanners(model, [entry], nowMs, guestId);
   if (reading.state === 'failed') {
     const { tone, icon } = failureState(reading.error, null, nowMs);
-    // That the cluster cannot be read says the same already.
+    // A banner for an unreachable cluster or connection already covers this error.
     if (!list.some(({ id }) => /^(?:unreachable|connection) /.test(id))) {
       list.push(
         errorBanner(`guest/${reading.error.code}`, reading.error, tone, icon, {

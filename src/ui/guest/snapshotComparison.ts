@@ -1,31 +1,34 @@
 import { compareNatural, plainText } from '../../base/text.ts';
+import { guestPageMessages } from './guestPageMessages.ts';
 
-/** One side of a comparison: a snapshot by its name, or the guest as it is. */
+/** Formats guest configurations for comparing snapshots in the diff editor. */
+
+/** One side of a comparison: a snapshot or the current configuration. */
 export interface ComparedSide {
   readonly connectionId: string;
-  /** Key of its cluster. */
+  /** The cluster key. */
   readonly cluster: string;
   readonly vmid: number;
-  /** `null`: as it is now. */
+  /** `null` for the current configuration. */
   readonly snapshot: string | null;
 }
 
-/** What Proxmox notes about snapshots among the settings; it differs between any two of them. */
+/** Metadata that Proxmox stores among the settings. It differs between any two snapshots, so the diff omits it. */
 const bookkeeping: ReadonlySet<string> = new Set([
   ...['digest', 'parent', 'snaptime', 'snapstate', 'vmstate', 'runningmachine', 'runningcpu', 'lock'],
 ]);
 
-/** "before-update", or "now". */
+/** Returns the snapshot's name, or a label for the current configuration. */
 export function sideName({ snapshot }: Pick<ComparedSide, 'snapshot'>): string {
-  return snapshot === null ? 'now' : plainText(snapshot, 40);
+  return snapshot === null ? guestPageMessages.currentConfig() : plainText(snapshot, 40);
 }
 
-/** A configuration as text, one setting a line and in the same order on both sides, for the editor's own comparison. */
+/** Formats a configuration with one setting per line, in a stable order. */
 export function sideText(config: Readonly<Record<string, string>>): string {
   const lines = Object.keys(config)
     .filter((key) => !bookkeeping.has(key))
     .sort(compareNatural)
-    // A description may have lines of its own.
+    // A description can span several lines.
     .map(
       (key) =>
         `${plainText(key, 60)}: ${(config[key] ?? '')

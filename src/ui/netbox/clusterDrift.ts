@@ -1,32 +1,35 @@
 import type { NetBoxGone, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
 import { changesBySubject, driftWords, wholes } from './driftWords.ts';
+import { netboxViewMessages } from './netboxViewMessages.ts';
 
-/** A cluster, node or guest that NetBox does not have as it should be. */
+/** Groups the differences between Proxmox and NetBox by cluster. */
+
+/** A cluster, node or guest whose NetBox object is missing or out of date. */
 export interface DriftEntry {
-  /** As reports and updates name it: `vm:prod/105`. */
+  /** The identifier that reports and updates use, such as `vm:prod/105`. */
   readonly subject: string;
-  /** Whether NetBox lacks it, or has it otherwise. */
+  /** Whether the object is missing in NetBox. */
   readonly isNew: boolean;
-  /** What an update would write, a few words for each. */
+  /** A short description of each change that an update would make. */
   readonly words: readonly string[];
-  /** Its page in NetBox; `null` when it has none. */
+  /** The object's page in NetBox, if it has one. */
   readonly url: string | null;
 }
 
-/** How one cluster in NetBox differs from Proxmox. */
+/** The differences of one cluster. */
 export interface ClusterDrift {
-  /** Key of the cluster. */
+  /** The cluster key. */
   readonly cluster: string;
   readonly entries: readonly DriftEntry[];
   readonly questions: readonly NetBoxQuestion[];
   readonly gone: readonly NetBoxGone[];
-  /** How many objects could not be compared or written, those that concern all clusters included. */
+  /** The number of objects that could not be compared or written, including those that all clusters share. */
   readonly failed: number;
-  /** Why it was left out; `null` when it was compared. */
+  /** Why the cluster was skipped; `null` if it was compared. */
   readonly unread: string | null;
 }
 
-/** The difference by cluster, in the order of their keys; clusters without one are there with nothing in it. */
+/** Returns the differences of each cluster, sorted by key. The given clusters are included even if they have none. */
 export function driftByCluster(report: NetBoxReport, clusters: readonly string[]): ClusterDrift[] {
   const bySubject = changesBySubject(report);
   const entries = [...bySubject].flatMap(([subject, changes]): (DriftEntry & { cluster: string })[] => {
@@ -38,8 +41,8 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
         subject,
         cluster: clusterOf(subject.slice(subject.indexOf(':') + 1)),
         isNew,
-        // Of an object that is not there, its parts are not there either.
-        words: isNew ? ['not in NetBox'] : changes.flatMap(driftWords),
+        // The parts of a missing object are missing too, so they are not listed.
+        words: isNew ? [netboxViewMessages.missingInNetBox()] : changes.flatMap(driftWords),
         url: own?.url ?? null,
       },
     ];
@@ -59,12 +62,12 @@ export function driftByCluster(report: NetBoxReport, clusters: readonly string[]
   }));
 }
 
-/** Names of nodes and guests stand behind the cluster's, which has no slash. */
+/** Node and guest names have the form `<cluster>/<name>`, and a cluster key contains no slash. */
 function clusterOf(name: string): string {
   return name.split('/', 1)[0] ?? name;
 }
 
-/** How many things there are to look at. */
+/** Counts a cluster's differences, possible matches and orphans. */
 export function driftCount({ entries, questions, gone }: ClusterDrift): number {
   return entries.length + questions.length + gone.length;
 }

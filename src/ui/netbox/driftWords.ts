@@ -1,15 +1,18 @@
 import { plainText } from '../../base/text.ts';
 import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
+import { netboxViewMessages } from './netboxViewMessages.ts';
 
-/** Kinds that are a cluster, node or guest; all others are parts of one, or shared. */
+/** Describes and groups the changes in a NetBox report. */
+
+/** The NetBox kinds for a cluster, a node and a guest. All other kinds are parts of these, or shared objects. */
 export const wholes: ReadonlySet<string> = new Set(['cluster', 'device', 'virtual machine']);
 
-/** One change that an update would make, in a few words for each thing that differs. */
+/** Describes a change that an update would make, with one short text per changed field. */
 export function driftWords({ action, kind, object, fields }: NetBoxChange): string[] {
   const isWhole = wholes.has(kind);
   const name = isWhole ? '' : `${kind} ${plainText(object, 100)}: `;
-  if (action === 'create') return [`${name}not in NetBox`];
-  if (action === 'remove') return [`${name}no longer in Proxmox`];
+  if (action === 'create') return [`${name}${netboxViewMessages.missingInNetBox()}`];
+  if (action === 'remove') return [`${name}${netboxViewMessages.deletedInProxmox()}`];
   return fields.map(
     ({ field, before, after }) =>
       `${name}${field.replaceAll('_', ' ')} ${before === null ? '' : `${valueText(before)} → `}${valueText(after)}`,
@@ -17,10 +20,10 @@ export function driftWords({ action, kind, object, fields }: NetBoxChange): stri
 }
 
 function valueText(value: string): string {
-  return value === '' ? 'empty' : plainText(value, 120);
+  return value === '' ? netboxViewMessages.emptyValue() : plainText(value, 120);
 }
 
-/** Changes of the clusters, nodes and guests that they are about, in the order of the report; `null` for what all share. */
+/** Groups a report's changes by cluster, node or guest, in the report's order. Shared objects have the key `null`. */
 export function changesBySubject({ changes }: NetBoxReport): ReadonlyMap<string | null, NetBoxChange[]> {
   const bySubject = new Map<string | null, NetBoxChange[]>();
   for (const change of changes) {

@@ -1,27 +1,29 @@
 import { plainText } from '../../base/text.ts';
 import type { Fact } from '../../contract/panels.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { netboxViewMessages } from './netboxViewMessages.ts';
 
-/** What NetBox says of a cluster, node or guest, for its page; nothing where no server keeps a NetBox. */
+/** Returns the NetBox attributes for the page of a cluster, node or guest. Empty if no server syncs it to NetBox. */
 export function netboxFacts(model: FleetModel, id: string): Fact[] {
   const note = model.netbox(id);
   if (note === undefined) return [];
   const { object, drift } = note;
   const places = [
-    ['Site', object?.site],
-    ['Tenant', object?.tenant],
-    ['Role', object?.role],
+    [netboxViewMessages.site(), object?.site],
+    [netboxViewMessages.tenant(), object?.tenant],
+    [netboxViewMessages.role(), object?.role],
   ] as const;
-  const [first, ...others] = drift;
+  const [first = '', ...others] = drift;
   const differs =
-    first === undefined ? '' : `${first}${others.length === 0 ? '' : ` · ${others.length} more`}`;
+    others.length === 0 ? first : commonMessages.listAndMore({ list: first, count: others.length });
   const name = plainText(object?.name ?? '', 60);
   return [
     ...places.flatMap(([label, value]): Fact[] =>
       value === null || value === undefined ? [] : [{ label, value: plainText(value, 80) }],
     ),
     {
-      label: 'In NetBox',
+      label: netboxViewMessages.inNetBox(),
       value: [name, differs].filter((text) => text !== '').join(' · '),
       ...(object === null ? {} : { action: { kind: 'openInNetBox', id } }),
     },

@@ -4,7 +4,10 @@ import { changesBySubject, driftWords } from './driftWords.ts';
 import type { NetBoxPicture } from './netboxPoller.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 
-/** Tells the model what NetBox has of its clusters, nodes and guests, for tree, pages and menus. */
+/**
+ * Stores the NetBox object and differences of each cluster, node and guest in the model, for the tree, pages and
+ * menus.
+ */
 export function noteNetBox(model: FleetModel, pictures: readonly NetBoxPicture[]): void {
   const known = new Map(pictures.map((picture) => [picture.connectionId, picture]));
   for (const { id: connectionId } of model.connections)

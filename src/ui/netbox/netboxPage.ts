@@ -1,6 +1,5 @@
-import { plural } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { Line, ListRow, PageBlock, PageInput, Word } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/panels.ts';
@@ -9,19 +8,23 @@ import { BasePage } from '../pages/basePage.ts';
 import { lines, ownButton, section, text } from '../pages/blocks.ts';
 import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consolePage.ts';
 import { hasInterface } from '../proxmoxUrl.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterDrift, type DriftEntry, driftByCluster, driftCount } from './clusterDrift.ts';
 import type { NetBoxPoller } from './netboxPoller.ts';
-import { hostOf, netboxStatus } from './netboxRows.ts';
+import { clusterDriftState, hostOf, netboxStatus } from './netboxRows.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
+import { netboxViewMessages } from './netboxViewMessages.ts';
 import { adoptionText, deletionText } from './previewText.ts';
 import { subjectLabel } from './subjectLabel.ts';
 
-/** Most rows of one cluster; an update of all writes the others as well. */
+/** The page that lists the differences between Proxmox and NetBox. */
+
+/** Maximum number of rows per cluster. A full update also includes the rows that are not shown. */
 const shownRows = 500;
-/** Most words about one object. */
+/** Maximum number of differences shown per object. */
 const shownWords = 12;
 
-/** Opens the page of what differs between Proxmox and a NetBox; `about` is the connection whose server keeps it. */
+/** Opens the NetBox page for the connection with the given ID. Returns `null` if the ID is invalid. */
 export function openNetBoxPage(
   about: string,
   surroundings: PageSurroundings,
@@ -35,7 +38,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
   readonly #surroundings: PageSurroundings;
   readonly #desk: NetBoxPoller;
   #watch: Disposable | null = null;
-  /** Objects that are to be written alone. */
+  /** The subjects selected for a partial update. */
   #chosen: readonly string[] = [];
 
   constructor(about: string, surroundings: PageSurroundings, desk: NetBoxPoller) {
@@ -61,28 +64,39 @@ class NetBoxPage extends BasePage implements ConsolePage {
     this.#chosen = this.#chosen.filter((subject) => known.has(subject));
     const status = netboxStatus(picture);
     const count = clusters.reduce((sum, drift) => sum + driftCount(drift), 0);
-    const busy = state.running === null ? null : 'An update is under way.';
+    const busy = state.running === null ? null : netboxViewMessages.updateInProgress();
     const isSelection = this.#chosen.length > 0;
     return {
       tab: 'NetBox',
       title: 'NetBox',
-      subtitle: `${hostOf(picture)}, kept by ${plainText(connectionName, 60)}`,
+      subtitle: netboxViewMessages.syncedBy({
+        host: hostOf(picture),
+        connection: plainText(connectionName, 60),
+      }),
       state: [{ state: status }],
       buttons: [
         {
           ...ownButton(
             'update',
-            isSelection ? `Update ${this.#chosen.length} Selected…` : 'Update NetBox…',
-            busy ?? (known.size === 0 ? 'Nothing differs.' : null),
+            isSelection
+              ? netboxViewMessages.updateSelected({ count: this.#chosen.length })
+              : netboxViewMessages.update(),
+            busy ?? (known.size === 0 ? netboxViewMessages.noDifferences() : null),
           ),
           isMain: true,
         },
-        ownButton('compare', 'Compare Again', picture.isComparing ? 'Comparing.' : null),
+        ownButton(
+          'compare',
+          netboxViewMessages.compareAgain(),
+          picture.isComparing ? netboxViewMessages.comparingExplanation() : null,
+        ),
       ],
       banners: [],
-      summary: `${status.label}. ${count} to look at.`,
+      summary: netboxViewMessages.summary({ state: status.label, count }),
       blocks: [
-        ...(picture.failure === null ? [] : [section('failure', 'Not readable', text(picture.failure))]),
+        ...(picture.failure === null
+          ? []
+          : [section('failure', netboxViewMessages.unavailable(), text(picture.failure))]),
         ...clusters.map((drift) => this.#clusterBlock(drift)),
         ...(difference === null ? [] : otherBlocks(difference)),
       ],
@@ -107,7 +121,7 @@ class NetBoxPage extends BasePage implements ConsolePage {
       case 'sweep':
         return run(`proxbox.netbox.${name}`, target([]));
       case 'open':
-        // Only what our server itself named as a page of its NetBox.
+        // Open only URLs that the server itself reported as NetBox pages.
         if (this.#isKnown(value)) return run('vscode.open', value);
     }
   }
@@ -128,40 +142,55 @@ class NetBoxPage extends BasePage implements ConsolePage {
   }
 
   #clusterBlock(drift: ClusterDrift): PageBlock {
-    const { cluster, entries, questions, gone, failed, unread } = drift;
+    const { cluster, entries, questions, gone, unread } = drift;
     const name = this.#label(`cluster:${cluster}`);
-    const count = driftCount(drift);
-    const found =
-      count > 0 ? `${count} to look at` : failed > 0 ? `${failed} cannot be written` : 'as in Proxmox';
-    const title = `${name}: ${unread === null ? found : 'not compared'}`;
+    const title = `${name}: ${clusterDriftState(drift).label}`;
     const left = entries.length - shownRows;
     return section(
       `cluster ${cluster}`,
       title,
-      unread === null ? null : text(`It was left out: ${plainText(unread, 400)}`),
+      unread === null ? null : text(netboxViewMessages.clusterSkipped({ reason: plainText(unread, 400) })),
       entries.length === 0
         ? null
         : {
             kind: 'list',
-            caption: `What differs in ${name}`,
-            columns: [{ title: 'Object' }, { title: 'Difference' }, { title: '' }],
+            caption: netboxViewMessages.differencesCaption({ cluster: name }),
+            columns: [
+              { title: netboxViewMessages.objectColumn() },
+              { title: netboxViewMessages.differenceColumn() },
+              { title: '' },
+            ],
             rows: entries.slice(0, shownRows).map((entry) => this.#entryRow(entry)),
           },
-      left > 0 ? text(`${left} more; an update of all writes them as well.`) : null,
+      left > 0 ? text(netboxViewMessages.omittedRows({ count: left })) : null,
       questions.length === 0
         ? null
         : {
             kind: 'list',
-            caption: `Objects in NetBox that may be those of ${name}`,
-            columns: [{ title: 'In NetBox already' }, { title: 'Question' }, { title: '' }],
+            caption: netboxViewMessages.matchesCaption({ cluster: name }),
+            columns: [
+              { title: netboxViewMessages.existingObjectColumn() },
+              { title: netboxViewMessages.possibleMatchColumn() },
+              { title: '' },
+            ],
             rows: questions.map((question) => {
               const { object, name: key, subject, url, origin, waiting } = question;
               const label = plainText(object, 80);
               return {
                 cells: [
                   label,
-                  `Is it ${plainText(key, 80)}? It is ${plainText(origin, 300)}. Nothing is written of it until you say so${waiting === 0 ? '' : `; ${plural(waiting, 'part')} wait for that`}. ${adoptionText(question)}`.trim(),
-                  spaced([...netboxLink(url, label), input('It Is the Same…', label, 'adopt', subject)]),
+                  joinSentences(
+                    netboxViewMessages.matchQuestion({
+                      origin: plainText(origin, 300),
+                      name: plainText(key, 80),
+                    }),
+                    waiting === 0 ? null : netboxViewMessages.partsWaiting({ count: waiting }),
+                    adoptionText(question),
+                  ).trim(),
+                  spaced([
+                    ...netboxLink(url, label),
+                    input(netboxViewMessages.adopt(), label, 'adopt', subject),
+                  ]),
                 ],
               };
             }),
@@ -170,12 +199,18 @@ class NetBoxPage extends BasePage implements ConsolePage {
         ? null
         : {
             kind: 'list',
-            caption: `Guests that are gone from ${name}`,
-            columns: [{ title: 'Gone from Proxmox' }, { title: 'In NetBox' }, { title: '' }],
+            caption: netboxViewMessages.orphansCaption({ cluster: name }),
+            columns: [
+              { title: netboxViewMessages.deletedInProxmox() },
+              { title: netboxViewMessages.inNetBox() },
+              { title: '' },
+            ],
             rows: gone.map((guest) => ({
               cells: [
                 `${guest.vmid} ${plainText(guest.object, 80)}`,
-                guest.isMarked ? `Marked as gone. ${deletionText(guest)}` : plainText(guest.status, 40),
+                guest.isMarked
+                  ? `${netboxViewMessages.markedAsOrphaned()} ${deletionText(guest)}`
+                  : plainText(guest.status, 40),
                 netboxLink(guest.url, plainText(guest.object, 80)),
               ],
             })),
@@ -188,14 +223,19 @@ class NetBoxPage extends BasePage implements ConsolePage {
     const isChosen = this.#chosen.includes(subject);
     const id = recordOfSubject(this.about, subject);
     const more = words.length - shownWords;
-    const reported = [...words.slice(0, shownWords), ...(more > 0 ? [`${more} more`] : [])].join(' · ');
+    const list = words.slice(0, shownWords).join(' · ');
     return {
       tone: isNew ? 'calm' : 'warn',
       cells: [
-        isChosen ? [{ strong: label }, ' selected'] : label,
-        reported,
+        isChosen ? [{ strong: label }, ` ${netboxViewMessages.selected()}`] : label,
+        more > 0 ? commonMessages.listAndMore({ list, count: more }) : list,
         spaced([
-          input(isChosen ? 'Deselect' : 'Select', label, 'choose', subject),
+          input(
+            isChosen ? netboxViewMessages.deselect() : netboxViewMessages.select(),
+            label,
+            'choose',
+            subject,
+          ),
           ...(id === null ||
           this.#surroundings.model.record(id) === undefined ||
           !hasInterface(this.#surroundings.model, id)
@@ -212,35 +252,33 @@ class NetBoxPage extends BasePage implements ConsolePage {
   }
 }
 
-/** What cannot be written, what people should know, and what to do about guests that are gone. */
+/** Returns the sections for orphans, failures, shared objects and notes. */
 function otherBlocks({ failed, gone, remarks, changes }: NetBoxReport): PageBlock[] {
   const shared = changes.filter(({ subject }) => subject === null);
-  const list = (id: string, title: string, reported: readonly Line[]): PageBlock[] =>
-    reported.length === 0 ? [] : [section(id, title, lines(reported.slice(0, shownRows)))];
+  const list = (id: string, title: string, items: readonly Line[]): PageBlock[] =>
+    items.length === 0 ? [] : [section(id, title, lines(items.slice(0, shownRows)))];
   return [
     ...(gone.length === 0
       ? []
       : [
-          section(
-            'gone',
-            'Guests that are gone',
-            text('An update leaves their virtual machines as they are.'),
-            { kind: 'buttons', buttons: [ownButton('sweep', 'Clean Up Guests That Are Gone…')] },
-          ),
+          section('gone', netboxViewMessages.orphansTitle(), text(netboxViewMessages.orphansExplanation()), {
+            kind: 'buttons',
+            buttons: [ownButton('sweep', netboxViewMessages.cleanUpOrphans())],
+          }),
         ]),
     ...list(
       'failed',
-      'Cannot be written',
+      netboxViewMessages.failedTitle(),
       failed.map(({ object, why }) => `${plainText(object, 120)}: ${plainText(why, 400)}`),
     ),
     ...list(
       'shared',
-      'Made for all clusters, when something needs them',
+      netboxViewMessages.sharedTitle(),
       shared.map(({ kind, object }) => `${kind} ${plainText(object, 120)}`),
     ),
     ...list(
       'remarks',
-      'Good to know',
+      netboxViewMessages.notesTitle(),
       remarks.map((remark) => plainText(remark, 400)),
     ),
   ];
@@ -250,7 +288,6 @@ function link(word: string, about: string, action: PageAction): Word {
   return { link: word, about, action };
 }
 
-/** Links beside each other. */
 function spaced(words: readonly Word[]): Word[] {
   return words.flatMap((word, index) => (index === 0 ? [word] : [' · ', word]));
 }
@@ -259,7 +296,7 @@ function input(word: string, about: string, name: string, value: string): Word {
   return link(word, about, { kind: 'input', name, value });
 }
 
-/** Leads to an object in NetBox that is no cluster, node or guest of ours yet. */
+/** Links to a NetBox object by its URL, which also works for objects that have no record in the fleet. */
 function netboxLink(url: string | null, about: string): Word[] {
   return url === null ? [] : [input('NetBox', about, 'open', url)];
 }
@@ -268,9 +305,9 @@ const nothingKept: PageContent = {
   tab: 'NetBox',
   title: 'NetBox',
   subtitle: '',
-  state: [{ state: notReportedState('No server of this connection keeps a NetBox now.') }],
+  state: [{ state: notReportedState(netboxViewMessages.notConfigured()) }],
   buttons: [],
   banners: [],
-  summary: 'No NetBox is known here now.',
+  summary: netboxViewMessages.notConfigured(),
   blocks: [],
 };

@@ -4,45 +4,48 @@ import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { NetBoxState, NetBoxUpdate } from '../../contract/netboxRoutes.ts';
 import { intentSentence } from '../changes/intentErrors.ts';
 import { type DeskServer, ServerPoller } from '../polling/serverPoller.ts';
+import { netboxViewMessages } from './netboxViewMessages.ts';
 
-/** A connection whose server may keep a NetBox. */
+/** Polls each server for its NetBox sync state, objects and differences. */
+
+/** A connection to a server that may sync to NetBox. */
 export interface NetBoxConnection extends DeskServer {
   readonly netbox: NetBoxClient;
 }
 
-/** What is known of the NetBox that a server keeps. Last known stays, with the reason why it is old. */
+/** The latest NetBox data from one server. After a failed poll, the previous data is kept along with the error. */
 export interface NetBoxPicture {
   readonly connectionId: string;
   readonly connectionName: string;
   readonly state: NetBoxState;
   readonly objects: readonly NetBoxObject[];
-  /** What an update would write; `null` before the first comparison. */
+  /** The changes that an update would make; `null` before the first comparison. */
   readonly difference: NetBoxReport | null;
-  /** When that was found, console clock. */
+  /** Local time of the last successful comparison. */
   readonly comparedAtMs: number | null;
   readonly isComparing: boolean;
-  /** Why the newest reading failed; `null` when it did not. */
+  /** The error of the latest poll; `null` if it succeeded. */
   readonly failure: string | null;
 }
 
-/** Pauses between looks, milliseconds: while an update runs, on screen, and otherwise. */
+/** Poll intervals: while an update is running, while a view is visible, and in the background. */
 const busyEveryMs = 1_000;
 const seenEveryMs = 10_000;
 const restEveryMs = 300_000;
 
-/** A comparison reads every guest, so one that is on screen is renewed only after this time, milliseconds. */
+/** A comparison reads every guest, so a visible one is repeated only after this time. */
 const comparedForMs = 600_000;
 const failedForMs = 60_000;
 
-/** Cron and people change NetBox without the server, so its objects are read anew after this time, milliseconds. */
+/** Cron jobs and users change NetBox without the server's knowledge, so its objects are reloaded after this time. */
 const objectsForMs = 600_000;
 
-/** What was asked of a server last, and when. */
+/** When the expensive requests were last sent to a server. */
 interface Asked {
   objectsAtMs: number;
-  /** Whatever came of it. */
+  /** The time of the last attempt, whether or not it succeeded. */
   comparedAtMs: number;
-  /** Why that comparison failed; it stands until one succeeds. */
+  /** The error of the last comparison. It is kept until a comparison succeeds. */
   comparisonFailure: string | null;
 }
 
@@ -50,7 +53,7 @@ interface Asked {
 export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> {
   readonly #asked = new Map<string, Asked>();
 
-  /** Compares both sides anew. Never rejects. */
+  /** Compares Proxmox with NetBox. Never rejects. */
   async compare(connectionId: string): Promise<void> {
     const connection = this.connection(connectionId);
     const before = this.known.get(connectionId);
@@ -66,16 +69,16 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
     this.#put({ ...(this.known.get(connectionId) ?? before), ...found, isComparing: false });
   }
 
-  /** Reads now, NetBox's objects included. Never rejects. */
+  /** Polls immediately and reloads the NetBox objects. Never rejects. */
   refreshObjects(): Promise<void> {
     for (const asked of this.#asked.values()) asked.objectsAtMs = 0;
     return this.refresh();
   }
 
-  /** Starts an update. Rejects when the server refuses. */
+  /** Starts an update. Rejects if the server rejects the request. */
   async update(connectionId: string, request: NetBoxUpdate): Promise<void> {
     const connection = this.connection(connectionId);
-    if (connection === undefined) throw new Error('the connection is off');
+    if (connection === undefined) throw new Error(netboxViewMessages.connectionDisabled());
     const state = await connection.netbox.update(request);
     const before = this.known.get(connectionId);
     if (before !== undefined) this.#put({ ...before, state });
@@ -124,7 +127,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
     const before = this.known.get(id);
     const asked = this.#askedOf(id);
     const nowMs = this.clock.now();
-    // What an update has written since then differs no more.
+    // After a write to NetBox, the previous comparison is obsolete.
     const isUpdated = before !== undefined && lastWriteOf(before.state) !== lastWriteOf(state);
     const isDue =
       before === undefined ||
@@ -150,7 +153,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
     if (isAsked && (isUpdated || isOld)) void this.compare(id);
   }
 
-  /** What was found, or why there is nothing new. */
+  /** Returns the result of a request, or its error as the `failure` field. */
   async #try<Found extends Partial<NetBoxPicture>>(
     { name }: NetBoxConnection,
     ask: () => Promise<Found>,
@@ -163,7 +166,7 @@ export class NetBoxPoller extends ServerPoller<NetBoxConnection, NetBoxPicture> 
   }
 }
 
-/** Changes whenever the server has written to NetBox. */
+/** Returns a value that changes whenever the server writes to NetBox. */
 function lastWriteOf({ lastUpdate, pluginWroteAtMs }: NetBoxState): string {
   return `${lastUpdate?.run} ${pluginWroteAtMs ?? null}`;
 }

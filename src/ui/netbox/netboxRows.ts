@@ -1,37 +1,40 @@
 import { clockText } from '../../base/clockText.ts';
-import { plural } from '../../base/format.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { type ListRow, wordRow } from '../changes/listRow.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterDrift, driftByCluster, driftCount } from './clusterDrift.ts';
 import type { NetBoxPicture } from './netboxPoller.ts';
+import { netboxViewMessages } from './netboxViewMessages.ts';
 
-/** What a row of the view hands to commands: a server, and what of it is meant. */
+/** Builds the rows of the NetBox view. */
+
+/** The argument of NetBox commands: a connection and the subjects to act on. */
 export interface NetBoxTarget {
   readonly connectionId: string;
-  /** `vm:prod/105`, `cluster:prod` …; empty for everything. */
+  /** For example, `vm:prod/105` or `cluster:prod`. Empty for all subjects. */
   readonly subjects: readonly string[];
 }
 
 export interface NetBoxWords {
-  /** What people call a cluster, node or guest that a report names. */
+  /** Returns the display name for a subject of a report. */
   readonly labelOf: (connectionId: string, subject: string) => string;
-  /** Keys of the clusters of a connection. */
+  /** Returns the keys of a connection's clusters. */
   readonly clustersOf: (connectionId: string) => readonly string[];
 }
 
-/** Most rows below a cluster; the page has all of them. */
+/** Maximum number of rows per cluster. The NetBox page shows more. */
 const shownRows = 200;
 
-/** Rows of the NetBox view: for each server that keeps one its clusters, and below them what differs. */
+/** Returns a row for each server that syncs to NetBox, with its clusters and their differences as children. */
 export function netboxRows(pictures: readonly NetBoxPicture[], words: NetBoxWords): ListRow[] {
   return pictures.map((picture) => serverRow(picture, words));
 }
 
 /**
- * What a row stands for, by its id. Without a subject it is everything of its server; that of a guest that is gone is none that an
- * update knows.
+ * Parses a row ID into its connection and subject. A server's row has no subject. The subject of an orphan (`gone/8`)
+ * cannot be passed to an update.
  */
 export function targetOfRow(
   id: string,
@@ -41,7 +44,7 @@ export function targetOfRow(
   return connectionId === undefined ? null : { connectionId, subject };
 }
 
-/** Host of a NetBox, with its port where it has one. */
+/** Returns the host of the NetBox URL, including the port if it has one. */
 export function hostOf({ state }: NetBoxPicture): string {
   return plainText(state.url.replace(/^https?:\/\//i, '').replace(/\/.*$/s, ''), 80);
 }
@@ -56,7 +59,11 @@ function serverRow(picture: NetBoxPicture, words: NetBoxWords): ListRow {
     label: host,
     description: [status.label, plainText(connectionName, 60)].join(' · '),
     state: status,
-    accessibleLabel: `NetBox ${host}, kept by ${plainText(connectionName, 60)}, ${status.label}`,
+    accessibleLabel: netboxViewMessages.serverRow({
+      host,
+      connection: plainText(connectionName, 60),
+      state: status.label,
+    }),
     tooltip: `${status.explanation}${status.nextStep === null ? '' : ` ${status.nextStep}`}`,
     contextValue: 'netbox+server',
     children: clusters.map((drift) => clusterRow(picture, drift, words)),
@@ -65,72 +72,108 @@ function serverRow(picture: NetBoxPicture, words: NetBoxWords): ListRow {
   };
 }
 
-/** How a NetBox stands, worst first: not readable, at work, not compared, different, as it should be. */
+/** Returns the overall sync state for one server. Errors and running operations take precedence over the last comparison. */
 export function netboxStatus(picture: NetBoxPicture): StateView {
   const { state, difference, comparedAtMs, isComparing, failure } = picture;
   if (failure !== null)
-    return stateView('not readable', 'unknown', 'warning', failure, 'Fix that, then compare again.');
+    return stateView(
+      netboxViewMessages.unavailable,
+      'unknown',
+      'warning',
+      failure,
+      netboxViewMessages.unavailableNextStep(),
+    );
   if (state.running !== null) {
-    const { done, of } = state.running;
-    const far = of === null ? '' : ` ${done} of ${of}`;
-    return stateView(`updating${far}`, 'busy', 'sync', 'An update writes what differs to NetBox.');
+    const { done, of: total } = state.running;
+    const label =
+      total === null
+        ? netboxViewMessages.updating
+        : netboxViewMessages.updatingWithProgress.message({ done, total });
+    return stateView(label, 'busy', 'sync', netboxViewMessages.updatingExplanation());
   }
-  if (isComparing) return stateView('comparing', 'busy', 'sync', 'Proxmox and NetBox are read and compared.');
+  if (isComparing)
+    return stateView(netboxViewMessages.comparing, 'busy', 'sync', netboxViewMessages.comparingExplanation());
   if (difference === null || comparedAtMs === null)
-    return stateView('not compared', 'unknown', 'question', 'Nobody has compared Proxmox with NetBox yet.');
+    return stateView(
+      netboxViewMessages.notCompared,
+      'unknown',
+      'question',
+      netboxViewMessages.notComparedExplanation(),
+    );
   const count = driftByCluster(difference, []).reduce((sum, drift) => sum + driftCount(drift), 0);
-  const at = clockText(comparedAtMs);
-  const when = `Compared at ${at}.`;
+  const time = clockText(comparedAtMs);
+  const withTime = (explanation: string): string =>
+    joinSentences(explanation, netboxViewMessages.comparedAt({ time }));
   if (state.lastError !== null)
-    return stateView('update failed', 'warn', 'warning', `${plainText(state.lastError, 400)} ${when}`);
+    return stateView(
+      netboxViewMessages.updateFailed,
+      'warn',
+      'warning',
+      withTime(plainText(state.lastError, 400)),
+    );
   if (count > 0)
     return stateView(
-      `${count} ${count === 1 ? 'differs' : 'differ'}`,
+      netboxViewMessages.differences.message({ count }),
       'warn',
       'diff',
-      `${plural(count, 'object')} in NetBox ${count === 1 ? 'is' : 'are'} not as in Proxmox. ${when}`,
-      'Look at the difference, then update NetBox.',
+      withTime(netboxViewMessages.differencesExplanation({ count })),
+      netboxViewMessages.differencesNextStep(),
     );
   if (difference.unreadClusters.length > 0)
     return stateView(
-      `${plural(difference.unreadClusters.length, 'cluster')} not compared`,
+      netboxViewMessages.clustersNotCompared.message({ count: difference.unreadClusters.length }),
       'unknown',
       'question',
-      `The others are as in Proxmox. ${when}`,
+      withTime(netboxViewMessages.otherClustersInSync()),
     );
   if (difference.failed.length > 0)
     return stateView(
-      `${difference.failed.length} cannot be written`,
+      netboxViewMessages.cannotSync.message({ count: difference.failed.length }),
       'warn',
       'warning',
-      `${plainText(difference.failed[0]?.why ?? '', 300)} ${when}`,
-      'The page of the difference names each.',
+      withTime(plainText(difference.failed[0]?.why ?? '', 300)),
+      netboxViewMessages.seePage(),
     );
-  return stateView(`as in Proxmox at ${at}`, 'ok', 'pass', when);
+  return stateView(
+    netboxViewMessages.inSyncAt.message({ time }),
+    'ok',
+    'pass',
+    netboxViewMessages.comparedAt({ time }),
+  );
+}
+
+/** Returns the sync state of one cluster. */
+export function clusterDriftState(drift: ClusterDrift): StateView {
+  const count = driftCount(drift);
+  if (drift.unread !== null)
+    return stateView(
+      netboxViewMessages.notCompared,
+      'unknown',
+      'question',
+      netboxViewMessages.clusterSkipped({ reason: plainText(drift.unread, 300) }),
+    );
+  if (count > 0)
+    return stateView(
+      netboxViewMessages.differences.message({ count }),
+      'warn',
+      'diff',
+      netboxViewMessages.clusterDifferencesExplanation(),
+    );
+  if (drift.failed > 0)
+    return stateView(
+      netboxViewMessages.cannotSync.message({ count: drift.failed }),
+      'warn',
+      'warning',
+      netboxViewMessages.seePage(),
+    );
+  return stateView(netboxViewMessages.inSync, 'ok', 'pass', netboxViewMessages.inSyncExplanation());
 }
 
 function clusterRow({ connectionId }: NetBoxPicture, drift: ClusterDrift, words: NetBoxWords): ListRow {
-  const { cluster, entries, questions, gone, failed, unread } = drift;
+  const { cluster, entries, questions, gone } = drift;
   const count = driftCount(drift);
   const name = plainText(words.labelOf(connectionId, `cluster:${cluster}`), 60);
-  const state =
-    unread !== null
-      ? stateView('not compared', 'unknown', 'question', `It was left out: ${plainText(unread, 300)}`)
-      : count > 0
-        ? stateView(
-            `${count} ${count === 1 ? 'differs' : 'differ'}`,
-            'warn',
-            'diff',
-            'An update writes them.',
-          )
-        : failed > 0
-          ? stateView(
-              `${failed} cannot be written`,
-              'warn',
-              'warning',
-              'The page of the difference names each.',
-            )
-          : stateView('as in Proxmox', 'ok', 'pass', 'NetBox has this cluster as it is in Proxmox.');
+  const state = clusterDriftState(drift);
   const rows = [
     ...entries.map((entry) =>
       leaf(
@@ -146,7 +189,7 @@ function clusterRow({ connectionId }: NetBoxPicture, drift: ClusterDrift, words:
         connectionId,
         `question/${subject}`,
         plainText(object, 80),
-        [`${plainText(origin, 120)}: the same?`],
+        [netboxViewMessages.possibleMatch({ origin: plainText(origin, 120) })],
         'netbox+question',
       ),
     ),
@@ -155,7 +198,7 @@ function clusterRow({ connectionId }: NetBoxPicture, drift: ClusterDrift, words:
         connectionId,
         `gone/${netboxId}`,
         `${vmid} ${plainText(object, 80)}`,
-        [isMarked ? 'gone from Proxmox, marked so' : 'gone from Proxmox'],
+        [isMarked ? netboxViewMessages.markedOrphan() : netboxViewMessages.deletedInProxmox()],
         'netbox+gone',
       ),
     ),
@@ -166,14 +209,17 @@ function clusterRow({ connectionId }: NetBoxPicture, drift: ClusterDrift, words:
     label: name,
     description: state.label,
     state,
-    accessibleLabel: `cluster ${name} in NetBox, ${state.label}`,
+    accessibleLabel: netboxViewMessages.clusterRow({ cluster: name, state: state.label }),
     tooltip: state.explanation,
     contextValue: count === 0 ? 'netbox+cluster' : 'netbox+cluster+differs',
     children:
       left > 0
         ? [
             ...rows.slice(0, shownRows),
-            wordRow(`netbox/${connectionId}/cluster:${cluster}/more`, `${left} more: open the difference`),
+            wordRow(
+              `netbox/${connectionId}/cluster:${cluster}/more`,
+              netboxViewMessages.moreRows({ count: left }),
+            ),
           ]
         : rows,
     isOpen: false,
@@ -181,7 +227,7 @@ function clusterRow({ connectionId }: NetBoxPicture, drift: ClusterDrift, words:
   };
 }
 
-/** The difference is one page, whichever row led there. */
+/** All rows of a server open the same page. */
 function openPage(connectionId: string): ListRow['open'] {
   const argument: NetBoxTarget = { connectionId, subjects: [] };
   return { command: 'proxbox.netbox.open', argument };
@@ -191,18 +237,19 @@ function leaf(
   connectionId: string,
   id: string,
   label: string,
-  words: readonly string[],
+  differences: readonly string[],
   contextValue: string,
 ): ListRow {
-  const [first = '', ...others] = words;
-  const description = others.length === 0 ? first : `${first} · ${others.length} more`;
+  const [first = '', ...others] = differences;
+  const description =
+    others.length === 0 ? first : commonMessages.listAndMore({ list: first, count: others.length });
   return {
     id: `netbox/${connectionId}/${id}`,
     label,
     description,
     state: null,
-    accessibleLabel: `${label}, ${words.slice(0, 5).join(', ')}`,
-    tooltip: [label, ...words.slice(0, 20)].join('\n'),
+    accessibleLabel: `${label}, ${differences.slice(0, 5).join(', ')}`,
+    tooltip: [label, ...differences.slice(0, 20)].join('\n'),
     contextValue,
     children: [],
     isOpen: false,

@@ -1,9 +1,9 @@
 import { toConsoleId } from '../../domain/model/fleetIds.ts';
 
-/** Kinds of fleet records that NetBox has an object for, by the word that a report names them with. */
+/** Maps the prefix of a NetBox report subject to the kind of fleet record. */
 const recordKinds: Readonly<Record<string, string>> = { cluster: 'cluster', device: 'node', vm: 'guest' };
 
-/** Console id of the record that a report calls `vm:prod/105`; `null` for what is no record of the fleet. */
+/** Converts a report subject such as `vm:prod/105` to a record ID; `null` if it is not a cluster, node or guest. */
 export function recordOfSubject(connectionId: string, subject: string): string | null {
   const colon = subject.indexOf(':');
   const kind = recordKinds[subject.slice(0, colon)];

@@ -1,29 +1,37 @@
 import { plainText } from '../../base/text.ts';
 import type { NetBoxChange, NetBoxGone, NetBoxQuestion } from '../../contract/netboxReport.ts';
+import { netboxViewMessages } from './netboxViewMessages.ts';
 
-const verbs = { create: 'create', update: 'change', remove: 'delete', unknown: 'write' } as const;
+/** Describes the effects of adopting or deleting a NetBox object. */
+
+const changeFormats = {
+  create: netboxViewMessages.previewCreate,
+  update: netboxViewMessages.previewUpdate,
+  remove: netboxViewMessages.previewDelete,
+  unknown: netboxViewMessages.previewWrite,
+} as const;
 
 /** Lists what adopting an object would write; empty when the aggregator sends no preview. */
 export function adoptionText({ changes = [] }: NetBoxQuestion): string {
-  return changes.length === 0 ? '' : `Adopting will ${changes.map(changeText).join('; ')}.`;
+  return changes.length === 0
+    ? ''
+    : netboxViewMessages.adoptionPreview({ changes: changes.map(changeText).join('; ') });
 }
 
 function changeText({ action, kind, object, fields }: NetBoxChange): string {
   const values = fields.map(
     ({ field, before, after }) => `${field} ${before === null ? '' : `${before} → `}${after}`,
   );
-  return plainText(
-    `${verbs[action]} ${kind} ${object}${action === 'update' ? ` (${values.join(', ')})` : ''}`,
-    1_000,
-  );
+  const params = { kind, object, fields: values.join(', ') };
+  return plainText(changeFormats[action](params), 1_000);
 }
 
 /** Lists what NetBox deletes along with a VM, and which addresses stay. */
 export function deletionText({ deletes, keeps = [] }: NetBoxGone): string {
-  if (deletes === undefined) return 'Its interfaces, disks, addresses and services are deleted with it.';
+  if (deletes === undefined) return netboxViewMessages.deletesAllParts();
   const names = (list: readonly string[]): string => list.map((name) => plainText(name, 200)).join(', ');
   return [
-    ...(deletes.length === 0 ? [] : [`Deleted with it: ${names(deletes)}.`]),
-    ...(keeps.length === 0 ? [] : [`Unassigned and kept: ${names(keeps)}.`]),
+    ...(deletes.length === 0 ? [] : [netboxViewMessages.deletesParts({ objects: names(deletes) })]),
+    ...(keeps.length === 0 ? [] : [netboxViewMessages.keepsAddresses({ addresses: names(keeps) })]),
   ].join(' ');
 }

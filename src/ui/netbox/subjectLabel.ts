@@ -3,7 +3,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestLabel, nameText } from '../../domain/text/labels.ts';
 import { recordOfSubject } from './netboxSubjects.ts';
 
-/** What people call a cluster, node or guest that a report names: "105 web-1". */
+/** Returns the display name for a subject of a NetBox report, such as "105 web-1" for `vm:prod/105`. */
 export function subjectLabel(model: FleetModel, connectionId: string, subject: string): string {
   const id = recordOfSubject(connectionId, subject) ?? '';
   const guest = model.guest(id);

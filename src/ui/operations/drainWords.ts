@@ -1,16 +1,19 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeLabel } from '../changes/planWords.ts';
 import { isItemGood } from '../changes/runStates.ts';
+import { nodeImpactMessages } from './nodeImpactMessages.ts';
 
 export { returnSteps } from './returnSteps.ts';
 
+/** Turns a drain plan into a confirmation text and run steps, and reports the guests that remain afterward. */
+
 const listed = 10;
 
-/** What a drain does, in lines: what moves, what is shut down and why. */
+/** Describes a drain plan: which guests will be migrated, and which will be shut down and why. */
 export function drainLines({ steps, stopped }: Pick<DrainPlan, 'steps' | 'stopped'>): string[] {
   const moved = steps.filter(({ verb }) => verb === 'migrate');
   const shut = steps.filter(({ verb }) => verb === 'shutdown');
@@ -20,42 +23,26 @@ export function drainLines({ steps, stopped }: Pick<DrainPlan, 'steps' | 'stoppe
   const unchecked = moved.filter(({ reason }) => reason !== null);
   const byTarget = new Map<string, number>();
   for (const { target } of moved) if (target !== null) byTarget.set(target, (byTarget.get(target) ?? 0) + 1);
-  const where = [...byTarget].map(([node, count]) => `${count} to ${plainText(node, 63)}`).join(', ');
+  const targets = [...byTarget]
+    .map(([node, count]) => nodeImpactMessages.countToNode({ count, node: plainText(node, 63) }))
+    .join(', ');
   return [
     moved.length === 0
-      ? 'No guest can be moved.'
-      : `${plural(moved.length, 'guest')} ${moved.length === 1 ? 'moves' : 'move'}: ${where}.`,
-    ...(moved.some(({ kind }) => kind === 'lxc')
-      ? ['Containers among them are stopped, moved and started again.']
-      : []),
-    ...(unchecked.length === 0
+      ? nodeImpactMessages.nothingToMigrate()
+      : nodeImpactMessages.willMigrate({ count: moved.length, targets }),
+    ...(moved.some(({ kind }) => kind === 'lxc') ? [nodeImpactMessages.containersRestart()] : []),
+    ...(unchecked.length === 0 ? [] : [nodeImpactMessages.targetUnchecked(), ...withReasons(unchecked)]),
+    ...(migrating.length === 0
       ? []
-      : ['The target could not be fully checked for:', ...withReasons(unchecked)]),
-    ...(migrating.length === 0 ? [] : [`Already migrating: ${migrating.map(changeLabel).join(', ')}.`]),
-    ...(byHa === 0
-      ? []
-      : [
-          `${plural(byHa, 'guest')} ${byHa === 1 ? 'is' : 'are'} moved by HA once the node is in maintenance, which Proxmox offers in its shell only.`,
-        ]),
+      : [nodeImpactMessages.alreadyMigrating({ guests: migrating.map(changeLabel).join(', ') })]),
+    ...(byHa === 0 ? [] : [nodeImpactMessages.movedByHa({ count: byHa })]),
     ...(shut.length === 0
       ? []
-      : [
-          `${plural(shut.length, 'guest')} cannot move and ${shut.length === 1 ? 'is' : 'are'} shut down:`,
-          ...withReasons(shut),
-        ]),
+      : [nodeImpactMessages.willShutDown({ count: shut.length }), ...withReasons(shut)]),
     ...(unknown.length === 0
       ? []
-      : [
-          `Of ${plural(unknown.length, 'guest')} it is not known where ${unknown.length === 1 ? 'it' : 'they'} can go. You decide next:`,
-          ...withReasons(unknown),
-        ]),
-    ...(stopped === null || stopped === 0
-      ? []
-      : [
-          stopped === 1
-            ? '1 guest that is off stays where it is.'
-            : `${stopped} guests that are off stay where they are.`,
-        ]),
+      : [nodeImpactMessages.undecided({ count: unknown.length }), ...withReasons(unknown)]),
+    ...(stopped === null || stopped === 0 ? [] : [nodeImpactMessages.stoppedRemain({ count: stopped })]),
   ];
 }
 
@@ -63,20 +50,22 @@ function withReasons(steps: readonly DrainStep[]): string[] {
   return [
     ...steps
       .slice(0, listed)
-      .map((step) => `    ${changeLabel(step)}: ${plainText(step.reason ?? 'no reason reported', 200)}`),
-    ...(steps.length > listed ? [`    and ${steps.length - listed} more`] : []),
+      .map(
+        (step) => `    ${changeLabel(step)}: ${plainText(step.reason ?? nodeImpactMessages.noReason(), 200)}`,
+      ),
+    ...(steps.length > listed ? [`    ${changeTextMessages.andMore({ count: steps.length - listed })}`] : []),
   ];
 }
 
-/** Guests of which nobody reported where they may go. */
+/** Returns the steps for guests whose possible targets could not be determined. */
 export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[] {
   return steps.filter(({ verb }) => verb === 'undecided');
 }
 
 /**
- * The steps of a drain, for the run that does it.
+ * Converts a drain plan into the steps of a run.
  *
- * @param down numbers of undecided guests that a person chose to shut down; the others are left alone.
+ * @param down the undecided guests that the user chose to shut down. The others keep running.
  */
 export function drainSteps({ steps }: Pick<DrainPlan, 'steps'>, down: readonly number[] = []): OperateStep[] {
   return steps.flatMap(({ verb, vmid, name, target }): OperateStep[] => {
@@ -87,9 +76,7 @@ export function drainSteps({ steps }: Pick<DrainPlan, 'steps'>, down: readonly n
   });
 }
 
-/**
- * Names every guest that an ended drain left on its node, each with the reason. Empty for a complete drain.
- */
+/** Lists every guest that remains on the node after a drain, with the reason. Empty if the drain was complete. */
 export function leftoverLines(
   plan: DrainPlan,
   run: Pick<IntentRun, 'results' | 'drain_node' | 'remaining_guests'>,
@@ -99,19 +86,21 @@ export function leftoverLines(
   const why = (vmid: number): string => {
     const item = itemOf(vmid);
     if (item !== undefined)
-      return isDone(vmid) ? 'It is running here again.' : (item.message ?? 'The step failed.');
+      return isDone(vmid)
+        ? nodeImpactMessages.runningAgain()
+        : (item.message ?? nodeImpactMessages.stepFailed());
     const step = plan.steps.find((one) => one.vmid === vmid);
-    if (step === undefined) return 'It was not running here when the drain was planned.';
+    if (step === undefined) return nodeImpactMessages.notInPlan();
     return step.verb === 'maintenance'
-      ? 'HA will move it once the node is in maintenance.'
-      : (step.reason ?? 'It was left running.');
+      ? nodeImpactMessages.awaitingMaintenance()
+      : (step.reason ?? nodeImpactMessages.leftRunning());
   };
   // Aggregators before 0.3.0 do not report the remaining guests.
   const guests = run.remaining_guests ?? plan.steps.filter(({ vmid }) => !isDone(vmid));
   return [
     ...guests.map((guest) => `${changeLabel(guest)}: ${plainText(why(guest.vmid), 200)}`),
     ...(run.drain_node != null && run.remaining_guests == null
-      ? ['The node could not be read afterwards, so other guests may still run on it.']
+      ? [nodeImpactMessages.remainingUnknown()]
       : []),
   ];
 }

@@ -1,4 +1,3 @@
-import { plural } from '../../base/format.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { HaResourceVerb } from '../../contract/operate/haVerbNames.ts';
@@ -6,27 +5,33 @@ import { type HaWish, haWishes } from '../../contract/operate/haVerbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
+import { haImpactMessages } from './haImpactMessages.ts';
 import { outlookOf } from './haOutlook.ts';
 
-/** What each requested state means, for those who choose one. */
+/** Describes the downtime and side effects of HA operations for their confirmation prompts. */
+
+/** Descriptions of the requested states for the quick pick. */
 export const wishWords: Readonly<Record<HaWish, string>> = {
-  started: 'runs, and starts on another node when its own fails',
-  stopped: 'off, and still moved to another node when its own fails',
-  disabled: 'off, and left where it is',
-  ignored: 'HA does not touch it; start and stop act directly',
+  started: haImpactMessages.stateStarted(),
+  stopped: haImpactMessages.stateStopped(),
+  disabled: haImpactMessages.stateDisabled(),
+  ignored: haImpactMessages.stateIgnored(),
 };
 
-/** What a requested state ends for those who use the guests; `null` when nothing stops. */
+/** Describes the downtime caused by a new requested state; `null` if no guest will stop. */
 export function wishStops(wish: HaWish, guests: readonly Pick<Guest, 'status'>[]): string | null {
   if (wish !== 'stopped' && wish !== 'disabled') return null;
   const running = guests.filter(({ status }) => status !== 'stopped').length;
   if (running === 0) return null;
   return guests.length === 1
-    ? 'HA shuts it down. Its services are down until somebody starts it again.'
-    : `HA shuts ${running} of them down. Their services are down until somebody starts them again.`;
+    ? haImpactMessages.shutsDownOne()
+    : haImpactMessages.shutsDownSome({ count: running });
 }
 
-/** What a move ends for a while: whatever runs and is relocated, and containers, which cannot move while they run. */
+/**
+ * Describes the downtime of a move; `null` if there is none. Relocation stops every guest, and migration stops
+ * containers.
+ */
 export function moveStops(
   verb: 'migrate_with_ha' | 'relocate_with_ha',
   guests: readonly Pick<Guest, 'status' | 'kind'>[],
@@ -36,28 +41,28 @@ export function moveStops(
   );
   if (stopped.length === 0) return null;
   return guests.length === 1
-    ? 'It is shut down, moved and started again: its services are down meanwhile.'
-    : `${stopped.length} of them are shut down, moved and started again: their services are down meanwhile.`;
+    ? haImpactMessages.restartsOne()
+    : haImpactMessages.restartsSome({ count: stopped.length });
 }
 
-/** What becomes of the rules of guests that leave HA: "Rule web-apart keeps 2 of 3 resources." */
+/** Describes how rules change when the given resources are removed from HA. */
 export function rulesAfterRemoval(rules: readonly HaRule[], sids: readonly string[]): string[] {
   return rules.flatMap(({ name, kind, resources }) => {
     const left = resources.filter((sid) => !sids.includes(sid)).length;
     if (left === resources.length) return [];
-    if (left === 0) return [`Rule ${nameText(name)} is removed with its last resource.`];
+    if (left === 0) return [haImpactMessages.ruleRemoved({ rule: nameText(name) })];
     return kind === 'resourceAffinity' && left < 2
-      ? [`Rule ${nameText(name)} keeps ${plural(left, 'resource')} and no longer does anything.`]
-      : [`Rule ${nameText(name)} keeps ${left} of ${resources.length} resources.`];
+      ? [haImpactMessages.ruleIneffective({ rule: nameText(name), count: left })]
+      : [haImpactMessages.ruleShrinks({ rule: nameText(name), count: left, total: resources.length })];
   });
 }
 
-/** What HA has under the number of a guest, also when the guest itself is gone. */
+/** Returns the HA resource with a guest's VMID, even if the guest no longer exists. */
 export function resourceFor(model: FleetModel, clusterId: string, guest: Guest): HaResource | undefined {
   return model.resource(model.resourceId(clusterId, sidOf(guest)));
 }
 
-/** The resource of a guest as it would be with other settings, or as a new one. */
+/** Returns a guest's HA resource with the given settings applied, or a new resource if it has none. */
 function withSettings(
   model: FleetModel,
   clusterId: string,
@@ -95,7 +100,7 @@ function withSettings(
   };
 }
 
-/** What follows from an order to HA by the live picture, for the question before it. */
+/** Predicts the downtime and side effects of an operation on HA resources from the current cluster state. */
 export function haMeaning(
   model: FleetModel,
   clusterId: string,
@@ -122,23 +127,23 @@ export function haMeaning(
   return { reported: rulesAfterRemoval([...rules], sids) };
 }
 
-/** What HA does with guests while it is disarmed, and the button that chooses it. */
+/** The ways to treat guests while HA is disarmed, each with its button and description. */
 export const disarmModes = {
   freeze: {
-    button: 'Freeze Guests',
-    meaning: 'they stay as they are, and orders to start or stop them wait',
+    button: haImpactMessages.freezeButton(),
+    meaning: haImpactMessages.freezeDescription(),
   },
-  ignore: { button: 'Ignore Guests', meaning: 'they are started, stopped and moved as if HA did not exist' },
+  ignore: { button: haImpactMessages.ignoreButton(), meaning: haImpactMessages.ignoreDescription() },
 } as const;
 
-/** What disarming means for a cluster. */
+/** Describes the consequences of disarming a cluster's HA. */
 export function disarmLines(model: FleetModel, clusterId: string): string[] {
   const running = [...model.index(clusterId).ids.ha].filter(
     (id) => model.resource(id)?.state === 'started',
   ).length;
   return [
-    `${running === 0 ? 'No HA guest runs now' : `${plural(running, 'HA guest')} ${running === 1 ? 'loses its' : 'lose their'} protection`}: when a node fails, nobody fences it and starts its guests elsewhere until HA is armed again.`,
+    `${running === 0 ? haImpactMessages.noRunningHaGuests() : haImpactMessages.protectionLost({ count: running })} ${haImpactMessages.noFencing()}`,
     '',
-    ...Object.values(disarmModes).map(({ button, meaning }) => `${button}: ${meaning}.`),
+    ...Object.values(disarmModes).map(({ button, meaning }) => `${button}: ${meaning}`),
   ];
 }

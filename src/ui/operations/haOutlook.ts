@@ -1,4 +1,3 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -6,31 +5,35 @@ import { pictureOf } from '../../domain/prediction/pictureOf.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { afterChange, type ChangeOutlook, type ForeseenMove } from '../../ha/checks/afterChange.ts';
 import type { ClusterPicture } from '../../ha/prediction/clusterPicture.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { findingState } from '../checks/findingWords.ts';
+import { haImpactMessages } from './haImpactMessages.ts';
 
-/** Lines of each kind that are said one by one. */
+/** Previews how HA will react to a change of its rules, groups or resources. */
+
+/** Maximum number of moves or findings that are listed individually. */
 const listed = 6;
 
-/** What is to be configured: records of these names are replaced or added, those with `null` go. */
+/** A proposed change. Each record replaces the one with the same name or is added; a `null` record is deleted. */
 export interface HaChange {
   readonly rule?: { readonly name: string; readonly record: HaRule | null };
   readonly group?: { readonly name: string; readonly record: HaGroup | null };
   readonly resources?: readonly HaResource[];
 }
 
-/** What follows from a change. */
+/** The predicted effects of a change, as lines of text. */
 export interface Outlook {
   readonly lines: readonly string[];
-  /** Nothing moves, and there is no more to find fault with than before. */
+  /** Whether the change moves no guests and causes no new findings. */
   readonly isQuiet: boolean;
 }
 
-/** What HA would make of a change: what moves, and what is to find fault with then. */
+/** Predicts which guests a change will move, and which findings it will cause or resolve. */
 export function outlookOf(model: FleetModel, clusterId: string, change: HaChange, nowMs: number): Outlook {
   const picture = pictureOf(model, clusterId);
   const entry = model.clusterEntry(clusterId);
   if (picture === null || entry === undefined)
-    return { lines: ['How HA would react is not known.'], isQuiet: false };
+    return { lines: [haImpactMessages.predictionUnavailable()], isQuiet: false };
   const outlook = afterChange(
     {
       picture,
@@ -65,33 +68,37 @@ function changed(picture: ClusterPicture, { rule, group, resources }: HaChange):
   };
 }
 
-/** @param isDisarmed HA does nothing before somebody arms it. */
+/** Formats a prediction as lines of text. While HA is disarmed, the moves are deferred until it is armed. */
 export function wordOutlook({ moves, doubt, added, mended }: ChangeOutlook, isDisarmed: boolean): string[] {
   return [
-    ...(moves.length === 0 && doubt === null ? ['Nothing moves.'] : []),
-    ...(isDisarmed && moves.length > 0 ? ['Once HA is armed:'] : []),
+    ...(moves.length === 0 && doubt === null ? [haImpactMessages.noMoves()] : []),
+    ...(isDisarmed && moves.length > 0 ? [haImpactMessages.onceArmed()] : []),
     ...shortened(moves.map(moveLine)),
     ...(doubt === null ? [] : [doubt]),
-    ...(added.length === 0 ? [] : ['', `Then ${plural(added.length, 'finding')}:`]),
+    ...(added.length === 0 ? [] : ['', haImpactMessages.newFindings({ count: added.length })]),
     ...shortened(
       added.map((finding) => `${findingState(finding).label}: ${finding.title}. ${finding.explanation}`),
     ),
-    ...(mended.length === 0 ? [] : ['', ...shortened(mended.map(({ title }) => `Resolved: ${title}.`))]),
+    ...(mended.length === 0
+      ? []
+      : ['', ...shortened(mended.map(({ title }) => haImpactMessages.resolvedFinding({ title })))]),
   ];
 }
 
 function moveLine({ resource, to, isOneOfSeveral, obstacle }: ForeseenMove): string {
-  const where = `${nameText(to)}${isOneOfSeveral ? ' or another node, by load' : ''}`;
-  const from = resource.node === null ? '' : ` from ${nameText(resource.node)}`;
-  if (obstacle !== null)
-    return `HA tries to move ${resourceLabel(resource)}${from} to ${where} and fails: ${plainText(obstacle, 200)}.`;
+  const move = {
+    resource: resourceLabel(resource),
+    from: resource.node === null ? haImpactMessages.currentNode() : nameText(resource.node),
+    to: isOneOfSeveral ? haImpactMessages.nodeOrAnother({ node: nameText(to) }) : nameText(to),
+  };
+  if (obstacle !== null) return haImpactMessages.moveFails({ ...move, reason: plainText(obstacle, 200) });
   return resource.kind === 'ct'
-    ? `${resourceLabel(resource)} is stopped, moved${from} to ${where}, and started again.`
-    : `${resourceLabel(resource)} moves${from} to ${where} while it runs.`;
+    ? haImpactMessages.restartMigration(move)
+    : haImpactMessages.liveMigration(move);
 }
 
 function shortened(lines: readonly string[]): string[] {
   return lines.length <= listed
     ? [...lines]
-    : [...lines.slice(0, listed), `and ${lines.length - listed} more`];
+    : [...lines.slice(0, listed), changeTextMessages.andMore({ count: lines.length - listed })];
 }

@@ -1,16 +1,19 @@
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import type { HaGroupOptions, HaRuleOptions } from '../../contract/operate/haConfigVerbs.ts';
+import { haImpactMessages } from './haImpactMessages.ts';
 
-/** Four things that a rule can ask for, as people choose them. */
+/** Editable drafts of HA rules and groups, and their conversion to and from records and request options. */
+
+/** The kinds of rules that the user can choose from. */
 export const ruleKinds = {
-  apart: { label: 'Keep apart', detail: 'Each of them on another node, so that they do not fail together.' },
-  together: { label: 'Keep together', detail: 'All of them on one node; they move together.' },
-  prefer: { label: 'Prefer nodes', detail: 'On these nodes while one of them is up, otherwise anywhere.' },
-  only: { label: 'Only on nodes', detail: 'Nowhere else, even when all of these nodes are down.' },
+  apart: { label: haImpactMessages.keepApart(), detail: haImpactMessages.keepApartDetail() },
+  together: { label: haImpactMessages.keepTogether(), detail: haImpactMessages.keepTogetherDetail() },
+  prefer: { label: haImpactMessages.preferNodes(), detail: haImpactMessages.preferNodesDetail() },
+  only: { label: haImpactMessages.onlyNodes(), detail: haImpactMessages.onlyNodesDetail() },
 } as const;
 export type RuleKind = keyof typeof ruleKinds;
 
-/** A rule that somebody puts together. */
+/** A rule that the user is editing. */
 export interface RuleDraft {
   readonly kind: RuleKind;
   readonly resources: readonly string[];
@@ -19,7 +22,7 @@ export interface RuleDraft {
   readonly comment: string;
 }
 
-/** A rule as something to change; `null` for one of a kind that this console does not write. */
+/** Converts a rule to a draft. Returns `null` if the extension cannot edit this kind of rule. */
 export function draftOfRule(rule: HaRule): RuleDraft | null {
   const { kind, affinity, resources, nodes, strict, disabled, comment } = rule;
   if (kind === 'unknown' || affinity === 'unknown' || disabled === null) return null;
@@ -40,7 +43,7 @@ export function draftOfRule(rule: HaRule): RuleDraft | null {
   };
 }
 
-/** A draft as it is sent. */
+/** Converts a rule draft to the options of a request. */
 export function ruleOptions(draft: RuleDraft, digest: string | null): HaRuleOptions {
   const { kind, resources, nodes, isDisabled, comment } = draft;
   const common = {
@@ -54,7 +57,7 @@ export function ruleOptions(draft: RuleDraft, digest: string | null): HaRuleOpti
     : { ...common, type: 'node-affinity', nodes: [...nodes], ...(kind === 'only' ? { strict: true } : {}) };
 }
 
-/** A draft as HA would report it, to foresee what comes of it. */
+/** Converts a draft to the record that HA would report, for use in predictions. */
 export function ruleOfDraft(draft: RuleDraft, cluster: string, name: string): HaRule {
   const { kind, resources, nodes, isDisabled, comment } = draft;
   const isAboutNodes = kind === 'prefer' || kind === 'only';
@@ -77,7 +80,7 @@ export function ruleOfDraft(draft: RuleDraft, cluster: string, name: string): Ha
   };
 }
 
-/** A group that somebody puts together. */
+/** A group that the user is editing. */
 export interface GroupDraft {
   readonly nodes: HaGroupOptions['nodes'];
   readonly isRestricted: boolean;
@@ -85,13 +88,14 @@ export interface GroupDraft {
   readonly comment: string;
 }
 
-/** A group as something to change; `null` when it was not reported in full. */
+/** Converts a group to a draft. Returns `null` if some of its settings were not reported. */
 export function draftOfGroup({ nodes, restricted, nofailback, comment }: HaGroup): GroupDraft | null {
   return restricted === null || nofailback === null
     ? null
     : { nodes: nodesOf(nodes), isRestricted: restricted, hasFailback: !nofailback, comment: comment ?? '' };
 }
 
+/** Converts a group draft to the options of a request. */
 export function groupOptions(draft: GroupDraft, digest: string | null): HaGroupOptions {
   const { nodes, isRestricted, hasFailback, comment } = draft;
   return {
@@ -103,6 +107,7 @@ export function groupOptions(draft: GroupDraft, digest: string | null): HaGroupO
   };
 }
 
+/** Converts a draft to the record that HA would report, for use in predictions. */
 export function groupOfDraft(draft: GroupDraft, cluster: string, name: string): HaGroup {
   const { nodes, isRestricted, hasFailback, comment } = draft;
   return {
@@ -117,26 +122,26 @@ export function groupOfDraft(draft: GroupDraft, cluster: string, name: string): 
   };
 }
 
-/** `pve1:2, pve2`, as Proxmox writes nodes with their priorities. */
+/** Formats nodes and their priorities in Proxmox's syntax: `pve1:2, pve2`. */
 export function nodesText(nodes: HaGroupOptions['nodes']): string {
   return nodes.map(({ name, priority = 0 }) => (priority === 0 ? name : `${name}:${priority}`)).join(', ');
 }
 
-/** Reads nodes with their priorities; a text says what is wrong. */
+/** Parses nodes and their priorities. Returns an error message if the input is invalid. */
 export function parseNodes(text: string, known: readonly string[]): HaGroupOptions['nodes'] | string {
   const nodes: HaGroupOptions['nodes'] = [];
   for (const part of text.split(/[,;\s]+/).filter((one) => one !== '')) {
     const [name = '', priority, ...rest] = part.split(':');
-    if (!known.includes(name)) return `There is no node ${name}. Known: ${known.join(', ')}.`;
+    if (!known.includes(name)) return haImpactMessages.unknownNode({ node: name, nodes: known.join(', ') });
     if (rest.length > 0 || (priority !== undefined && !/^\d{1,3}$/.test(priority)))
-      return `${part}: write a priority as ${name}:2, from 0 to 999.`;
-    if (nodes.some((one) => one.name === name)) return `${name} is listed twice.`;
+      return haImpactMessages.invalidPriority({ entry: part, node: name });
+    if (nodes.some((one) => one.name === name)) return haImpactMessages.duplicateNode({ node: name });
     nodes.push({
       name,
       ...(priority === undefined || Number(priority) === 0 ? {} : { priority: Number(priority) }),
     });
   }
-  return nodes.length === 0 ? 'Name at least one node.' : nodes;
+  return nodes.length === 0 ? haImpactMessages.noNodes() : nodes;
 }
 
 function nodesOf(nodes: readonly PrioritizedNode[]): HaGroupOptions['nodes'] {

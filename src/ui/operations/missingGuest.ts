@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 
-/** The guest of an HA resource that has none any more, as far as the resource tells of it. */
+/** Returns a placeholder guest for an HA resource whose guest no longer exists; `null` if the resource has no VMID. */
 export function missingGuest({ cluster, kind, vmid, name }: HaResource): Guest | null {
   return vmid === null
     ? null

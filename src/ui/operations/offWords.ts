@@ -2,10 +2,13 @@ import { guestVerbNames } from '../../contract/operate/guest/guestVerbs.ts';
 import { haResourceVerbNames } from '../../contract/operate/haVerbNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
+import { availabilityMessages } from './availabilityMessages.ts';
 import type { OperateRefusal } from './operateGate.ts';
 import { gateOf, type Order } from './whyOff.ts';
 
-/** What can be done to records, in the groups by which menus tell that all of it is off. */
+/** Lists the operations that are temporarily disabled for a record, as menu tags and as explanations. */
+
+/** The commands for each kind of record, in the groups that menus can disable as a whole. */
 const ordersFor: Readonly<Record<string, Readonly<Record<string, readonly Order[]>>>> = {
   guest: { guests: guestVerbNames, ha: [...haResourceVerbNames, 'recover'] },
   ha: { guests: guestVerbNames, ha: [...haResourceVerbNames, 'recover'] },
@@ -20,7 +23,10 @@ interface HeldOrder {
   readonly refusal: OperateRefusal;
 }
 
-/** What makes sense for a record and cannot be done now, by group, with whether that is all of the group. */
+/**
+ * Returns the commands that apply to a record but are disabled, by group. `isAll` is set if the whole group is
+ * disabled.
+ */
 function heldOrders(
   model: FleetModel,
   id: string,
@@ -36,8 +42,8 @@ function heldOrders(
 }
 
 /**
- * What the menu of a record shows and nobody can press, as words: "off_start", or "off_guests" for all that is done to guests.
- * "why_locked" shows the entry that says why.
+ * Returns the context tags that disable a record's menu items: `off_start` for one command, or `off_guests` for a
+ * whole group. A tag such as `why_locked` shows the menu item that explains the reason.
  */
 export function offTags(model: FleetModel, id: string): string[] {
   const tags = heldOrders(model, id).flatMap(({ group, held, isAll }) => [
@@ -47,7 +53,7 @@ export function offTags(model: FleetModel, id: string): string[] {
   return [...new Set(tags)];
 }
 
-/** The same in sentences: "Cannot be operated: Writes to lab are off." Empty when nothing is off. */
+/** Explains which commands are disabled for a record and why, with one entry per reason. Empty if none are disabled. */
 export function offSentences(model: FleetModel, id: string): string[] {
   const all = heldOrders(model, id);
   const sentences = new Map<string, string[]>();
@@ -55,11 +61,13 @@ export function offSentences(model: FleetModel, id: string): string[] {
     sentences.set(refusal.sentence, [...(sentences.get(refusal.sentence) ?? []), orderTitle(order)]);
   const isWhole = sentences.size === 1 && all.every(({ isAll }) => isAll);
   return [...sentences].map(([sentence, titles]) =>
-    isWhole ? `Cannot be operated: ${sentence}` : `${titles.join(', ')}: ${sentence}`,
+    isWhole
+      ? availabilityMessages.noneAvailable({ reason: sentence })
+      : availabilityMessages.someUnavailable({ commands: titles.join(', '), reason: sentence }),
   );
 }
 
 function orderTitle(order: Order): string {
-  if (order === 'drain') return 'Drain Node';
-  return order === 'recover' ? 'Recover' : verbWords[order].title;
+  if (order === 'drain') return availabilityMessages.drainNode();
+  return order === 'recover' ? availabilityMessages.recover() : verbWords[order].title;
 }

@@ -1,18 +1,19 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
 import type { Confirmation, ProtectionLevel } from '../changes/applyConfirmation.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeLabel } from '../changes/planWords.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
+import { haImpactMessages } from './haImpactMessages.ts';
 import type { GuestRowVerb } from './operateGate.ts';
 
 const listed = 12;
 
 /**
- * The question before a verb; `null` where nothing can be lost.
+ * Returns the confirmation for an operation on guests; `null` if the operation causes no downtime.
  *
- * @param stops what is lost, where that depends on what was chosen for it.
- * @param reported what else follows from it, in sentences.
+ * The last argument can override the operation's default warning and add further side effects.
  */
 export function operateConfirmation(
   verb: GuestRowVerb,
@@ -24,35 +25,43 @@ export function operateConfirmation(
   const { title } = verbWords[verb];
   if (stops === null) return null;
   const [only] = guests;
-  const whom = guests.length === 1 && only !== undefined ? changeLabel(only) : plural(guests.length, 'guest');
+  const whom =
+    guests.length === 1 && only !== undefined
+      ? changeLabel(only)
+      : runStateMessages.guestCount({ count: guests.length });
   const lines = [stops, ...sideEffects(verb, guests), ...reported];
   if (guests.length > 1) {
     lines.push('', ...guests.slice(0, listed).map((guest) => changeLabel(guest)));
-    if (guests.length > listed) lines.push(`and ${guests.length - listed} more`);
+    if (guests.length > listed) lines.push(changeTextMessages.andMore({ count: guests.length - listed }));
   }
   const name = plainText(cluster, 60);
   return level === 'protected'
     ? {
         kind: 'typed',
         title: `${title} ${whom}`,
-        prompt: `${lines.filter((line) => line !== '').join(' ')} ${name} is protected. Type ${name} to go on.`,
+        prompt: `${lines.filter((line) => line !== '').join(' ')} ${haImpactMessages.typeClusterToContinue({ cluster: name })}`,
         expected: cluster,
-        mistake: 'That is not the name of this cluster.',
+        mistake: changeTextMessages.clusterNameMismatch(),
       }
-    : { kind: 'modal', title: `${title} ${whom} on ${name}?`, detail: lines.join('\n'), button: title };
+    : {
+        kind: 'modal',
+        title: haImpactMessages.confirmQuestion({ operation: title, subject: whom, cluster: name }),
+        detail: lines.join('\n'),
+        button: title,
+      };
 }
 
-/** What Proxmox and HA do beyond the obvious. */
+/** Describes the less obvious things that Proxmox and HA do as part of an operation. */
 function sideEffects(verb: GuestRowVerb, guests: readonly Guest[]): string[] {
   if (verb === 'reboot' && guests.some(({ kind }) => kind === 'lxc'))
-    return ['Proxmox kills a container that has not shut down after 60s.'];
+    return [haImpactMessages.containerRebootTimeout()];
   if (verb !== 'shutdown' && verb !== 'stop') return [];
   const managed = guests.filter(({ haManaged }) => haManaged === 'managed').length;
   if (managed === 0) return [];
   return [
     guests.length === 1
-      ? 'HA keeps it off: its request state becomes stopped.'
-      : `HA keeps ${managed} of them off: their request state becomes stopped.`,
-    ...(verb === 'shutdown' ? ['HA powers off a guest that has not shut down after 3 minutes.'] : []),
+      ? haImpactMessages.keepsOneStopped()
+      : haImpactMessages.keepsSomeStopped({ count: managed }),
+    ...(verb === 'shutdown' ? [haImpactMessages.haShutdownTimeout()] : []),
   ];
 }

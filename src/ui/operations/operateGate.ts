@@ -8,8 +8,12 @@ import { type OperationBlocker, operationBlocker } from '../../contract/operate/
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { VerbName } from '../../contract/operate/verbs.ts';
 import type { Rights } from '../../domain/model/rights.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { availabilityMessages } from './availabilityMessages.ts';
 
-/** Why something cannot be done now. `unfit`: it makes no sense for what it would be done to, and waiting does not help. */
+/** Client-side checks of whether an operation can run: permissions, privileges, quorum and the guest's state. */
+
+/** Why an operation is disabled. `unfit` means that it does not apply to the target, so waiting will not help. */
 export type OffReason =
   | 'notPermitted'
   | 'writesOff'
@@ -20,14 +24,14 @@ export type OffReason =
   | 'locked'
   | 'unfit';
 
-/** Why something cannot be done, and the button that helps. */
+/** The reason why an operation cannot run, and the action that resolves it, if any. */
 export interface OperateRefusal {
   readonly reason: OffReason;
   readonly sentence: string;
   readonly remedy: 'turnOnWrites' | null;
 }
 
-/** Why nothing can be operated on a cluster through this server; `null` when it can, or when only the server can tell. */
+/** Checks whether the user may make changes to a cluster. Returns `null` if so, or if only the server can decide. */
 export function operateRefusal(
   rights: Rights | undefined,
   cluster: string,
@@ -37,35 +41,37 @@ export function operateRefusal(
   if (rights?.isOffered === false)
     return refusal(
       'notPermitted',
-      `${rights.connectionName} only reads. Connect to an aggregator with a store.`,
+      changeTextMessages.serverIsReadOnly({ connection: rights.connectionName }),
     );
   if (rights === undefined || me === null) return null;
   if (!me.permissions.includes(permission))
     return refusal(
       'notPermitted',
-      `Your key for ${rights.connectionName} lacks the permission ${permission}. An administrator can give it.`,
+      availabilityMessages.missingPermission({ connection: rights.connectionName, permission }),
     );
   if (me.writes_enabled === false || !me.writable_clusters.includes(cluster))
     return {
       reason: 'writesOff',
-      sentence: `Writes to ${rights.nameCluster(cluster)} are off.`,
+      sentence: availabilityMessages.clusterReadOnly({ cluster: rights.nameCluster(cluster) }),
       remedy: 'turnOnWrites',
     };
   return null;
 }
 
+/** Creates a rejection without a remedy. */
 export function refusal(reason: OffReason, sentence: string): OperateRefusal {
   return { reason, sentence, remedy: null };
 }
 
-/** What can be done to guests from their rows. */
+/** An operation that can be started from a guest's row. */
 export type GuestRowVerb = GuestVerb | HaResourceVerb;
 
+/** Whether an operation acts on an HA resource. */
 export function isHaVerb(verb: string): verb is HaResourceVerb {
   return haResourceVerbNames.some((name) => name === verb);
 }
 
-/** Returns a refusal if the cluster's token has a privilege that the operation needs nowhere at all. */
+/** Returns a rejection if the operation needs a privilege that the cluster's token does not have on any path. */
 export function privilegeRefusal(
   verb: VerbName,
   { missingPrivileges = [] }: Partial<Pick<Cluster, 'missingPrivileges'>>,
@@ -78,43 +84,46 @@ export function privilegeRefusal(
     ? null
     : refusal(
         'notPermitted',
-        `The cluster's API token lacks ${lacking.privileges[0]} on ${lacking.path}. Grant it in Proxmox, then refresh.`,
+        availabilityMessages.missingPrivilege({ privilege: lacking.privileges[0] ?? '', path: lacking.path }),
       );
 }
 
-/** Why nothing can be changed in the HA of a cluster, as it was reported last; `null` when it may. */
+/** Checks whether a cluster's HA configuration can be changed, based on its last reported state. */
 export function haRefusal(
   cluster: Pick<Cluster, 'quorum'> & Partial<Pick<Cluster, 'missingPrivileges'>>,
 ): OperateRefusal | null {
   return cluster.quorum.state === 'notQuorate'
-    ? refusal('noQuorum', 'The cluster has no quorum, so nobody can change HA. Bring nodes back first.')
+    ? refusal('noQuorum', availabilityMessages.haNeedsQuorum())
     : privilegeRefusal('arm_ha', cluster);
 }
 
-/** Why a verb makes no sense for a guest as it was reported last; `null` when it may. */
+/** Returns why an operation does not apply to a guest in its last reported state; `null` if it may apply. */
 export function guestRefusal(verb: GuestRowVerb, guest: Guest): string | null {
   const { template, status, kind, haManaged } = guest;
   const declared = isHaVerb(verb) ? null : declarationOf(verb);
-  if (template && declared?.isForTemplates !== true) return 'is a template';
-  if (verb === 'add_to_ha') return haManaged === 'managed' ? 'is managed by HA already' : null;
-  if (declared === null) return haManaged === 'notManaged' ? 'is not managed by HA' : null;
-  if (kind === 'lxc' && declared.notForContainers !== undefined) return 'is a container';
+  if (template && declared?.isForTemplates !== true) return availabilityMessages.isTemplate();
+  if (verb === 'add_to_ha') return haManaged === 'managed' ? availabilityMessages.alreadyManaged() : null;
+  if (declared === null) return haManaged === 'notManaged' ? availabilityMessages.notManaged() : null;
+  if (kind === 'lxc' && declared.notForContainers !== undefined) return availabilityMessages.isContainer();
   if (status === null || status === 'unknown') return null;
-  // The picture may be seconds old and the server looks again, so only what is surely so is refused.
+  // The state may be a few seconds old and the server checks again, so reject only clear mismatches.
   const { from, notFrom } = declared;
-  return from?.includes(status) !== false && notFrom?.includes(status) !== true ? null : `is ${status}`;
+  return from?.includes(status) !== false && notFrom?.includes(status) !== true
+    ? null
+    : availabilityMessages.guestStatus({ status });
 }
 
-/** Where a guest is: its cluster, and whether its node is out of reach. */
+/** The state of the cluster and node that host a guest. */
 export interface GuestPlace
   extends Pick<Cluster, 'quorum'>,
     Partial<Pick<Cluster, 'fencing' | 'missingPrivileges'>> {
   readonly isNodeLost: boolean;
 }
 
-export const noQuorum: OperateRefusal = refusal('noQuorum', 'The cluster has no quorum.');
+/** The rejection for operations that require quorum. */
+export const noQuorum: OperateRefusal = refusal('noQuorum', availabilityMessages.noQuorum());
 
-/** Why a verb cannot work on a guest now; `null` when it may, or when only the server can tell. */
+/** Runs all checks for an operation on a guest. Returns `null` if they pass, or if only the server can decide. */
 export function guestOff(
   verb: GuestRowVerb,
   guest: Guest,
@@ -129,11 +138,14 @@ export function guestOff(
   );
 }
 
-/** What keeps a verb from a guest whoever asks: it makes no sense for it, or has to wait. */
+/**
+ * Runs the checks that do not depend on the user: whether the operation applies to the guest, and whether it is
+ * blocked.
+ */
 export function guestHindrance(verb: GuestRowVerb, guest: Guest, place: GuestPlace): OperateRefusal | null {
   const { quorum, fencing, isNodeLost } = place;
   const unfit = guestRefusal(verb, guest);
-  if (unfit !== null) return refusal('unfit', `It ${unfit}.`);
+  if (unfit !== null) return refusal('unfit', unfit);
   const { lock, haManaged, haState } = guest;
   const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
   const blocker = operationBlocker(verb, {
@@ -154,12 +166,12 @@ function refusalFor(blocker: OperationBlocker): OperateRefusal {
     case 'no_quorum':
       return noQuorum;
     case 'node_offline':
-      return refusal('nodeLost', 'Its node is lost.');
+      return refusal('nodeLost', availabilityMessages.guestNodeOffline());
     case 'ha_error':
-      return refusal('inError', 'HA has it in error. Recover it first.');
+      return refusal('inError', availabilityMessages.inErrorState());
     case 'ha_disarmed':
-      return refusal('haDisarmed', `HA is ${blocker.state}. Arm it first.`);
+      return refusal('haDisarmed', availabilityMessages.haDisarmed({ state: blocker.state }));
     case 'guest_locked':
-      return refusal('locked', `It is locked (${plainText(blocker.lock, 40)}).`);
+      return refusal('locked', availabilityMessages.locked({ lock: plainText(blocker.lock, 40) }));
   }
 }

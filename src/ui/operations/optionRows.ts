@@ -1,16 +1,16 @@
 import { plainText } from '../../base/text.ts';
 import type { OptionChoice } from '../../contract/operate/optionChoices.ts';
 
-/** A row of the list that an option of a verb is chosen from. */
+/** A quick pick item for one value of an operation's option. */
 export interface OptionRow {
   readonly label: string;
   readonly description: string;
   readonly value: string;
-  /** Why it cannot be the one; `null` when it can. */
+  /** Why the value cannot be selected; `null` if it can. */
   readonly obstacle: string | null;
 }
 
-/** What a server has to choose from, with what speaks for and against each. */
+/** Converts the server's choices to quick pick items, with icons for warnings and blockers. */
 export function optionRows(choices: readonly OptionChoice[]): OptionRow[] {
   return choices.map(({ value, detail, is_doubtful: isDoubtful, obstacle: against }) => {
     const obstacle = against === null ? null : plainText(against, 200);

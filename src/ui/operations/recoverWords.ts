@@ -5,15 +5,19 @@ import type { GuestTask } from '../../contract/model/guestDetail.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { haImpactMessages } from './haImpactMessages.ts';
 
-/** Lines of a log that say why a task failed; more are a click away. */
+/** Builds the confirmation text and the steps for recovering HA resources from the error state. */
+
+/** Number of task log lines that the confirmation shows. */
 const linesShown = 5;
 const guestsShown = 8;
 
 /** These tasks only pass a request to HA. They fail because of the error state, so they are never its cause. */
 const haRequests: ReadonlySet<string> = new Set(['hastart', 'hastop', 'hamigrate']);
 
-/** The newest task of a guest that failed, which is why HA gave up; `null` when none is reported. */
+/** Returns a guest's latest failed task, which is the likely cause of the error state; `null` if there is none. */
 export function failedTask(tasks: readonly GuestTask[]): GuestTask | null {
   return (
     [...tasks]
@@ -23,59 +27,71 @@ export function failedTask(tasks: readonly GuestTask[]): GuestTask | null {
   );
 }
 
-/** Why there is nothing to recover. @param called HA resources that have no guest, of those that it was asked for. */
+/**
+ * Explains why there is nothing to recover.
+ *
+ * @param called the selected HA resources that have no guest
+ */
 export function nothingToRecover(called: readonly HaResource[]): string {
   const inError = called.find(({ state }) => state === 'error');
   return inError === undefined
-    ? 'Nothing to recover: HA reports no error of it any more.'
-    : `${resourceLabel(inError)}: HA has it in error, and no such guest is listed. Remove it from HA if the guest is gone.`;
+    ? haImpactMessages.nothingToRecover()
+    : haImpactMessages.guestMissing({ resource: resourceLabel(inError) });
 }
 
-/** A guest that HA gave up on, with what is known of the cause. */
+/** A guest in the HA error state, with the known details of the failure. */
 export interface FailedResource {
-  /** "vm 105 db-01". */
+  /** For example, "VM 105 (db-01)". */
   readonly label: string;
   readonly node: string | null;
-  /** Whether it runs all the same. */
+  /** Whether the guest is running despite the error. */
   readonly isRunning: boolean;
   readonly task: GuestTask | null;
-  /** Read for a single one. */
+  /** Loaded only when a single guest is recovered. */
   readonly log: TaskLog | null;
 }
 
 /**
- * What failed, and what the way out does.
+ * Describes the failures and what the recovery will do.
  *
- * @param offsetMs what the console's clock is ahead of the server's, milliseconds.
+ * @param offsetMs add this to a server time to get the local time
  */
 export function recoverLines(failed: readonly FailedResource[], offsetMs: number): string[] {
   const running = failed.filter(({ isRunning }) => isRunning).length;
   const isOne = failed.length === 1;
   return [
-    ...failed.slice(0, guestsShown).map((one) => failedLine(one, isOne, offsetMs)),
-    ...(failed.length > guestsShown ? [`and ${failed.length - guestsShown} more`] : []),
+    ...failed.slice(0, guestsShown).map((one) => failedLine(one, offsetMs)),
+    ...(failed.length > guestsShown
+      ? [changeTextMessages.andMore({ count: failed.length - guestsShown })]
+      : []),
     ...(isOne ? logLines(failed[0]?.log ?? null) : []),
     '',
-    `Fix the cause first, or it fails again. Then HA is told to disable ${isOne ? 'it' : 'them'}, which clears the error, and to take ${isOne ? 'it' : 'them'} up again.`,
+    haImpactMessages.recoverySteps({ count: failed.length }),
     ...(running === 0
       ? []
       : [
           isOne
-            ? 'It runs now: it is shut down in between.'
-            : `${running} of them run now: they are shut down in between.`,
+            ? haImpactMessages.recoveryShutsDownOne()
+            : haImpactMessages.recoveryShutsDownSome({ count: running }),
         ]),
   ];
 }
 
-function failedLine({ label, node, task }: FailedResource, isOne: boolean, offsetMs: number): string {
-  const who = isOne ? 'HA gave up on it' : label;
-  const where = node === null ? '' : ` on ${nameText(node)}`;
-  if (task === null) return `${who}${where}: no failed task is reported. Look at its node before you go on.`;
-  const at = task.startS === null ? '' : ` at ${clockText(task.startS * 1000 + offsetMs)}`;
-  return `${who}${where}: ${plainText(task.type, 40)}${at} failed, ${plainText(task.status ?? '', 200)}.`;
+function failedLine({ label: guest, node, task }: FailedResource, offsetMs: number): string {
+  const state =
+    node === null
+      ? haImpactMessages.inError({ guest })
+      : haImpactMessages.inErrorOnNode({ guest, node: nameText(node) });
+  if (task === null) return `${state} ${haImpactMessages.noFailedTask()}`;
+  const failure = { task: plainText(task.type, 40), status: plainText(task.status ?? '', 200) };
+  const cause =
+    task.startS === null
+      ? haImpactMessages.taskFailed(failure)
+      : haImpactMessages.taskFailedAt({ ...failure, time: clockText(task.startS * 1000 + offsetMs) });
+  return `${state} ${cause}`;
 }
 
-/** The last words of a log, without the error that was reported already. */
+/** Returns the last lines of a log, without the final error, which is shown separately. */
 function logLines(log: TaskLog | null): string[] {
   return (log?.lines ?? [])
     .filter((line) => line.trim() !== '' && !line.startsWith('TASK ERROR'))
@@ -83,7 +99,7 @@ function logLines(log: TaskLog | null): string[] {
     .map((line) => `    ${plainText(line, 200)}`);
 }
 
-/** Disables a resource, which clears its error, and gives it back the state that it was to have. */
+/** Returns the steps that disable a resource, which clears its error, and then restore its requested state. */
 export function recoverSteps(
   { requestState }: Pick<HaResource, 'requestState'>,
   { vmid, name }: { readonly vmid: number; readonly name: string | null },

@@ -2,9 +2,11 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 
-/** The guests of a cluster as they were last read. */
+/** Works out from the run history which guests to move back to a node after a drain. */
+
+/** The last polled state of a cluster's guests. */
 export interface KnownGuests {
-  /** Steps that ended after this time may not show yet, server seconds. */
+  /** Server time of the poll. Steps that ended later may not be reflected yet. */
   readonly asOfS: number;
   find(vmid: number): Pick<Guest, 'node' | 'status'> | undefined;
 }
@@ -42,7 +44,7 @@ export function returnSteps(
     (one) => one.node === node && isStillAway(one),
   );
   const firstDrain = away.findIndex(({ isSingle }) => !isSingle);
-  // The recorded name stays in the step, so that a new guest with a reused VMID is refused.
+  // The step keeps the recorded name, so that the server rejects a new guest with a reused VMID.
   return away
     .slice(Math.max(0, firstDrain))
     .map(({ vmid, item: { op, name } }) =>

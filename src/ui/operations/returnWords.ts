@@ -1,9 +1,13 @@
-import { plural } from '../../base/format.ts';
+import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { OperateStep } from '../../contract/operate/operateRoutes.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeLabel } from '../changes/planWords.ts';
+import { nodeImpactMessages } from './nodeImpactMessages.ts';
+
+/** Describes the effects of moving guests back to a node after a drain. */
 
 const listed = 10;
 
@@ -15,22 +19,20 @@ const listed = 10;
 export function returnLines(steps: readonly OperateStep[], followers: readonly Guest[] = []): string[] {
   const namesOf = (verb: OperateStep['verb']): string[] =>
     steps.filter((step) => step.verb === verb).map(stepLabel);
-  const say = (names: readonly string[], one: string, several: string): string[] =>
-    names.length === 0
-      ? []
-      : [
-          `${plural(names.length, 'guest')} ${names.length === 1 ? one : several}: ${names.slice(0, listed).join(', ')}${names.length > listed ? ` and ${names.length - listed} more` : ''}.`,
-        ];
-  const moved = say(namesOf('migrate'), 'moves back', 'move back');
+  const summarize = (names: readonly string[], format: MessageFormat<'count' | 'guests'>): string[] => {
+    if (names.length === 0) return [];
+    const more =
+      names.length > listed ? ` ${changeTextMessages.andMore({ count: names.length - listed })}` : '';
+    return [format({ count: names.length, guests: `${names.slice(0, listed).join(', ')}${more}` })];
+  };
+  const moved = summarize(namesOf('migrate'), nodeImpactMessages.willMigrateBack);
   return [
     ...moved,
     ...(followers.length === 0
       ? []
-      : [`Because of a keep-together rule, HA will also move ${followers.map(changeLabel).join(', ')}.`]),
-    ...(moved.length === 0
-      ? []
-      : ['Virtual machines keep running; containers are stopped and started again.']),
-    ...say(namesOf('start'), 'is started again', 'are started again'),
+      : [nodeImpactMessages.followers({ guests: followers.map(changeLabel).join(', ') })]),
+    ...(moved.length === 0 ? [] : [nodeImpactMessages.migrationDowntime()]),
+    ...summarize(namesOf('start'), nodeImpactMessages.willStart),
   ];
 }
 
@@ -60,7 +62,7 @@ export function haFollowers(
     .filter((guest) => !moved.has(guest.vmid) && guest.node !== node && guest.haState !== 'ignored');
 }
 
-/** Whether a node is in HA maintenance, where no guest can be migrated to. */
+/** Whether a node is in HA maintenance mode and therefore cannot be a migration target. */
 export function isInMaintenance(model: FleetModel, clusterId: string, node: string): boolean {
   return model.node(model.nodeId(clusterId, node))?.haState === 'maintenance';
 }

@@ -2,8 +2,8 @@ import { declarationOf } from '../../contract/operate/guest/guestVerbs.ts';
 import { type GuestRowVerb, isHaVerb } from './operateGate.ts';
 
 /**
- * Guests in the order in which Proxmox itself starts and stops many: by number, and backwards to stop them, because what others need
- * is mostly made first.
+ * Sorts guests in the order of Proxmox's bulk actions: by ascending VMID, or descending when stopping them, because
+ * guests that others depend on are usually created first.
  */
 export function inRunOrder<T extends { readonly vmid: number }>(
   verb: GuestRowVerb,

@@ -11,30 +11,30 @@ import { missingGuest } from './missingGuest.ts';
 import { offTags } from './offWords.ts';
 import { guestRefusal } from './operateGate.ts';
 
-/*
- * Menus leave out what makes no sense for a record as it is. What only has to wait or is not allowed stays in them and is off; see
- * `offWords.ts`.
- */
+/** Lists the operations that menus hide because they do not apply to a record. Blocked operations stay visible but disabled. */
 
-/** Verbs that make no sense for a guest. */
+/** Returns the operations that do not apply to a guest. */
 export function unfitForGuest(guest: Guest): VerbName[] {
   return guestVerbNames.filter((verb) => guestRefusal(verb, guest) !== null);
 }
 
-/** Verbs that make no sense for the guest of an HA resource. @param guest as it is listed, if it is. */
+/**
+ * Returns the operations that do not apply to the guest of an HA resource. `guest` is `undefined` if it is not
+ * listed.
+ */
 export function unfitForResource(resource: HaResource, guest: Guest | undefined): VerbName[] {
   const known = guest ?? missingGuest(resource);
   return known === null ? [...guestVerbNames] : unfitForGuest(known);
 }
 
-/** Verbs that make no sense for a node. */
+/** Returns the operations that do not apply to a node. */
 export function unfitForNode(node: ClusterNode): VerbName[] {
   const isLost = isNodeLost(node);
   if (isLost === null) return [];
   return isLost ? ['reboot_node', 'shut_down_node'] : ['wake_node'];
 }
 
-/** Verbs that make no sense for the HA of a cluster. */
+/** Returns the HA operations that do not apply to a cluster. */
 export function unfitForCluster({
   fencing,
   placementModel,
@@ -51,7 +51,7 @@ export function unfitForCluster({
   ];
 }
 
-/** What the menu of a page leaves out for a record and what is off in it, as words. */
+/** Returns the space-separated tags of the hidden and disabled items in a record's context menu on a page. */
 export function menuWords(model: FleetModel, id: string): string {
   return [unfitWords(model, id), ...offTags(model, id)].filter((word) => word !== '').join(' ');
 }
@@ -65,7 +65,10 @@ function unfitWords(model: FleetModel, id: string): string {
   return guest === null ? '' : unfitOnPage(guest, resource ?? model.resource(model.resourceIdOf(id) ?? ''));
 }
 
-/** What the menu of a page leaves out for a guest, as words: the tree has tags of its own for HA, errors and locks. */
+/**
+ * Returns the hidden operations for a guest's context menu on a page. The tree has separate tags for HA, errors and
+ * locks.
+ */
 export function unfitOnPage(guest: Guest, resource: HaResource | undefined): string {
   return [
     ...unfitForGuest(guest),
@@ -75,7 +78,7 @@ export function unfitOnPage(guest: Guest, resource: HaResource | undefined): str
   ].join(' ');
 }
 
-/** What the menu of a row in the tree leaves out: "!start!resume". */
+/** Formats hidden operations for the context value of a tree row: "!start!resume". */
 export function unfitTags(verbs: readonly string[]): string {
   return verbs.map((verb) => `!${verb}`).join('');
 }

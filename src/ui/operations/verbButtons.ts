@@ -5,6 +5,7 @@ import type { ActionButton } from '../../contract/panels.ts';
 import type { ClusterEntry } from '../../domain/model/connectedRecords.ts';
 import { recoverButton, verbButton } from '../../domain/text/verbButton.ts';
 import type { DeskPicture } from '../changes/changesPoller.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {
   type GuestPlace,
   type GuestRowVerb,
@@ -15,7 +16,9 @@ import {
   operateRefusal,
 } from './operateGate.ts';
 
-/** What a guest's page offers: every verb that its kind knows, off with the reason where it cannot work now. */
+/** Builds the operation buttons of the guest and cluster pages. */
+
+/** Returns a button for each operation that the guest's type supports. Unavailable ones are disabled with the reason. */
 export function guestButtons(
   id: string,
   guest: Guest,
@@ -23,7 +26,7 @@ export function guestButtons(
   picture: DeskPicture | undefined,
 ): ActionButton[] {
   const refusal = operateRefusal(picture, guest.cluster);
-  // A guest is either started or resumed.
+  // Show either Start or Resume, never both.
   const isHeld = guestRefusal('start', guest) !== null && guestRefusal('resume', guest) === null;
   const absent = isHeld ? 'start' : 'resume';
   const verbs = guestVerbNames.filter((verb) => {
@@ -35,7 +38,7 @@ export function guestButtons(
   return [...buttons, ...remedyOf(refusal, id)];
 }
 
-/** A verb for a guest, off with the reason where it cannot work now. */
+/** Returns the button for one operation on a guest, disabled with the reason if the operation is unavailable. */
 export function guestButton(
   verb: GuestRowVerb,
   id: string,
@@ -48,11 +51,11 @@ export function guestButton(
 
 function remedyOf(refusal: OperateRefusal | null, id: string): ActionButton[] {
   return refusal?.remedy === 'turnOnWrites'
-    ? [{ label: 'Turn On Writes…', action: { kind: 'turnOnWrites', id } }]
+    ? [{ label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id } }]
     : [];
 }
 
-/** What a guest's page offers beside what HA does for it. */
+/** Returns the buttons for the HA card of the guest page. */
 export function guestHaButtons(
   id: string,
   guest: Guest,
@@ -60,7 +63,7 @@ export function guestHaButtons(
   place: GuestPlace,
   picture: DeskPicture | undefined,
 ): ActionButton[] {
-  // The way to turn writes on stands beside what can be done with the guest itself.
+  // The button that enables writes is on the guest card, so it is not repeated here.
   const refusal = whyHaIsOff(guest.cluster, place, picture);
   const verbs = (['add_to_ha', 'set_ha_state', 'relocate_with_ha', 'remove_from_ha'] as const).filter(
     (verb) => (verb === 'add_to_ha') === (guest.haManaged === 'notManaged'),
@@ -75,7 +78,7 @@ export function guestHaButtons(
     : buttons;
 }
 
-/** What the HA of a cluster offers as a whole; nothing where there is none. */
+/** Returns the buttons for a cluster's HA stack. A standalone node has none. */
 export function haStackButtons(
   { id, record }: Pick<ClusterEntry, 'id' | 'record'>,
   picture: DeskPicture | undefined,

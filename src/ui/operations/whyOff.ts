@@ -5,6 +5,7 @@ import type { VerbName } from '../../contract/operate/verbs.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { Rights } from '../../domain/model/rights.ts';
 import { isNodeLost } from '../../domain/states/nodeStates.ts';
+import { availabilityMessages } from './availabilityMessages.ts';
 import { missingGuest } from './missingGuest.ts';
 import {
   guestHindrance,
@@ -17,15 +18,17 @@ import {
   refusal,
 } from './operateGate.ts';
 
-/** Everything that is ordered from rows, pages, the palette and alarms. */
+/** Determines which commands are currently available for a record. */
+
+/** A command that can be started from a row, a page, the Command Palette or an alarm. */
 export type Order = VerbName | 'drain' | 'recover';
 
-/** Why something cannot be done now; `null` when it may, or when only the server can tell. */
+/** Returns why a command is unavailable; `null` if it is available, or if only the server can decide. */
 export type Gate = (order: Order) => OperateRefusal | null;
 
 /**
- * What can be done to a record now, by the live picture and the rights of whoever looks: a node, guest, HA resource, rule, group or
- * cluster. Menus, pages, the palette and alarms all ask here.
+ * Returns the availability check for a node, guest, HA resource, rule, group or cluster, based on the current state
+ * and the user's permissions. Menus, pages, the Command Palette and alarms all use it.
  */
 export function gateOf(model: FleetModel, id: string): Gate {
   const entry = model.entryOf(id);
@@ -34,7 +37,7 @@ export function gateOf(model: FleetModel, id: string): Gate {
   const rights = model.rights(connection.id);
   const node = model.node(id);
   if (node !== undefined) return (order) => nodeOff(order, node, record, rights);
-  // Asked for once: a row has twenty orders, and a tree thousands of rows.
+  // Computed once, because each row has about twenty commands and the tree can have thousands of rows.
   const ha = operateRefusal(rights, record.key, 'manage_ha') ?? haRefusal(record);
   const resource = model.resource(id) ?? model.resource(model.resourceIdOf(id) ?? '');
   const guest =
@@ -47,18 +50,18 @@ export function gateOf(model: FleetModel, id: string): Gate {
     if (isGuestVerb(order)) return closed ?? guestHindrance(order, guest, place);
     if (isHaVerb(order)) return ha ?? guestHindrance(order, guest, place);
     return order === 'recover' && resource?.state !== 'error'
-      ? refusal('unfit', 'HA reports no error of it.')
+      ? refusal('unfit', availabilityMessages.notInErrorState())
       : ha;
   };
 }
 
-/** Why something can be done to none of several records; `null` when it may be done to one. */
+/** Returns a rejection if a command is unavailable for all of the given records; otherwise `null`. */
 export function whyOff(model: FleetModel, order: Order, ids: readonly string[]): OperateRefusal | null {
   const refusals = ids.map((id) => gateOf(model, id)(order));
   return refusals.includes(null) ? null : (refusals[0] ?? null);
 }
 
-/** Guests of a node are moved with the rights and the quorum that guests need. */
+/** Commands that move a node's guests require the same permission and quorum as operations on guests. */
 function nodeOff(
   order: Order,
   node: ClusterNode,
@@ -70,8 +73,8 @@ function nodeOff(
   const closed = operateRefusal(rights, key, isForGuests ? 'operate_guests' : 'operate_nodes');
   if (closed !== null) return closed;
   const isLost = isNodeLost(node);
-  if (order === 'wake_node' && isLost === false) return refusal('unfit', 'It is online.');
-  if (order !== 'wake_node' && isLost === true) return refusal('unfit', 'It is not online.');
+  if (order === 'wake_node' && isLost === false) return refusal('unfit', availabilityMessages.nodeOnline());
+  if (order !== 'wake_node' && isLost === true) return refusal('unfit', availabilityMessages.nodeOffline());
   if (isForGuests && quorum.state === 'notQuorate') return noQuorum;
   return order === 'recover' ? null : privilegeRefusal(order === 'drain' ? 'migrate' : order, cluster);
 }

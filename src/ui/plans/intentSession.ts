@@ -9,6 +9,7 @@ import type { IntentPort } from '../changes/intentPort.ts';
 import type { KnownRequests } from '../changes/itemStanding.ts';
 import type { IntentLanguage } from '../documents/intentFile.ts';
 import { type IntentFinding, type ReadIntent, readIntent } from '../documents/readIntent.ts';
+import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { IntentTarget, type IntentTargetOptions } from './intentTarget.ts';
 import { messageOf, NotDone } from './notDone.ts';
 import { placesOf, planFindings } from './planFindings.ts';
@@ -20,6 +21,8 @@ import { RunFollower } from './runFollower.ts';
 import { sendOrder } from './sendOrder.ts';
 import { toPlanView } from './toPlanView.ts';
 
+/** Tracks one open intent document through editing, planning and applying. */
+
 export interface IntentSessionOptions extends IntentTargetOptions {
   readonly fileName: string;
   readonly language: IntentLanguage;
@@ -28,13 +31,13 @@ export interface IntentSessionOptions extends IntentTargetOptions {
   readonly newUuid: () => string;
 }
 
-/** Where a run of a document is: which server knows it, and by which name. */
+/** Identifies a run by its connection and UUID. */
 export interface RunPlace {
   readonly connectionId: string;
   readonly runUuid: string;
 }
 
-/** One intent document from its text over its plan to its run. Losing a server or a fault in the text loses nothing. */
+/** Holds the text, plan and run of one intent document. They survive a lost connection and errors in the text. */
 export class IntentSession implements Disposable {
   readonly #options: IntentSessionOptions;
   readonly #changed = new Emitter<void>();
@@ -49,9 +52,9 @@ export class IntentSession implements Disposable {
   #runPlace: RunPlace | null = null;
   #expiry: Disposable | null = null;
   #places: { planned: Planned; read: ReadIntent; places: ReturnType<typeof placesOf> } | null = null;
-  /** What the fleet said about this plan last, so that only a difference is reported. */
+  /** Fingerprint of the fleet state that affects this plan, so that only actual changes fire an event. */
   #fleetWord = '';
-  /** Names the newest planning; an older one that ends later is dropped. */
+  /** Incremented for each plan request, so that a late response to an older request is ignored. */
   #turn = 0;
 
   readonly onDidChange: Event<void> = this.#changed.event;
@@ -83,12 +86,12 @@ export class IntentSession implements Disposable {
     return this.#follower;
   }
 
-  /** Its run, also one that is over; `null` once there is another plan. */
+  /** The current or finished run; `null` once a new plan replaces it. */
   get runPlace(): RunPlace | null {
     return this.#runPlace;
   }
 
-  /** Verdict of a place in the plan. */
+  /** Returns the verdict for the change at an index of the plan. */
   verdict(index: number): PlanVerdict | undefined {
     return this.#planned?.plan.verdicts.find((verdict) => verdict.index === index);
   }
@@ -100,26 +103,26 @@ export class IntentSession implements Disposable {
     this.#changed.fire();
   }
 
-  /** Clusters that the document may mean: its key over all connections. */
+  /** Returns the clusters of all connections that have the document's cluster key. */
   candidates(): readonly ClusterEntry[] {
     return this.#target.candidates(this.#read);
   }
 
-  /** The cluster it is for; `null` when none or several come into question. */
+  /** Returns the document's cluster; `null` if there is no match or the match is ambiguous. */
   target(): ClusterEntry | null {
     return this.#target.entry(this.#read);
   }
 
   /**
-   * The cluster that the plan or run is about, whatever the document names by now; without a plan the one that the document
-   * is for. `null` when it is not connected.
+   * Returns the cluster of the plan or run, even if the document now names a different one. Without a plan, returns
+   * the document's cluster. Returns `null` if the cluster is not connected.
    */
   subject(): ClusterEntry | null {
     const planned = this.#planned;
     return planned === null ? this.target() : (this.#options.model.clusterEntry(planned.clusterId) ?? null);
   }
 
-  /** Name of that cluster, also while it is not connected. */
+  /** Returns the name of that cluster, even if it is not connected. */
   subjectName(): string | null {
     const entry = this.subject();
     if (entry !== null) return clusterDisplayName(this.#options.model, entry);
@@ -131,7 +134,7 @@ export class IntentSession implements Disposable {
     this.#changed.fire();
   }
 
-  /** Faults of the document, and verdicts of its plan at the lines they come from. */
+  /** Returns the document's errors and the plan's verdicts as diagnostics. */
   findings(): IntentFinding[] {
     const planned = this.#planned;
     const own = [...this.#read.findings];
@@ -144,25 +147,21 @@ export class IntentSession implements Disposable {
     ];
   }
 
-  /** Line, from 1, that a place of the plan comes from; `null` when it is no longer there. */
+  /** Returns the text offset of the change at an index of the plan; `null` if its guest was removed from the document. */
   offsetOf(index: number): number | null {
     const place = this.#placesNow().get(index);
     return place === undefined ? null : this.#read.source.valueRange(['guests', place.index, 'vmid']).start;
   }
 
-  /** Checks the changes against the live cluster. What goes wrong is kept as the session's failure, not thrown. */
+  /** Checks the changes against the live cluster. Errors are stored in the session instead of being thrown. */
   async makePlan(): Promise<void> {
     const turn = ++this.#turn;
     const { document } = this.#read;
     this.#failure = null;
     try {
-      if (!this.#options.isTrusted())
-        throw new NotDone(
-          'This window is in restricted mode. Nothing was checked. Trust the folder, then plan.',
-        );
+      if (!this.#options.isTrusted()) throw new NotDone(applyBlockerMessages.restrictedModeText());
       if (document === null) throw new NotDone(this.#faultText());
-      if (this.#isRunning)
-        throw new NotDone('A run of this document is under way. Wait until it ends, then plan again.');
+      if (this.#isRunning) throw new NotDone(applyBlockerMessages.runInProgressText());
       const { entry, port } = this.#target.server(this.#read);
       this.#planningSinceMs = this.#options.clock.now();
       this.#changed.fire();
@@ -177,7 +176,7 @@ export class IntentSession implements Disposable {
     this.#changed.fire();
   }
 
-  /** Stops waiting for a plan. Planning only reads, so there is nothing to undo. */
+  /** Stops waiting for a plan. Planning is read-only, so there is nothing to undo. */
   cancelPlanning(): void {
     if (this.#planningSinceMs === null) return;
     this.#turn += 1;
@@ -185,7 +184,7 @@ export class IntentSession implements Disposable {
     this.#changed.fire();
   }
 
-  /** Why Apply is off now, the first to deal with first; empty when it is on. */
+  /** Returns the reasons why the plan cannot be applied, in the order in which to resolve them. */
   refusals(): ApplyRefusal[] {
     const clusterId = this.#planned?.clusterId ?? this.target()?.id;
     const { model } = this.#options;
@@ -202,7 +201,7 @@ export class IntentSession implements Disposable {
 
   standing(): PlanStanding {
     const isIdle = this.#planningSinceMs === null && this.#failure === null;
-    // Of a run that was taken up the plan is gone.
+    // A run that was resumed after a reload has no plan.
     if (this.#planned === null && this.#follower !== null && isIdle) return { kind: 'applied' };
     return planStanding({
       planned: this.#planned,
@@ -213,21 +212,21 @@ export class IntentSession implements Disposable {
     });
   }
 
-  /** Milliseconds until the plan ends; `null` when nothing tells. */
+  /** Returns the time until the plan expires; `null` if it has no known expiration. */
   validForMs(): number | null {
     const end = this.#planned?.expiresAtMs ?? null;
     return end === null ? null : Math.max(0, end - this.#options.clock.now());
   }
 
   /**
-   * Applies the plan. Rejects with a sentence when nothing was changed. When contact is lost after sending, the run is
-   * looked for under its id, so that it is neither forgotten nor begun twice.
+   * Applies the plan. Rejects with a user-facing error if no changes were made. If the connection is lost after
+   * sending, the run is looked up by its ID, so that it is neither lost nor started twice.
    */
   async apply(): Promise<RunFollower> {
     const [refusal] = this.refusals();
     const planned = this.#planned;
     if (refusal !== undefined || planned?.plan.plan_hash == null)
-      throw new NotDone(refusal?.sentence ?? 'There is no plan yet. Plan first.');
+      throw new NotDone(refusal?.sentence ?? applyBlockerMessages.notPlannedText());
     const { entry, port } = this.#target.server(this.#read, planned.clusterId);
     const place = { connectionId: entry.connection.id, runUuid: this.#options.newUuid() };
     const { runUuid } = place;
@@ -237,7 +236,7 @@ export class IntentSession implements Disposable {
       planHash: planned.plan.plan_hash,
     };
     this.#planned = { ...planned, use: 'sending' };
-    // Named before it is sent: a window that is loaded anew meanwhile finds what became of it.
+    // Record the run before sending it, so that it can be found after a window reload.
     this.#runPlace = place;
     this.#changed.fire();
     const sent = await sendOrder(port, planned.document.cluster, order);
@@ -253,15 +252,15 @@ export class IntentSession implements Disposable {
   }
 
   /**
-   * Takes up a run of this document that was begun before the window was loaded anew. A server that does not answer is asked
-   * again until it does; when it knows no such run, or there is another plan by then, nothing happens.
+   * Resumes following a run that was started before the window was reloaded. Retries while the server is unreachable.
+   * Does nothing if the server does not know the run, or if a new plan has been created in the meantime.
    */
   async resume(place: RunPlace): Promise<void> {
     const port = this.#options.portOf(place.connectionId);
     const first = await port?.run(place.runUuid).catch(() => undefined);
     if (port === null || first === null || this.#planned !== null || this.#planningSinceMs !== null) return;
     const key = first?.cluster ?? this.#read.cluster ?? '';
-    // Among namesakes the run says which one the document is for.
+    // If several clusters have the same key, the run determines which one the document is for.
     if (this.target() === null) this.#target.choose(place.connectionId);
     this.#startFollowing(
       place,
@@ -271,7 +270,11 @@ export class IntentSession implements Disposable {
     );
   }
 
-  /** The plan, or its run, in words. @param requests those of its server, as far as they are read */
+  /**
+   * Returns the view model of the plan or its run.
+   *
+   * @param requests the approval requests of its server, if loaded
+   */
   view(requests: KnownRequests | null = null): PlanView {
     const planned = this.#planned;
     const [fault] = this.#read.findings;
@@ -294,12 +297,12 @@ export class IntentSession implements Disposable {
     });
   }
 
-  /** Line of an offset, from 1. */
+  /** Returns the one-based line number of an offset. */
   lineAt(offset: number): number {
     return this.#text.slice(0, offset).split('\n').length;
   }
 
-  /** Places of the plan's guests in the text; worked out once for each plan and text. */
+  /** Locates the plan's guests in the current text. The result is cached per plan and text. */
   #placesNow(): ReturnType<typeof placesOf> {
     const planned = this.#planned;
     if (planned === null) return new Map();
@@ -312,7 +315,10 @@ export class IntentSession implements Disposable {
     return this.#places.places;
   }
 
-  /** Whether a run is handed to the server or goes on there. A plan made meanwhile would be taken for the run's. */
+  /**
+   * Whether a run is being submitted or executed. A plan created during that time would be mistaken for the run's
+   * plan.
+   */
   get #isRunning(): boolean {
     return this.#planned?.use === 'sending' || (this.#follower !== null && !this.#follower.isOver);
   }
@@ -366,7 +372,11 @@ export class IntentSession implements Disposable {
   #faultText(): string {
     const [fault] = this.#read.findings;
     return fault === undefined
-      ? 'The document cannot be read. Nothing was checked.'
-      : `${this.#options.fileName}, line ${this.lineAt(fault.range.start)}: ${fault.message} Nothing was checked. Correct it, then plan.`;
+      ? applyBlockerMessages.invalidDocument()
+      : applyBlockerMessages.invalidDocumentAt({
+          file: this.#options.fileName,
+          line: this.lineAt(fault.range.start),
+          error: fault.message,
+        });
   }
 }

@@ -1,18 +1,19 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
 import type { IntentFinding, ReadIntent } from '../documents/readIntent.ts';
+import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { NotDone } from './notDone.ts';
 
 export interface IntentTargetOptions {
   readonly model: FleetModel;
-  /** The server behind a connection of the console; `null` when it is off. */
+  /** Returns the server API of a connection; `null` if the connection is disabled. */
   readonly portOf: (connectionId: string) => IntentPort | null;
 }
 
-/** Which of the connected clusters a document is for. */
+/** Resolves the cluster key of an intent document to one of the connected clusters. */
 export class IntentTarget {
   readonly #options: IntentTargetOptions;
-  /** Connection that was chosen where several have a cluster of this key. */
+  /** The connection that the user selected when several have a cluster with this key. */
   #connectionId: string | null = null;
 
   constructor(options: IntentTargetOptions) {
@@ -23,20 +24,20 @@ export class IntentTarget {
     this.#connectionId = connectionId;
   }
 
-  /** Clusters that the document may mean: its key over all connections. */
+  /** Returns the clusters of all connections that have the document's cluster key. */
   candidates(read: ReadIntent): readonly ClusterEntry[] {
     const key = read.document?.cluster ?? read.cluster;
     return this.#options.model.clusters().filter(({ record }) => record.key === key);
   }
 
-  /** The cluster it is for; `null` when none or several come into question. */
+  /** Returns the document's cluster; `null` if there is no match or the match is ambiguous. */
   entry(read: ReadIntent): ClusterEntry | null {
     const candidates = this.candidates(read);
     const chosen = candidates.find(({ connection }) => connection.id === this.#connectionId);
     return chosen ?? (candidates.length === 1 ? (candidates[0] ?? null) : null);
   }
 
-  /** The server to ask, of this cluster or of the one the document is for; throws {@link NotDone} without one. */
+  /** Returns the given cluster, or else the document's, with its server API. Throws if it is not connected. */
   server(read: ReadIntent, clusterId?: string): { readonly entry: ClusterEntry; readonly port: IntentPort } {
     const entry = clusterId === undefined ? this.entry(read) : this.#options.model.clusterEntry(clusterId);
     const port = entry == null ? null : this.#options.portOf(entry.connection.id);
@@ -44,7 +45,7 @@ export class IntentTarget {
     return { entry, port };
   }
 
-  /** What to say at the document's cluster while it names none, or several. */
+  /** Returns the diagnostic for a cluster key that matches no cluster or several. */
   unknownCluster(read: ReadIntent): IntentFinding {
     const { model } = this.#options;
     const key = read.cluster ?? '';
@@ -52,8 +53,10 @@ export class IntentTarget {
     const candidates = this.candidates(read);
     const message =
       candidates.length > 1
-        ? `Several connections have a cluster "${key}". Choose one with Plan.`
-        : `No connected cluster is called "${key}". ${known.length === 0 ? 'No cluster is connected.' : `Known: ${known.join(', ')}.`}`;
+        ? applyBlockerMessages.ambiguousCluster({ cluster: key })
+        : known.length === 0
+          ? applyBlockerMessages.noClusters({ cluster: key })
+          : applyBlockerMessages.unknownCluster({ cluster: key, clusters: known.join(', ') });
     return {
       severity: 'warning',
       code: 'cluster_unknown',

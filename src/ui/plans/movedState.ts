@@ -1,8 +1,11 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { applyBlockerMessages } from './applyBlockerMessages.ts';
 
-/** What the console sees of the guests of a plan, by VMID; `null` for a guest that is not there. */
+/** Detects changes to a plan's guests after the plan was created. */
+
+/** The states of a plan's guests by VMID; `null` for a guest that does not exist. */
 export type SeenGuests = ReadonlyMap<number, SeenGuest | null>;
 
 interface SeenGuest {
@@ -12,7 +15,7 @@ interface SeenGuest {
   readonly lock: string | null;
 }
 
-/** The guests of a plan as they are now. */
+/** Captures the current states of a plan's guests. */
 export function seenGuests(
   model: FleetModel,
   clusterId: string,
@@ -35,23 +38,28 @@ export function seenGuests(
 }
 
 /**
- * What moved between two looks, as a sentence; `null` when nothing did. The server checks more than this before it applies
- * anything; this only spares somebody a confirmation that would be refused.
+ * Describes the first difference between two captures; `null` if there is none. The server runs stricter checks
+ * before it applies a plan. This one only saves the user from confirming a plan that would be rejected.
  */
 export function movedSince(before: SeenGuests, now: SeenGuests): string | null {
   for (const [vmid, was] of before) {
     const is = now.get(vmid) ?? null;
     if (was === null && is === null) continue;
-    if (was === null) return `A guest ${vmid} has appeared since this plan was made.`;
-    if (is === null) return `Guest ${vmid} is gone since this plan was made.`;
+    if (was === null) return applyBlockerMessages.guestCreated({ vmid });
+    if (is === null) return applyBlockerMessages.guestDeleted({ vmid });
     const fields = ['node', 'status', 'name', 'lock'] as const;
     const changed = fields.find((field) => was[field] !== is[field]);
     if (changed !== undefined)
-      return `Guest ${vmid} changed since this plan was made: ${changed} was ${word(was[changed])}, is ${word(is[changed])}.`;
+      return applyBlockerMessages.guestChanged({
+        vmid,
+        field: changed,
+        before: word(was[changed]),
+        after: word(is[changed]),
+      });
   }
   return null;
 }
 
 function word(value: string | null): string {
-  return value === null ? 'not reported' : plainText(value, 60);
+  return value === null ? applyBlockerMessages.noValue() : plainText(value, 60);
 }

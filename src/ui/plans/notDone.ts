@@ -1,7 +1,9 @@
-/** Why something was not done, for an operator to read. */
+import { applyBlockerMessages } from './applyBlockerMessages.ts';
+
+/** Thrown when a plan cannot be created or applied. Its message can be shown to the user. */
 export class NotDone extends Error {}
 
-/** What an operator is told of a failure. */
+/** Returns the user-facing message of a caught value. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : 'An unexpected failure.';
+  return error instanceof Error ? error.message : applyBlockerMessages.unexpectedError();
 }

@@ -2,9 +2,10 @@ import type { Line, ListRow, PageBlock } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/panels.ts';
 import { buttons, ownButton, text } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/consolePage.ts';
+import { planPageMessages } from './planPageMessages.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView, RunSection } from './planView.ts';
 
-/** A plan or run as a page: how it stands, then its changes, what needs somebody first. */
+/** Builds the page content for a plan or run: its status, followed by its groups of changes. */
 export function planContent(view: PlanView): PageContent {
   const { header, run, expiresAtMs, counts, facts, empty } = view;
   const state: Line = [{ state: header.freshness }];
@@ -12,13 +13,16 @@ export function planContent(view: PlanView): PageContent {
     tab: `${header.title}: ${view.subtitle}`,
     title: header.title,
     subtitle: view.subtitle,
-    state: expiresAtMs === null ? state : [...state, ', valid ', { untilMs: expiresAtMs }],
+    state:
+      expiresAtMs === null
+        ? state
+        : [...state, `, ${planPageMessages.expiresIn()} `, { untilMs: expiresAtMs }],
     buttons: [
       ...press('planAgain', view.planAgain),
       ...press('apply', view.apply).map((button) => ({ ...button, isMain: true })),
     ],
     banners: header.banners,
-    // How far a run is would be said at every change; its rows show that.
+    // The summary omits a run's progress, because screen readers would announce every update.
     summary: run === null ? `${header.freshness.label}. ${counts}` : (run.end ?? run.title),
     blocks: [
       ...(counts === '' ? [] : [{ id: 'counts', ...text([{ strong: counts }, ' ', { quiet: facts }]) }]),
@@ -34,7 +38,7 @@ function press(name: string, button: PlanButton | null): ActionButton[] {
 }
 
 function runBlock({ title, state, done, total, end, cancel, report }: RunSection): PageBlock {
-  const progress = `${done} of ${total}`;
+  const progress = planPageMessages.progress({ done, total });
   return {
     id: 'run',
     kind: 'section',
@@ -44,7 +48,7 @@ function runBlock({ title, state, done, total, end, cancel, report }: RunSection
       text([
         { state },
         ' ',
-        { ratio: total === 0 ? 0 : done / total, label: 'Changes that ended' },
+        { ratio: total === 0 ? 0 : done / total, label: planPageMessages.runProgressLabel() },
         ` ${progress}`,
       ]),
       ...(end === null ? [] : [text([{ strong: end }])]),
@@ -53,13 +57,12 @@ function runBlock({ title, state, done, total, end, cancel, report }: RunSection
         : [
             text([
               {
-                quiet:
-                  'Cancel Rest skips changes that have not started. Running tasks continue; nothing is undone.',
+                quiet: planPageMessages.cancelHint(),
               },
             ]),
           ]),
       buttons(...press('cancelRest', cancel), {
-        label: 'Copy Report',
+        label: planPageMessages.copyReport(),
         action: { kind: 'copy', text: report },
       }),
     ],
@@ -77,11 +80,11 @@ function groupBlock({ id, title, folded, rows }: PlanGroup, isRun: boolean): Pag
         kind: 'list',
         caption: title,
         columns: [
-          { title: 'Change' },
-          { title: isRun ? 'Result' : 'Verdict' },
-          { title: 'Node' },
-          { title: 'What' },
-          { title: 'Open' },
+          { title: planPageMessages.changeColumn() },
+          { title: isRun ? planPageMessages.resultColumn() : planPageMessages.verdictColumn() },
+          { title: planPageMessages.nodeColumn() },
+          { title: planPageMessages.detailsColumn() },
+          { title: planPageMessages.linksColumn() },
         ],
         rows: rows.map((row) => changeRow(row, isRun)),
       },
@@ -99,7 +102,9 @@ function changeRow(row: PlanRow, isRun: boolean): ListRow {
       [{ state: op }, ` ${label}`],
       [
         ...(state === null ? [] : [{ state }]),
-        ...(run?.ratio == null ? [] : [' ', { ratio: run.ratio, label: 'Progress of this task' }]),
+        ...(run?.ratio == null
+          ? []
+          : [' ', { ratio: run.ratio, label: planPageMessages.taskProgressLabel() }]),
       ],
       node,
       [message, ...notes.map((note) => ({ note }))],
@@ -108,25 +113,29 @@ function changeRow(row: PlanRow, isRun: boolean): ListRow {
   };
 }
 
-/** What can be opened of a change. */
+/** Returns the links of a change: its diff, source line, request, task log and guest. */
 function openers({ index, label, diff, line, run }: PlanRow): Line {
   const upid = run?.upid ?? null;
   const requestId = run?.requestId ?? null;
-  const link = (name: string, word: string) => ({
-    link: word,
+  const link = (name: string, title: string) => ({
+    link: title,
     about: label,
     action: { kind: 'input', name, value: String(index) } as const,
   });
   return [
-    ...(diff ? [link('openDiff', 'diff')] : []),
-    ...(line === null ? [] : [link('goToLine', `line ${line}`)]),
-    ...(requestId === null ? [] : [link('openRequest', `request ${requestId}`)]),
+    ...(diff ? [link('openDiff', planPageMessages.diffLink())] : []),
+    ...(line === null ? [] : [link('goToLine', planPageMessages.lineLink({ line }))]),
+    ...(requestId === null ? [] : [link('openRequest', planPageMessages.requestLink({ id: requestId }))]),
     ...(upid === null
       ? []
       : [
-          link('openTaskLog', 'task log'),
-          { link: 'copy task id', about: label, action: { kind: 'copy', text: upid } as const },
-          link('openGuest', 'guest'),
+          link('openTaskLog', planPageMessages.taskLogLink()),
+          {
+            link: planPageMessages.copyTaskIdLink(),
+            about: label,
+            action: { kind: 'copy', text: upid } as const,
+          },
+          link('openGuest', planPageMessages.guestLink()),
         ]),
   ].flatMap((word, at) => (at === 0 ? [word] : [' · ', word]));
 }

@@ -1,6 +1,9 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeLabel, haChanges, haText } from '../changes/planWords.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
+import { planPageMessages } from './planPageMessages.ts';
 
 /** The two sides of a change for a diff editor. */
 export interface PlanDiff {
@@ -10,38 +13,40 @@ export interface PlanDiff {
 }
 
 /**
- * A guest's configuration now and after a change, in the form Proxmox keeps it (`key: value`), with the keys that change.
- * What HA does with it follows on the right as comments.
+ * Returns a guest's configuration before and after a change in Proxmox's `key: value` format, limited to the changed
+ * keys. The HA consequences follow as comments on the right side.
  */
 export function planDiff(verdict: PlanVerdict, cluster: string): PlanDiff {
   const label = changeLabel(verdict);
   const node = verdict.node === null ? '' : `/${plainText(verdict.node, 60)}`;
-  const head = `# ${label} on ${plainText(cluster, 60)}${node}`;
+  const head = `# ${changeTextMessages.guestOnCluster({ guest: label, cluster: plainText(cluster, 60) })}${node}`;
   const keys = [...verdict.changes].sort((a, b) => (a.key < b.key ? -1 : 1));
   const side = (value: 'before' | 'after'): string[] =>
     keys.flatMap((change) => {
       const text = change[value];
       return text === null ? [] : [propertyLine(change.key, text)];
     });
-  const now = [head, ...(verdict.op === 'create' ? ['# does not exist yet'] : side('before'))];
-  if (verdict.op !== 'create' && keys.length === 0) now.push('# configuration not reported');
+  const now = [
+    head,
+    ...(verdict.op === 'create' ? [`# ${planPageMessages.diffNewGuest()}`] : side('before')),
+  ];
+  if (verdict.op !== 'create' && keys.length === 0) now.push(`# ${planPageMessages.diffConfigNotReported()}`);
   const after = [head];
-  if (verdict.op === 'delete')
-    after.push(
-      '# stays as it is until a second person agrees and somebody executes the request; then it is gone',
-    );
-  else if (verdict.no_change) after.push('# no change');
+  if (verdict.op === 'delete') after.push(`# ${planPageMessages.diffDeletion()}`);
+  else if (verdict.no_change) after.push(`# ${runStateMessages.noChange()}`);
   else after.push(...side('after'));
-  const consequences = haChanges(verdict).map((consequence) => `# HA: ${haText(consequence)}`);
+  const consequences = haChanges(verdict).map(
+    (consequence) => `# ${changeTextMessages.haConsequence({ consequence: haText(consequence) })}`,
+  );
   if (consequences.length > 0) after.push('', ...consequences);
   return {
-    title: `${label}: now ↔ after`,
+    title: planPageMessages.diffTitle({ guest: label }),
     now: `${now.join('\n')}\n`,
     after: `${after.join('\n')}\n`,
   };
 }
 
-/** Further lines of a value are set in, so that each key stays one item. */
+/** Indents the lines of a multiline value, so that they cannot be mistaken for keys. */
 function propertyLine(key: string, value: string): string {
   const lines = value.split(/\r?\n/).map((line) => plainText(line, 2_000));
   return lines.length === 1

@@ -3,16 +3,19 @@ import type { DocumentGuest } from '../../contract/intent/intentDocument.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { IntentFinding } from '../documents/readIntent.ts';
 import type { SourcePath, SourceTree } from '../documents/sourceTree.ts';
+import { planPageMessages } from './planPageMessages.ts';
 
-/** A plan with the guests it was made for; verdict `i` is about guest `i`. */
+/** Maps the verdicts of a plan to diagnostics in the intent document. */
+
+/** A plan and the guests it was created for. Verdict `i` belongs to guest `i`. */
 export interface PlannedGuests {
   readonly plan: PlanReply;
   readonly guests: readonly DocumentGuest[];
 }
 
 /**
- * Places of planned guests in the document as it is now, by index of the plan. A guest that says something else meanwhile
- * keeps its place; whether the plan still speaks of it is reported by `same`.
+ * Maps each index of the plan to the guest's position in the current document, matched by VMID. Each entry also
+ * reports whether the guest is unchanged since the plan was created.
  */
 export function placesOf(
   planned: readonly DocumentGuest[],
@@ -31,7 +34,7 @@ export function placesOf(
   return places;
 }
 
-/** Verdicts of a plan as findings on the lines they come from. A guest that was edited since has none. */
+/** Converts a plan's verdicts to diagnostics on their source lines. Guests edited since then get none. */
 export function planFindings({ plan, guests }: PlannedGuests, source: SourceTree): IntentFinding[] {
   const places = placesOf(guests, source.value);
   const findings: IntentFinding[] = [];
@@ -68,17 +71,17 @@ export function planFindings({ plan, guests }: PlannedGuests, source: SourceTree
 }
 
 function fixOf(field: string, text: string): NonNullable<IntentFinding['fix']> {
-  return { title: `Change ${field} to ${text}`, text };
+  return { title: planPageMessages.quickFix({ field, value: text }), text };
 }
 
-/** The findings of a verdict; where it names none, the verdict itself. */
+/** Returns a verdict's findings, or the verdict itself as a finding if it has none. */
 function reported(verdict: PlanVerdict): PlanFinding[] {
   if (verdict.findings.length > 0) return verdict.findings;
   return [
     {
       code: verdict.reason ?? 'verdict',
       verdict: verdict.verdict,
-      message: verdict.message ?? 'The server gave no reason.',
+      message: verdict.message ?? planPageMessages.noReason(),
       field: null,
     },
   ];
@@ -89,7 +92,7 @@ function severityOf(verdict: PlanVerdict, finding: PlanFinding): IntentFinding['
     case 'blocked':
       return 'error';
     case 'warning':
-      // Every deletion goes by request: worth knowing, nothing to correct.
+      // Every deletion requires approval, so this finding is informational.
       return verdict.op === 'delete' && finding.code === 'delete_routed_to_deletion_request'
         ? 'information'
         : 'warning';
@@ -100,7 +103,7 @@ function severityOf(verdict: PlanVerdict, finding: PlanFinding): IntentFinding['
   }
 }
 
-/** `disks.0` and `payload.disks.0` are both read as the path in the document's guest. */
+/** Converts `disks.0` or `payload.disks.0` to a path within the document's guest entry. */
 function fieldPath(field: string | null): (string | number)[] {
   if (field === null || field === '') return [];
   const steps = field.split('.').map((step) => (/^\d+$/.test(step) ? Number(step) : step));
@@ -112,7 +115,7 @@ function guestList(value: unknown): readonly unknown[] {
   return Array.isArray(value.guests) ? value.guests : [];
 }
 
-/** Whether two pieces of plain data say the same, whatever the order of their keys. */
+/** Compares two JSON values, ignoring the order of keys. */
 export function sameData(left: unknown, right: unknown): boolean {
   return canonical(left) === canonical(right);
 }

@@ -1,149 +1,233 @@
-import { plainText } from '../../base/text.ts';
+import { capitalized, plainText } from '../../base/text.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { LastKnownReason } from '../../domain/model/clusterContext.ts';
 import { voteFigures } from '../../domain/states/quorumStates.ts';
 import { changesOf, countsOf } from '../changes/planWords.ts';
+import { applyBlockerMessages } from './applyBlockerMessages.ts';
+import { planPageMessages } from './planPageMessages.ts';
 import type { PlanStanding } from './planStates.ts';
 
-/** Everything that decides whether a plan may be applied. */
+/** Determines why a plan cannot be applied. */
+
+/** The conditions that decide whether a plan can be applied. */
 export interface GateFacts {
   readonly plan: PlanReply | null;
   readonly standing: PlanStanding;
-  /** Workspace trust of the window. */
+  /** Whether the workspace is trusted. */
   readonly trusted: boolean;
-  /** Whether the console knows the cluster at all. */
+  /** Whether the cluster is connected. */
   readonly clusterKnown: boolean;
-  /** Why what the console shows of the cluster is a memory. */
+  /** Why the cluster's data is stale, if it is. */
   readonly lastKnown: LastKnownReason;
-  /** Quorum as the console reads it; `null` while the cluster is not known. */
+  /** The last polled quorum; `null` if the cluster is not connected. */
   readonly quorum: Quorum | null;
   readonly running: boolean;
 }
 
-/** Why Apply is off: short for the button, whole for the error of a command. */
+/** Identifies a blocker. Other blockers that the server reports have the prefix `server:`. */
+export type ApplyBlockerCode =
+  | 'restrictedMode'
+  | 'runInProgress'
+  | 'notPlanned'
+  | 'planning'
+  | 'documentErrors'
+  | 'documentChanged'
+  | 'clusterChanged'
+  | 'expired'
+  | 'submitting'
+  | 'alreadyApplied'
+  | 'blockedChanges'
+  | 'unrecognized'
+  | 'noQuorum'
+  | 'quorumUnknown'
+  | 'writesDisabled'
+  | 'notConnected'
+  | 'stale'
+  | 'missingId'
+  | 'noChanges'
+  | 'notPermitted'
+  | `server:${string}`;
+
+/** A reason why a plan cannot be applied. */
 export interface ApplyRefusal {
+  readonly code: ApplyBlockerCode;
+  /** A short label for the disabled button. */
   readonly short: string;
-  /** What is the case and what to do next. */
+  /** The full explanation, including what to do next. */
   readonly sentence: string;
 }
 
-const nothingChanged = 'Nothing was changed.';
+function createBlocker(code: ApplyBlockerCode, short: string, sentence: string): ApplyRefusal {
+  return { code, short, sentence };
+}
 
-/** Reasons why the plan may not be applied now, the first to deal with first. Empty: it may. */
+/** Returns the reasons why a plan cannot be applied, in the order in which to resolve them. Empty if it can be applied. */
 export function applyRefusals(facts: GateFacts): ApplyRefusal[] {
   const { plan, standing } = facts;
-  const refusals: ApplyRefusal[] = [];
-  const refuse = (short: string, sentence: string): void => {
-    if (!refusals.some((known) => known.short === short)) refusals.push({ short, sentence });
-  };
-  if (!facts.trusted)
-    refuse(
-      'restricted mode',
-      `This window is in restricted mode. ${nothingChanged} Trust the folder, then plan.`,
-    );
-  if (facts.running)
-    refuse('a run is under way', 'A run of this document is under way. Wait until it ends, then plan again.');
-  const stands = standingRefusal(standing);
-  if (stands !== null) refuse(stands.short, stands.sentence);
-  if (plan === null) return refusals;
-  const counts = countsOf(plan.verdicts);
-  if (counts.blocked > 0)
-    refuse(
-      `${counts.blocked} blocked`,
-      `${counts.blocked === 1 ? 'One change is' : `${counts.blocked} changes are`} blocked. ${nothingChanged} Correct the document and plan again.`,
-    );
-  if (counts.unknown > 0)
-    refuse(
-      'not readable',
-      `The server's word on ${counts.unknown === 1 ? 'one change' : `${counts.unknown} changes`} is not known to this console. ${nothingChanged} Update the console.`,
-    );
-  if (plan.quorum.quorate === false || facts.lastKnown === 'noQuorum')
-    refuse(
-      'no quorum',
-      `The cluster has no quorum${lackingVotes(facts.quorum)}. ${nothingChanged} Plan again once it is quorate.`,
-    );
-  for (const blocker of plan.blockers)
-    refuse(blockerWord(blocker.code), `${plainText(blocker.message)} ${nothingChanged}`);
-  if (!facts.clusterKnown)
-    refuse('cluster not connected', `The console has no connection to this cluster now. ${nothingChanged}`);
-  else if (facts.lastKnown === 'stale' || facts.lastKnown === 'neverRead')
-    refuse('stale', `The data of this cluster is out of date. ${nothingChanged} Refresh, then plan again.`);
-  else if (facts.lastKnown === 'quorumUnknown')
-    refuse(
-      'quorum unknown',
-      `Whether the cluster is quorate was not reported. ${nothingChanged} Refresh, then plan again.`,
-    );
-  if (plan.quorum.quorate === null && refusals.every(({ short }) => short !== 'no quorum'))
-    refuse(
-      'quorum unknown',
-      `The server did not report whether the cluster is quorate. ${nothingChanged} Refresh, then plan again.`,
-    );
-  if (plan.plan_hash === null)
-    refuse(
-      'plan has no ID',
-      `The server gave this plan no ID, so it cannot be applied safely. ${nothingChanged}`,
-    );
-  if (refusals.length === 0 && changesOf(counts) === 0)
-    refuse('nothing to change', nothingLeft(plan.verdicts));
-  if (refusals.length === 0 && !plan.permitted)
-    refuse(
-      'not permitted',
-      `The server does not permit this plan. ${nothingChanged} Read its rows, then plan again.`,
-    );
-  return refusals;
+  const candidates = [
+    facts.trusted
+      ? null
+      : createBlocker(
+          'restrictedMode',
+          applyBlockerMessages.restrictedMode(),
+          applyBlockerMessages.restrictedModeText(),
+        ),
+    facts.running
+      ? createBlocker(
+          'runInProgress',
+          applyBlockerMessages.runInProgress(),
+          applyBlockerMessages.runInProgressText(),
+        )
+      : null,
+    standingRefusal(standing),
+    ...(plan === null
+      ? []
+      : [...verdictBlockers(plan), ...clusterBlockers(plan, facts), missingIdBlocker(plan)]),
+  ].filter((candidate) => candidate !== null);
+  const unique = candidates.filter(
+    ({ code }, index) => candidates.findIndex((other) => other.code === code) === index,
+  );
+  if (unique.length > 0 || plan === null) return unique;
+  if (changesOf(countsOf(plan.verdicts)) === 0)
+    return [createBlocker('noChanges', applyBlockerMessages.noChanges(), nothingLeft(plan.verdicts))];
+  return plan.permitted
+    ? []
+    : [
+        createBlocker(
+          'notPermitted',
+          applyBlockerMessages.notPermitted(),
+          applyBlockerMessages.notPermittedText(),
+        ),
+      ];
 }
 
-/** Why there is nothing to apply: what is asked for or saved is not so yet. */
+function verdictBlockers(plan: PlanReply): (ApplyRefusal | null)[] {
+  const { blocked, unknown } = countsOf(plan.verdicts);
+  return [
+    blocked === 0
+      ? null
+      : createBlocker(
+          'blockedChanges',
+          applyBlockerMessages.blockedChanges({ count: blocked }),
+          applyBlockerMessages.blockedChangesText({ count: blocked }),
+        ),
+    unknown === 0
+      ? null
+      : createBlocker(
+          'unrecognized',
+          applyBlockerMessages.unrecognized(),
+          applyBlockerMessages.unrecognizedText({ count: unknown }),
+        ),
+  ];
+}
+
+function clusterBlockers(plan: PlanReply, { clusterKnown, lastKnown, quorum }: GateFacts): ApplyRefusal[] {
+  const found = plan.blockers.map(serverBlocker);
+  if (plan.quorum.quorate === false || lastKnown === 'noQuorum')
+    found.unshift(createBlocker('noQuorum', applyBlockerMessages.noQuorum(), noQuorumText(quorum)));
+  const quorumUnknown = createBlocker(
+    'quorumUnknown',
+    applyBlockerMessages.quorumUnknown(),
+    applyBlockerMessages.quorumUnknownText(),
+  );
+  if (!clusterKnown)
+    found.push(
+      createBlocker(
+        'notConnected',
+        applyBlockerMessages.notConnected(),
+        applyBlockerMessages.notConnectedText(),
+      ),
+    );
+  else if (lastKnown === 'stale' || lastKnown === 'neverRead')
+    found.push(createBlocker('stale', applyBlockerMessages.stale(), applyBlockerMessages.staleText()));
+  else if (lastKnown === 'quorumUnknown') found.push(quorumUnknown);
+  if (plan.quorum.quorate === null && found.every(({ code }) => code !== 'noQuorum'))
+    found.push(quorumUnknown);
+  return found;
+}
+
+function missingIdBlocker(plan: PlanReply): ApplyRefusal | null {
+  return plan.plan_hash === null
+    ? createBlocker('missingId', applyBlockerMessages.missingId(), applyBlockerMessages.missingIdText())
+    : null;
+}
+
+/** Converts a blocker from the server, and keeps the server's message. */
+function serverBlocker({ code, message }: PlanReply['blockers'][number]): ApplyRefusal {
+  const explanation = `${plainText(message)} ${applyBlockerMessages.nothingChanged()}`;
+  if (/quor/.test(code)) return createBlocker('noQuorum', applyBlockerMessages.noQuorum(), explanation);
+  if (/write/.test(code))
+    return createBlocker('writesDisabled', applyBlockerMessages.writesDisabled(), explanation);
+  return createBlocker(`server:${code}`, capitalized(plainText(code.replaceAll('_', ' '), 40)), explanation);
+}
+
+/** Explains an empty plan. The cluster may still differ from the document while a restart or an approval is pending. */
 function nothingLeft(verdicts: PlanReply['verdicts']): string {
   if (verdicts.some(({ findings }) => findings.some(({ code }) => code === 'waits_for_restart')))
-    return 'There is nothing left to apply: what is missing waits for the next start of its guest.';
+    return applyBlockerMessages.pendingRestartText();
   return verdicts.some(({ op }) => op === 'delete')
-    ? 'There is nothing left to apply: the deletion was asked for already, and its request shows the state.'
-    : 'The cluster already matches the document.';
+    ? applyBlockerMessages.deletionRequestedText()
+    : applyBlockerMessages.upToDateText();
 }
 
-/** The votes that the console itself reads, while it sees no quorum either. */
-function lackingVotes(quorum: Quorum | null): string {
-  return quorum?.state !== 'notQuorate' || quorum.votes === null ? '' : ` (votes ${voteFigures(quorum)})`;
+/** Includes the votes only if the last poll also found no quorum. */
+function noQuorumText(quorum: Quorum | null): string {
+  return quorum?.state !== 'notQuorate' || quorum.votes === null
+    ? applyBlockerMessages.noQuorumText()
+    : applyBlockerMessages.noQuorumWithVotesText({ votes: voteFigures(quorum) });
 }
 
-/** What the plan's own standing says against applying it; `null` while it is ready. */
+/** Returns the blocker that follows from the plan's own status; `null` if the plan is ready. */
 function standingRefusal(standing: PlanStanding): ApplyRefusal | null {
-  const words = (short: string, sentence: string): ApplyRefusal => ({ short, sentence });
   switch (standing.kind) {
     case 'none':
-      return words('not planned', `There is no plan yet. ${nothingChanged} Plan first.`);
+      return createBlocker(
+        'notPlanned',
+        planPageMessages.notPlanned(),
+        applyBlockerMessages.notPlannedText(),
+      );
     case 'planning':
-      return words('planning', 'The plan is being made. Wait for it.');
+      return createBlocker('planning', planPageMessages.planning(), applyBlockerMessages.planningText());
     case 'failed':
-      return words('not planned', `${standing.message} ${nothingChanged}`);
+      return createBlocker(
+        'notPlanned',
+        planPageMessages.notPlanned(),
+        `${standing.message} ${applyBlockerMessages.nothingChanged()}`,
+      );
     case 'unreadable':
-      return words(
-        'document has errors',
-        `The document has errors, so this plan is from an earlier version. ${nothingChanged} Correct it and plan again.`,
+      return createBlocker(
+        'documentErrors',
+        applyBlockerMessages.documentErrors(),
+        applyBlockerMessages.documentErrorsText(),
       );
     case 'documentChanged':
-      return words(
-        'document changed',
-        `The document changed since this plan was made. ${nothingChanged} Plan again.`,
+      return createBlocker(
+        'documentChanged',
+        planPageMessages.documentChanged(),
+        applyBlockerMessages.documentChangedText(),
       );
     case 'moved':
-      return words('state moved', `${standing.what} ${nothingChanged} Plan again.`);
+      return createBlocker(
+        'clusterChanged',
+        planPageMessages.clusterChanged(),
+        applyBlockerMessages.clusterChangedText({ change: standing.what }),
+      );
     case 'expired':
-      return words('expired', `The plan has expired. ${nothingChanged} Plan again.`);
+      return createBlocker('expired', planPageMessages.expired(), applyBlockerMessages.expiredText());
     case 'sending':
-      return words('sending', 'This plan is being handed to the server. Wait for it.');
+      return createBlocker(
+        'submitting',
+        planPageMessages.submitting(),
+        applyBlockerMessages.submittingText(),
+      );
     case 'applied':
-      return words('applied already', 'This plan was applied. Plan again for what is left.');
+      return createBlocker(
+        'alreadyApplied',
+        applyBlockerMessages.alreadyApplied(),
+        applyBlockerMessages.alreadyAppliedText(),
+      );
     case 'ready':
       return null;
   }
-}
-
-/** Short word of a blocker; the sentence beside it is the server's. */
-function blockerWord(code: string): string {
-  if (/quor/.test(code)) return 'no quorum';
-  if (/write/.test(code)) return 'writes off';
-  return plainText(code.replaceAll('_', ' '), 40);
 }

@@ -13,42 +13,45 @@ import type { ConsolePage, PageContent, PageSurroundings } from '../pages/consol
 import type { IntentSession } from './intentSession.ts';
 import { NotDone } from './notDone.ts';
 import { planContent } from './planContent.ts';
+import { planPageMessages } from './planPageMessages.ts';
 import type { PlanView } from './planView.ts';
 import { RunFollower } from './runFollower.ts';
 import { toPlanView } from './toPlanView.ts';
 
-/** An intent document, and what its editor does for the page of its plan. */
+/** The page that shows the plan of an intent document, or a run. */
+
+/** An open intent document, and the editor actions that its plan page needs. */
 export interface PlannedDocument {
   readonly session: IntentSession;
-  /** Shows one change, by its place in the plan, as it is now and as it would be. */
+  /** Opens the diff of the change at an index of the plan. */
   compare(index: number): Promise<void>;
-  /** Goes to the line that one change comes from. */
+  /** Reveals the source line of a change. */
   goTo(index: number): Promise<void>;
-  /** The page is closed. */
+  /** Called when the page is closed. */
   release(): void;
 }
 
 export interface PlanSources {
-  /** @param about address of the document. */
+  /** @param about the URI of the document */
   document(about: string): PlannedDocument | null;
   port(connectionId: string): IntentPort | null;
 }
 
-/** Where the requests are read in which the deletions of a run go on. */
+/** Provides the approval requests that a run has created. */
 export type RequestSource = Pick<ChangesPoller, 'picture' | 'watch' | 'onDidChange'>;
 
-/** A run of which this window may have no document. */
+/** Identifies a run whose document may not be open in this window. */
 export interface RunAddress {
   readonly connectionId: string;
   readonly runUuid: string;
 }
 
-/** What the page of a run is about, as text. That of a plan is the address of its document. */
+/** Returns the key that identifies the page of a run. The page of a plan uses its document's URI. */
 export function aboutRun({ connectionId, runUuid }: RunAddress): string {
   return `run:${connectionId}/${runUuid}`;
 }
 
-/** Opens the page of a document's plan, which turns into that of its run, or of a run alone. */
+/** Opens the page for a run, or for a document's plan, which shows the run once the plan is applied. */
 export function openPlanPage(
   about: string,
   surroundings: PageSurroundings,
@@ -66,15 +69,15 @@ export function openPlanPage(
     : new PlanPage(about, surroundings, planOf(about, surroundings, document), desk);
 }
 
-/** What a page shows: the plan of a document, or a run. */
+/** The data source of a page: a document's plan, or a run without a document. */
 interface Subject {
   readonly onDidChange: Event<void>;
   view(requests: KnownRequests | null): PlanView;
-  /** Ids of its connection and cluster, as far as they are known. */
+  /** Returns the IDs of the connection and the cluster, if known. */
   place(): { readonly connectionId: string | undefined; readonly clusterId: string | undefined };
   run(): IntentRun | null;
   vmidOf(index: number): number | null;
-  /** Does what only this kind of page can do. */
+  /** Handles the inputs that are specific to this source. */
   handle(input: PageInput): void | Promise<void>;
   dispose(): void;
 }
@@ -87,7 +90,7 @@ class PlanPage implements ConsolePage {
   readonly #owned = new DisposableStore();
   readonly #changed = this.#owned.add(new Emitter<void>());
   readonly onDidChange = this.#changed.event;
-  /** Requests are read more often while the page shows some. */
+  /** Polls approval requests more often while the page shows any. */
   readonly #need: DataNeed;
   #isVisible = false;
 
@@ -173,7 +176,10 @@ function knownGuest(model: FleetModel, clusterId: string, vmid: number): string 
   const guestId = model.guestId(clusterId, vmid);
   if (model.guest(guestId) !== undefined) return guestId;
   throw new NotDone(
-    `${model.cluster(clusterId)?.name ?? 'The cluster'} has no guest ${vmid} that is seen now.`,
+    planPageMessages.guestNotFound({
+      vmid,
+      cluster: model.cluster(clusterId)?.name ?? planPageMessages.thisCluster(),
+    }),
   );
 }
 
@@ -216,7 +222,7 @@ function runAlone(
     const key = run()?.cluster;
     return key == null ? null : clusterNameByKey(model, connectionId, key);
   };
-  const trouble = 'The connection of this run is off.';
+  const trouble = planPageMessages.connectionDisabled();
   return {
     onDidChange: changed.event,
     view: (requests) =>

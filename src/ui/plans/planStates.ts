@@ -4,112 +4,146 @@ import { isVerb, type VerbName } from '../../contract/operate/verbs.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { verbWords } from '../../domain/text/verbWords.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
+import { planPageMessages } from './planPageMessages.ts';
 
-/** How a plan stands. */
+/** Maps the status of a plan, its verdicts and its operations to display states. */
+
+/** The status of a document's plan. */
 export type PlanStanding =
   | { readonly kind: 'none' }
   | { readonly kind: 'planning'; readonly sinceMs: number }
   | { readonly kind: 'failed'; readonly message: string }
   | { readonly kind: 'ready' }
   | { readonly kind: 'expired'; readonly sinceMs: number }
-  /** What moved, as a sentence. */
+  /** The cluster has changed since the plan was created. */
   | { readonly kind: 'moved'; readonly what: string }
   | { readonly kind: 'documentChanged' }
   | { readonly kind: 'unreadable' }
-  /** Somebody applied it, and the server has not said yet that it took it over. */
+  /** The plan was submitted, but the server has not accepted it yet. */
   | { readonly kind: 'sending' }
   | { readonly kind: 'applied' };
 
-const planAgain = 'Plan Again';
-
+/** Returns the display state for the status of a plan. */
 export function planState(standing: PlanStanding): StateView {
+  const planAgain = planPageMessages.planAgain();
   switch (standing.kind) {
     case 'none':
-      return stateView('not planned', 'off', 'circle-large-outline', 'Nothing was checked yet.', 'Plan');
+      return stateView(
+        planPageMessages.notPlanned,
+        'off',
+        'circle-large-outline',
+        planPageMessages.notPlannedExplanation(),
+        planPageMessages.createPlan(),
+      );
     case 'planning':
       return stateView(
-        'planning',
+        planPageMessages.planning,
         'busy',
         'loading',
-        'The changes are being checked.',
+        planPageMessages.planningExplanation(),
         null,
         standing.sinceMs,
       );
     case 'failed':
-      return stateView('not planned', 'fail', 'error', standing.message, planAgain);
+      return stateView(planPageMessages.notPlanned, 'fail', 'error', standing.message, planAgain);
     case 'ready':
       return stateView(
-        'ready',
+        planPageMessages.ready,
         'calm',
         'checklist',
-        'Checked against the live cluster; valid until it expires.',
-        'Apply',
+        planPageMessages.readyExplanation(),
+        planPageMessages.applyPlan(),
       );
     case 'expired':
       return stateView(
-        'expired',
+        planPageMessages.expired,
         'warn',
         'history',
-        'Too old to be applied: the cluster may have changed.',
+        planPageMessages.expiredExplanation(),
         planAgain,
         standing.sinceMs,
       );
     case 'moved':
-      return stateView('state moved', 'warn', 'git-compare', standing.what, planAgain);
+      return stateView(planPageMessages.clusterChanged, 'warn', 'git-compare', standing.what, planAgain);
     case 'documentChanged':
       return stateView(
-        'document changed',
+        planPageMessages.documentChanged,
         'warn',
         'git-compare',
-        'The document has changed since this plan.',
+        planPageMessages.documentChangedExplanation(),
         planAgain,
       );
     case 'unreadable':
       return stateView(
-        'last good plan',
+        planPageMessages.lastValidPlan,
         'unknown',
         'question',
-        'The document has an error; this is from the last version without one.',
-        'Go to the line.',
+        planPageMessages.lastValidPlanExplanation(),
+        planPageMessages.fixError(),
       );
     case 'sending':
-      return stateView('sending', 'busy', 'loading', 'The server has not accepted it yet.');
+      return stateView(
+        planPageMessages.submitting,
+        'busy',
+        'loading',
+        planPageMessages.submittingExplanation(),
+      );
     case 'applied':
-      return stateView('applied', 'off', 'pass', 'This plan was applied; the run is below.', planAgain);
+      return stateView(
+        planPageMessages.applied,
+        'off',
+        'pass',
+        planPageMessages.appliedExplanation(),
+        planAgain,
+      );
   }
 }
 
+/** Returns the display state for the server's verdict on a change. */
 export function verdictState(verdict: PlanVerdict['verdict']): StateView {
   switch (verdict) {
     case 'permitted':
-      return stateView('permitted', 'calm', 'pass', 'Can be applied.');
+      return stateView(planPageMessages.permitted, 'calm', 'pass', planPageMessages.permittedExplanation());
     case 'warning':
-      return stateView('warning', 'warn', 'warning', 'Can be applied; read this first.');
+      return stateView(planPageMessages.warning, 'warn', 'warning', planPageMessages.warningExplanation());
     case 'blocked':
-      return stateView('blocked', 'fail', 'circle-slash', 'Cannot be applied.', 'Fix it and plan again.');
+      return stateView(
+        planPageMessages.blocked,
+        'fail',
+        'circle-slash',
+        planPageMessages.blockedExplanation(),
+        planPageMessages.blockedNextStep(),
+      );
     case 'unknown':
-      return notReportedState('The server did not report whether this can be applied.');
+      return notReportedState(planPageMessages.verdictNotReported());
   }
 }
 
+/** Returns the label and icon for the operation of a change. */
 export function opState(op: IntentOp | VerbName | 'unknown'): StateView {
   if (isVerb(op)) {
     const { title, icon } = verbWords[op];
-    return stateView(title.toLowerCase(), 'calm', icon, `${title}.`);
+    return stateView({ code: `operation.${op}`, params: {}, text: title }, 'calm', icon, `${title}.`);
   }
   switch (op) {
     case 'create':
-      return stateView('create', 'calm', 'diff-added', 'A new guest.');
+      return stateView(runStateMessages.create, 'calm', 'diff-added', planPageMessages.createExplanation());
     case 'update':
-      return stateView('update', 'calm', 'diff-modified', 'A change of a guest.');
+      return stateView(
+        runStateMessages.update,
+        'calm',
+        'diff-modified',
+        planPageMessages.updateExplanation(),
+      );
     case 'delete':
       return stateView(
-        'delete by request',
+        planPageMessages.requestDeletion,
         'calm',
         'diff-removed',
-        'Delete never destroys: it files a request for a second person.',
+        planPageMessages.requestDeletionExplanation(),
       );
     case 'unknown':
-      return notReportedState('The server did not report what is to be done.');
+      return notReportedState(planPageMessages.operationNotReported());
   }
 }

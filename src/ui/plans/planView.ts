@@ -1,39 +1,39 @@
 import type { StateView } from '../../contract/stateView.ts';
 import type { Standing } from '../pages/consolePage.ts';
 
-/* A plan in words, which turns into its run once it is applied: for its page and for the lines above the document. */
+/** The view model of a plan and its run, used by the plan page and by the document's CodeLens. */
 
-/** Reason why a button is off; `null` while it is on. The reason stands on the button or beside it. */
+/** A button with the reason why it is disabled, or `null` if it is enabled. */
 export interface PlanButton {
   readonly label: string;
   readonly off: string | null;
 }
 
-/** One change of a plan, and what became of it once it is applied. */
+/** One change of a plan, with its result once the plan is applied. */
 export interface PlanRow {
-  /** Place in the plan. */
+  /** Index in the plan. */
   readonly index: number;
-  /** "vm 140 web-4". */
+  /** For example, "VM 140 (web-4)". */
   readonly label: string;
   readonly op: StateView;
   readonly verdict: StateView;
   readonly node: string;
-  /** What it does or why it may not, in one line. */
+  /** One line that summarizes the change, or says why it is blocked. */
   readonly summary: string;
-  /** Further findings and HA consequences, a sentence each. */
+  /** Additional findings and HA consequences, one sentence each. */
   readonly notes: readonly string[];
-  /** Line of the document, from 1; `null` when the guest is no longer in it. */
+  /** One-based line number in the document; `null` if the guest was removed from it. */
   readonly line: number | null;
-  /** There is something to compare. */
+  /** Whether a diff is available. */
   readonly diff: boolean;
   readonly run: PlanRowRun | null;
 }
 
 export interface PlanRowRun {
   readonly state: StateView;
-  /** What Proxmox said; empty when it said nothing. */
+  /** The message from Proxmox; empty if there is none. */
   readonly message: string;
-  /** 0…1 while its task reports it. */
+  /** Task progress from 0 to 1, if reported. */
   readonly ratio: number | null;
   readonly upid: string | null;
   readonly requestId: number | null;
@@ -42,42 +42,42 @@ export interface PlanRowRun {
 export interface PlanGroup {
   readonly id: 'blocked' | 'delete' | 'create' | 'update' | 'noChange' | 'run';
   readonly title: string;
-  /** Closed at first. */
+  /** Whether the group is initially collapsed. */
   readonly folded: boolean;
   readonly rows: readonly PlanRow[];
 }
 
 export interface RunSection {
-  /** First characters of the run's id. */
+  /** The abbreviated run ID. */
   readonly name: string;
-  /** "7d1e · by mira · 02:14:05". */
+  /** The run ID, user and start time. */
   readonly title: string;
   readonly state: StateView;
   readonly done: number;
   readonly total: number;
-  /** How it ended in one sentence; `null` while it goes on. */
+  /** A summary of the result; `null` while the run is in progress. */
   readonly end: string | null;
   /** `null` once nothing is left to cancel. */
   readonly cancel: PlanButton | null;
-  /** Text of the whole run, to paste into a ticket. */
+  /** The whole run as Markdown, for pasting into a ticket. */
   readonly report: string;
 }
 
 export interface PlanView {
   readonly header: Standing;
-  /** "shop.proxbox-intent.yaml → lab". */
+  /** For example, "shop.proxbox-intent.yaml → lab". */
   readonly subtitle: string;
-  /** "2 create · 1 update · 1 blocked"; empty before the first plan. */
+  /** For example, "2 to create, 1 blocked". Empty before the first plan. */
   readonly counts: string;
-  /** "plan 3f9c2a · quorate 3/3 · by mira". */
+  /** The plan ID, quorum status, write access and user. */
   readonly facts: string;
-  /** When the plan ends, console clock, for the countdown; `null` when there is none to count. */
+  /** Local time at which the plan expires; `null` if no countdown is shown. */
   readonly expiresAtMs: number | null;
-  /** `null` on a page that shows a run of which there is no document. */
+  /** `null` for a run without a document. */
   readonly planAgain: PlanButton | null;
   readonly apply: PlanButton | null;
   readonly groups: readonly PlanGroup[];
-  /** Sentence in place of the groups. */
+  /** The message to show when there are no groups. */
   readonly empty: string | null;
   readonly run: RunSection | null;
 }

@@ -5,20 +5,22 @@ import { movedSince, type SeenGuests, seenGuests } from './movedState.ts';
 import { sameData } from './planFindings.ts';
 import type { PlanStanding } from './planStates.ts';
 
-/** A plan with what it was made from. */
+/** Stores a plan with its inputs, and determines whether it is still valid. */
+
+/** A plan with the document and guest states that it was created from. */
 export interface Planned {
   readonly plan: PlanReply;
   readonly document: IntentDocument;
   readonly clusterId: string;
-  /** Console clock; `null` when the server reported no end. */
+  /** In local time; `null` if the server reported no expiration. */
   readonly expiresAtMs: number | null;
   readonly seen: SeenGuests;
   readonly moved: string | null;
-  /** `sending` until the server took it over, or said no. */
+  /** `sending` until the server accepts or rejects the plan. */
   readonly use: 'none' | 'sending' | 'applied';
 }
 
-/** A plan as it arrived, with the guests as they are seen at that moment. */
+/** Stores a newly received plan along with the current states of its guests. */
 export function takePlan(
   plan: PlanReply,
   document: IntentDocument,
@@ -37,29 +39,29 @@ export function takePlan(
   };
 }
 
-/** The plan, with what moved under it since; the same one while nothing did. */
+/** Returns the plan marked as outdated if one of its guests has changed; otherwise the same object. */
 export function noteMoved(planned: Planned, model: FleetModel): Planned {
   if (planned.moved !== null || planned.use !== 'none') return planned;
-  // A cluster that is out of sight tells nothing, least of all that its guests are gone.
+  // Stale data cannot show that a guest was changed or deleted.
   if (model.lastKnown(planned.clusterId) !== null || model.cluster(planned.clusterId) === undefined)
     return planned;
   const moved = movedSince(planned.seen, seenGuests(model, planned.clusterId, planned.plan.verdicts));
   return moved === null ? planned : { ...planned, moved };
 }
 
-/** What {@link planStanding} looks at. */
+/** The inputs that determine the status of a plan. */
 export interface StandingFacts {
   readonly planned: Planned | null;
-  /** `null` while no plan is being made. */
+  /** `null` unless a plan request is in progress. */
   readonly planningSinceMs: number | null;
-  /** Why the last planning failed. */
+  /** The error of the last plan request. */
   readonly failure: string | null;
-  /** The document as it reads now; `null` while it cannot be read. */
+  /** The current document; `null` while it has errors. */
   readonly document: IntentDocument | null;
   readonly nowMs: number;
 }
 
-/** What the plan is worth now. */
+/** Returns the current status of a plan. */
 export function planStanding(facts: StandingFacts): PlanStanding {
   const { planned, planningSinceMs, failure, document, nowMs } = facts;
   if (planningSinceMs !== null) return { kind: 'planning', sinceMs: planningSinceMs };
@@ -72,7 +74,7 @@ export function planStanding(facts: StandingFacts): PlanStanding {
   return planned.moved === null ? { kind: 'ready' } : { kind: 'moved', what: planned.moved };
 }
 
-/** The plan's life is a span on the server's clock; counted from its arrival it needs no equal clocks. */
+/** Counts the plan's lifetime from its arrival where possible, so that clock skew does not matter. */
 function expiryOf(plan: PlanReply, nowMs: number, clockOffsetMs: number): number | null {
   if (plan.expires_at === null) return null;
   if (plan.created_at !== null) return nowMs + (plan.expires_at - plan.created_at) * 1000;

@@ -3,25 +3,28 @@ import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { IntentPort } from '../changes/intentPort.ts';
+import { planPageMessages } from './planPageMessages.ts';
 import type { RunPicture } from './runSection.ts';
+
+/** Keeps the state of a run up to date from the server's event stream. */
 
 export interface RunFollowerOptions {
   readonly uuid: string;
-  /** Name of the cluster. */
+  /** The display name of the cluster. */
   readonly cluster: string;
   readonly port: IntentPort;
   readonly clock: Clock;
-  /** What to add to the server's time, milliseconds. */
+  /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
   readonly first: IntentRun | null;
 }
 
-/** Pauses between tries to reach a server that does not answer, milliseconds; the last one repeats. */
+/** Delays between reconnection attempts. The last one repeats. */
 const retryPausesMs = [1_000, 3_000, 10_000];
 
 /**
- * Follows a run by its events until its end. Losing contact changes nothing of the run: the last picture stays with the
- * reason, and it is tried again until it is there or nobody looks any more.
+ * Follows a run until it finishes. If the stream fails, the follower keeps the last state, reports the error, and
+ * reconnects until it succeeds or is disposed.
  */
 export class RunFollower implements Disposable {
   readonly #options: RunFollowerOptions;
@@ -66,7 +69,7 @@ export class RunFollower implements Disposable {
     };
   }
 
-  /** Resolves with the run's end, or with what is known when following stops. */
+  /** Resolves with the finished run, or with its last known state if the follower is disposed first. */
   ended(): Promise<IntentRun | null> {
     if (this.isOver || this.#disposed) return Promise.resolve(this.#run);
     return new Promise((resolve) => {
@@ -78,7 +81,7 @@ export class RunFollower implements Disposable {
     });
   }
 
-  /** Asks the server to leave out what has not begun. Items under way go on; nothing is undone. */
+  /** Cancels the items that have not started. Running items continue, and nothing is undone. */
   async cancelRest(): Promise<void> {
     if (this.isOver || this.#cancelling) return;
     this.#cancelling = true;
@@ -109,7 +112,7 @@ export class RunFollower implements Disposable {
       onItem: (item) => this.#takeItem(item),
       onEnd: (trouble) => {
         if (this.#disposed || this.isOver) return;
-        this.#trouble = trouble ?? 'The server closed the event stream before the run ended.';
+        this.#trouble = trouble ?? planPageMessages.streamClosed();
         this.#changed.fire();
         const pauseMs = retryPausesMs[Math.min(this.#tries, retryPausesMs.length - 1)] ?? 10_000;
         this.#tries += 1;

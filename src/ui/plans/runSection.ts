@@ -3,29 +3,37 @@ import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { lastKnownState, notReportedState, stateText } from '../../domain/states/states.ts';
+import { lastKnownState, notReportedState, stateText, withLabel } from '../../domain/states/states.ts';
 import { itemStanding, type KnownRequests } from '../changes/itemStanding.ts';
 import { changeLabel, shortId } from '../changes/planWords.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
 import { isItemEnded, isItemGood, runItemState, runState } from '../changes/runStates.ts';
+import { planPageMessages } from './planPageMessages.ts';
 import { opState, verdictState } from './planStates.ts';
 import type { PlanRow, PlanRowRun, RunSection } from './planView.ts';
 
-/** A run as the console follows it. */
+/** Builds the run section of the plan page, the summary of a run's result, and its Markdown report. */
+
+/** The last known state of a run that is being followed. */
 export interface RunPicture {
   readonly uuid: string;
-  /** `null` until the server reported it. */
+  /** `null` until the server reports the run. */
   readonly run: IntentRun | null;
-  /** Why it is not followed now, as a sentence; the picture is the last one then. */
+  /** Why live updates are interrupted, if they are. The run is then stale. */
   readonly trouble: string | null;
-  /** Somebody asked to leave out the rest, and the server has not ended the run yet. */
+  /** Whether the user has canceled the remaining items and the run has not finished yet. */
   readonly cancelling: boolean;
-  /** Name of the cluster. */
+  /** The display name of the cluster. */
   readonly cluster: string;
-  /** What to add to the server's seconds, milliseconds. */
+  /** Add this to a server time to get the local time. */
   readonly clockOffsetMs: number;
 }
 
-/** The run's part of the page. @param known requests of its server, in which deletions go on */
+/**
+ * Builds the run section of the page.
+ *
+ * @param known the server's approval requests, which track the run's deletions
+ */
 export function runSection(picture: RunPicture, known: KnownRequests | null): RunSection {
   const { run } = picture;
   const short = shortId(picture.uuid) ?? '';
@@ -34,8 +42,8 @@ export function runSection(picture: RunPicture, known: KnownRequests | null): Ru
   const over = run?.state === 'done';
   const begunMs = consoleMs(picture, run?.created_at ?? null);
   const title = [
-    `Run ${short}`,
-    run?.actor == null ? null : `by ${plainText(run.actor, 60)}`,
+    planPageMessages.runId({ id: short }),
+    run?.actor == null ? null : planPageMessages.startedBy({ user: plainText(run.actor, 60) }),
     begunMs === null ? null : clockTextWithSeconds(begunMs),
   ]
     .filter((part) => part !== null)
@@ -50,32 +58,20 @@ export function runSection(picture: RunPicture, known: KnownRequests | null): Ru
     cancel: over
       ? null
       : {
-          label: 'Cancel Rest',
+          label: planPageMessages.cancelRemaining(),
           off: picture.cancelling
-            ? 'changes not started are skipped'
+            ? planPageMessages.canceling()
             : items.some(({ status }) => status === 'queued') || run === null
               ? null
-              : 'nothing is left to cancel',
+              : planPageMessages.nothingToCancel(),
         },
     report: runReport(picture, known),
   };
 }
 
-/** How a run ended, with the first thing that went wrong: "Applied in part: 2 of 3. vm 141 failed: storage full." */
+/** Summarizes the result of a run, including the first failure and the first warning. */
 export function runSentence(run: IntentRun): string {
-  const total = run.results.length;
-  const good = run.results.filter(isItemGood).length;
   const filed = run.results.filter(({ status }) => status === 'delete-pending-approval').length;
-  const head =
-    run.overall === 'succeeded'
-      ? `Applied: ${good} of ${total}.`
-      : run.overall === 'no_op'
-        ? 'There was nothing to do.'
-        : run.overall === 'partial'
-          ? `${good === 0 ? 'Not applied as planned' : 'Applied in part'}: ${good} of ${total}.`
-          : run.overall === 'failed'
-            ? `Failed: ${good} of ${total} applied.`
-            : 'The server did not report how the run ended.';
   const bad = run.results.find(
     (item) => isItemEnded(item) && !isItemGood(item) && item.status !== 'cancelled',
   );
@@ -84,25 +80,38 @@ export function runSentence(run: IntentRun): string {
   const open = run.results.filter((item) => item.status === 'outcome_unknown' && item !== bad).length;
   const cancelled = run.results.filter(({ status }) => status === 'cancelled').length;
   return [
-    head,
-    bad === undefined ? null : `${changeLabel(bad)} ${runItemState(bad).label}${reasonText(bad)}`,
-    warned === undefined ? null : `${changeLabel(warned)} ${runItemState(warned).label}${reasonText(warned)}`,
-    waiting === 0
-      ? null
-      : `${waiting} ${waiting === 1 ? 'waits for the next start of its guest' : 'wait for the next start of their guests'}.`,
-    open === 0
-      ? null
-      : `What became of ${open} more is not known; look at ${open === 1 ? 'its guest' : 'their guests'}.`,
-    cancelled === 0 ? null : `${cancelled} left out.`,
-    filed === 0
-      ? null
-      : `${filed === 1 ? 'One deletion was' : `${filed} deletions were`} asked for; a second person decides.`,
+    overallResultText(run),
+    bad === undefined ? null : itemResultText(bad),
+    warned === undefined ? null : itemResultText(warned),
+    waiting === 0 ? null : planPageMessages.pendingRestart({ count: waiting }),
+    open === 0 ? null : planPageMessages.moreOutcomesUnknown({ count: open }),
+    cancelled === 0 ? null : runStateMessages.stepsCanceled({ count: cancelled }),
+    filed === 0 ? null : planPageMessages.deletionsRequested({ count: filed }),
   ]
     .filter((part) => part !== null)
     .join(' ');
 }
 
-/** What became of an item, for its row. */
+function overallResultText({ overall, results }: IntentRun): string {
+  const total = results.length;
+  const succeeded = results.filter(isItemGood).length;
+  switch (overall) {
+    case 'succeeded':
+      return planPageMessages.resultApplied({ succeeded, total });
+    case 'no_op':
+      return planPageMessages.resultNothingToDo();
+    case 'partial':
+      return succeeded === 0
+        ? planPageMessages.resultNoneAsPlanned({ total })
+        : planPageMessages.resultPartial({ succeeded, total });
+    case 'failed':
+      return planPageMessages.resultFailed({ succeeded, total });
+    default:
+      return runStateMessages.runResultNotReported();
+  }
+}
+
+/** Returns the result of an item for its row. */
 export function rowRun(item: RunItem, picture: RunPicture, known: KnownRequests | null): PlanRowRun {
   const { state, message, upid } = itemStanding(item, known, consoleMs(picture, item.started_at));
   return {
@@ -114,7 +123,7 @@ export function rowRun(item: RunItem, picture: RunPicture, known: KnownRequests 
   };
 }
 
-/** A row of a run whose plan is not at hand. */
+/** Builds the row for an item of a run whose plan is not available. */
 export function rowOfItem(item: RunItem, picture: RunPicture, known: KnownRequests | null): PlanRow {
   return {
     index: item.index,
@@ -132,25 +141,26 @@ export function rowOfItem(item: RunItem, picture: RunPicture, known: KnownReques
 
 function standing(picture: RunPicture, begunMs: number | null): StateView {
   const { run } = picture;
-  if (run === null) return notReportedState(picture.trouble ?? 'The server has not reported this run yet.');
+  if (run === null) return notReportedState(picture.trouble ?? planPageMessages.runNotReported());
   const state = runState(run, begunMs);
   return picture.trouble !== null && run.state !== 'done' ? lastKnownState(state) : state;
 }
 
-/** Finished items say how long they took. */
+/** Adds the duration to the label of a successful item. */
 function timed(state: StateView, item: RunItem): StateView {
   if (item.status !== 'succeeded' || item.started_at === null || item.ended_at === null) return state;
-  return {
-    ...state,
-    label: `${state.label} ${formatDuration((item.ended_at - item.started_at) * 1000)}`,
-  };
+  const duration = formatDuration((item.ended_at - item.started_at) * 1000);
+  return withLabel(state, planPageMessages.completedIn({ state: state.label, duration }));
 }
 
-function reasonText(item: RunItem): string {
-  return item.message === null || item.message === '' ? '.' : `: ${sentence(plainText(item.message))}`;
+function itemResultText(item: RunItem): string {
+  const result = planPageMessages.itemResult({ guest: changeLabel(item), state: runItemState(item).label });
+  return item.message === null || item.message === ''
+    ? result
+    : `${result} ${withPeriod(plainText(item.message))}`;
 }
 
-function sentence(text: string): string {
+function withPeriod(text: string): string {
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
@@ -158,17 +168,27 @@ function consoleMs({ clockOffsetMs }: RunPicture, serverS: number | null): numbe
   return serverS === null ? null : serverS * 1000 + clockOffsetMs;
 }
 
-/** The whole run as Markdown. */
+/** Formats the whole run as Markdown. */
 function runReport(picture: RunPicture, known: KnownRequests | null): string {
   const { run } = picture;
-  if (run === null) return `Run ${picture.uuid} on ${picture.cluster}: nothing reported yet.\n`;
-  const created = run.created_at === null ? 'unknown time' : new Date(run.created_at * 1000).toISOString();
+  if (run === null)
+    return `${planPageMessages.reportEmpty({ id: picture.uuid, cluster: picture.cluster })}\n`;
+  const time =
+    run.created_at === null ? planPageMessages.unknownTime() : new Date(run.created_at * 1000).toISOString();
+  const user = plainText(run.actor ?? planPageMessages.unknownUser(), 60);
+  const columns = [
+    planPageMessages.changeColumn(),
+    planPageMessages.operationColumn(),
+    planPageMessages.resultColumn(),
+    planPageMessages.messageColumn(),
+    planPageMessages.taskColumn(),
+  ];
   const lines = [
-    `**Run ${picture.uuid}** on ${plainText(picture.cluster, 60)}, by ${plainText(run.actor ?? 'unknown', 60)}, ${created}`,
+    planPageMessages.reportHeader({ id: picture.uuid, cluster: plainText(picture.cluster, 60), user, time }),
     '',
     run.state === 'done' ? runSentence(run) : stateText(runState(run), 0),
     '',
-    '| Change | What | Result | Message | Task |',
+    `| ${columns.join(' | ')} |`,
     '| --- | --- | --- | --- | --- |',
     ...run.results.map((item) => {
       const { state, message, upid } = itemStanding(item, known);

@@ -1,8 +1,8 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { ActionButton, Banner } from '../../contract/panels.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import type { KnownRequests } from '../changes/itemStanding.ts';
 import {
   changeLabel,
@@ -14,44 +14,50 @@ import {
   haText,
   shortId,
 } from '../changes/planWords.ts';
-import type { ApplyRefusal } from './planGate.ts';
+import { runStateMessages } from '../changes/runStateMessages.ts';
+import { applyBlockerMessages } from './applyBlockerMessages.ts';
+import type { ApplyBlockerCode, ApplyRefusal } from './planGate.ts';
+import { planPageMessages } from './planPageMessages.ts';
 import { opState, type PlanStanding, planState, verdictState } from './planStates.ts';
 import type { PlanButton, PlanGroup, PlanRow, PlanView } from './planView.ts';
 import { type RunPicture, rowOfItem, rowRun, runSection } from './runSection.ts';
 
-/** Everything that is known of a plan and its run. */
+/** Builds the view model of a plan and its run. */
+
+/** The inputs for the view model. */
 export interface PlanFacts {
-  /** Name of the document, without its folder; `null` for a run without a document. */
+  /** The document's file name; `null` for a run without a document. */
   readonly fileName: string | null;
-  /** Name of the cluster, as far as known. */
+  /** The display name of the cluster, if known. */
   readonly cluster: string | null;
-  /** Console id of the cluster; `null` while it is not connected. */
+  /** The cluster's record ID; `null` if it is not connected. */
   readonly clusterId: string | null;
   readonly plan: PlanReply | null;
   readonly standing: PlanStanding;
-  /** Why the latest attempt to plan brought nothing, beside the older plan that is still shown. */
+  /** The error of the latest plan request. An earlier plan may still be shown. */
   readonly failure: string | null;
   readonly refusals: readonly ApplyRefusal[];
-  /** First fault of the document, when it has one. */
+  /** The first error in the document, if any. */
   readonly fault: { readonly line: number; readonly message: string } | null;
-  /** When the plan ends, console clock. */
+  /** Local time at which the plan expires. */
   readonly expiresAtMs: number | null;
-  /** Line of the document, from 1, for an index of the plan. */
+  /** Returns the one-based line number for an index of the plan. */
   readonly lineOf: (index: number) => number | null;
   readonly run: RunPicture | null;
-  /** Requests of the run's server; `null` while they are not read. */
+  /** The approval requests of the run's server; `null` until they are loaded. */
   readonly requests: KnownRequests | null;
 }
 
+/** Returns the view model of the run if there is one, and of the plan otherwise. */
 export function toPlanView(input: PlanFacts): PlanView {
   const { plan, run, fileName, standing } = input;
   const counts = countsOf(plan?.verdicts ?? []);
   const name = fileName === null ? null : plainText(fileName, 100);
-  const target = input.cluster === null ? 'no cluster' : plainText(input.cluster, 60);
+  const target = input.cluster === null ? planPageMessages.noCluster() : plainText(input.cluster, 60);
   const isRunOver = run?.run?.state === 'done';
   return {
     header: {
-      title: run === null ? 'Plan' : 'Run',
+      title: run === null ? planPageMessages.planTitle() : planPageMessages.runTitle(),
       freshness: run === null ? planState(standing) : runSection(run, input.requests).state,
       banners: banners(input),
     },
@@ -68,34 +74,37 @@ export function toPlanView(input: PlanFacts): PlanView {
 }
 
 function planButton({ standing, plan }: PlanFacts, runGoesOn: boolean): PlanButton {
-  const off =
-    standing.kind === 'planning' || standing.kind === 'sending'
-      ? standing.kind
-      : standing.kind === 'unreadable'
-        ? 'document has errors'
-        : runGoesOn
-          ? 'a run is under way'
-          : null;
-  return { label: plan === null ? 'Plan' : 'Plan Again', off };
+  const label = plan === null ? planPageMessages.planButton() : planPageMessages.planAgainButton();
+  if (standing.kind === 'planning' || standing.kind === 'sending')
+    return { label, off: planState(standing).label };
+  if (standing.kind === 'unreadable') return { label, off: applyBlockerMessages.documentErrors() };
+  return { label, off: runGoesOn ? applyBlockerMessages.runInProgress() : null };
 }
 
 function applyButton({ refusals }: PlanFacts, changes: number): PlanButton {
   return {
-    label: `Apply ${changes} ${changes === 1 ? 'Change' : 'Changes'}`,
+    label: changeTextMessages.applyButton({ count: changes }),
     off: refusals[0]?.short ?? null,
   };
 }
 
 function planFacts(plan: PlanReply): string {
   const { quorate } = plan.quorum;
-  const quorum = quorate === null ? 'quorum unknown' : quorate ? 'quorate' : 'no quorum';
-  const writes = plan.blockers.some(({ code }) => /write/.test(code)) ? 'writes off' : 'writes on';
+  const quorum =
+    quorate === null
+      ? applyBlockerMessages.quorumUnknown()
+      : quorate
+        ? planPageMessages.quorate()
+        : applyBlockerMessages.noQuorum();
+  const writes = plan.blockers.some(({ code }) => /write/.test(code))
+    ? applyBlockerMessages.writesDisabled()
+    : planPageMessages.writesEnabled();
   const hash = shortId(plan.plan_hash);
   return [
-    hash === null ? null : `plan ${hash}`,
+    hash === null ? null : planPageMessages.planId({ id: hash }),
     quorum,
     writes,
-    plan.actor === null ? null : `by ${plainText(plan.actor, 60)}`,
+    plan.actor === null ? null : planPageMessages.createdBy({ user: plainText(plan.actor, 60) }),
   ]
     .filter((part) => part !== null)
     .join(' · ');
@@ -103,12 +112,11 @@ function planFacts(plan: PlanReply): string {
 
 const groupOrder = ['blocked', 'delete', 'create', 'update', 'noChange'] as const;
 const groupTitles = {
-  blocked: 'Blocked',
-  delete: 'Delete by request',
-  create: 'Create',
-  update: 'Update',
-  noChange: 'No change',
-  run: 'Changes',
+  blocked: planPageMessages.blocked,
+  delete: planPageMessages.requestDeletion,
+  create: runStateMessages.create,
+  update: runStateMessages.update,
+  noChange: runStateMessages.noChange,
 } as const;
 
 function planGroups(input: PlanFacts): PlanGroup[] {
@@ -119,18 +127,18 @@ function planGroups(input: PlanFacts): PlanGroup[] {
       .map((verdict) => planRow(verdict, input));
     return rows.length === 0
       ? []
-      : [{ id, title: `${groupTitles[id]} (${rows.length})`, folded: id === 'noChange', rows }];
+      : [{ id, title: `${groupTitles[id]()} (${rows.length})`, folded: id === 'noChange', rows }];
   });
 }
 
-/** What could not be read counts as blocked: it cannot go. */
+/** Unrecognized changes cannot be applied, so they are grouped with the blocked ones. */
 function groupOf(verdict: PlanVerdict): (typeof groupOrder)[number] {
   if (verdict.verdict === 'blocked' || verdict.verdict === 'unknown' || verdict.op === 'unknown')
     return 'blocked';
   return verdict.no_change ? 'noChange' : verdict.op;
 }
 
-/** Rows of a run keep the plan's order, so nothing moves while it goes on. */
+/** The rows of a run keep the plan's order, so that they do not move while the run progresses. */
 function runGroups(input: PlanFacts, run: RunPicture): PlanGroup[] {
   const items = run.run?.results ?? [];
   const byIndex = new Map(items.map((item) => [item.index, item]));
@@ -147,7 +155,9 @@ function runGroups(input: PlanFacts, run: RunPicture): PlanGroup[] {
               run: item === undefined ? null : rowRun(item, run, input.requests),
             };
           });
-  return rows.length === 0 ? [] : [{ id: 'run', title: plural(rows.length, 'change'), folded: false, rows }];
+  return rows.length === 0
+    ? []
+    : [{ id: 'run', title: planPageMessages.changeCount({ count: rows.length }), folded: false, rows }];
 }
 
 function planRow(verdict: PlanVerdict, { lineOf }: PlanFacts): PlanRow {
@@ -158,7 +168,9 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanFacts): PlanRow {
     ...verdict.findings
       .filter(({ message }) => message !== verdict.message)
       .map(({ message }) => plainText(message)),
-    ...haChanges(verdict).map((consequence) => `HA: ${haText(consequence)}`),
+    ...haChanges(verdict).map((consequence) =>
+      changeTextMessages.haConsequence({ consequence: haText(consequence) }),
+    ),
   ];
   return {
     index: verdict.index,
@@ -174,66 +186,67 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanFacts): PlanRow {
   };
 }
 
-/** A reason where there is one, else what changes. */
+/** Returns the server's reason for a warning or a blocked change, and the changed settings otherwise. */
 function summaryOf(verdict: PlanVerdict): string {
   if (verdict.verdict !== 'permitted' && verdict.op !== 'delete')
-    return plainText(verdict.message ?? 'no reason given');
-  if (verdict.op === 'delete') return plainText(verdict.message ?? 'a second person decides');
-  if (verdict.no_change) return 'live already';
+    return plainText(verdict.message ?? planPageMessages.noReason());
+  if (verdict.op === 'delete') return plainText(verdict.message ?? planPageMessages.requiresApproval());
+  if (verdict.no_change) return planPageMessages.upToDate();
   return verdict.changes.length === 0 ? plainText(verdict.message ?? '') : changesText(verdict);
 }
 
 function changesText({ changes }: PlanVerdict): string {
-  const more = changes.length > 4 ? `, ${changes.length - 4} more` : '';
+  const more = changes.length > 4 ? ` ${changeTextMessages.andMore({ count: changes.length - 4 })}` : '';
   return `${changes.slice(0, 4).map(changeText).join(', ')}${more}`;
 }
 
 function emptyText({ plan, standing, run, fault }: PlanFacts): string | null {
-  if (run !== null)
-    return run.run === null ? 'The server has not reported the changes of this run yet.' : null;
-  if (plan !== null) return plan.verdicts.length === 0 ? 'The document asks for no change.' : null;
-  if (standing.kind === 'planning') return 'The changes are being checked against the live cluster…';
-  if (fault !== null) return 'The document has an error; correct it, then plan.';
-  return 'Nothing has been planned yet. Planning only reads.';
+  if (run !== null) return run.run === null ? planPageMessages.runChangesNotReported() : null;
+  if (plan !== null) return plan.verdicts.length === 0 ? planPageMessages.documentHasNoChanges() : null;
+  if (standing.kind === 'planning') return planPageMessages.checkingChanges();
+  if (fault !== null) return planPageMessages.documentHasError();
+  return planPageMessages.noPlanYet();
 }
 
-const quiet = new Set([
-  'not planned',
+/** Blockers that are already evident from the page and need no banner. */
+const blockersWithoutBanner: ReadonlySet<ApplyBlockerCode> = new Set([
+  'notPlanned',
   'planning',
-  'nothing to change',
-  'sending',
-  'applied already',
-  'a run is under way',
+  'noChanges',
+  'submitting',
+  'alreadyApplied',
+  'runInProgress',
+  'blockedChanges',
 ]);
-const refusalTones: Readonly<Record<string, Tone>> = {
-  'no quorum': 'fail',
-  'quorum unknown': 'unknown',
+const blockerTones: Partial<Record<ApplyBlockerCode, Tone>> = {
+  noQuorum: 'fail',
+  quorumUnknown: 'unknown',
   stale: 'unknown',
-  'restricted mode': 'held',
-  'writes off': 'held',
+  restrictedMode: 'held',
+  writesDisabled: 'held',
 };
-const refusalIcons: Readonly<Record<string, string>> = {
-  'restricted mode': 'workspace-untrusted',
-  'writes off': 'lock',
+const blockerIcons: Partial<Record<ApplyBlockerCode, string>> = {
+  restrictedMode: 'workspace-untrusted',
+  writesDisabled: 'lock',
   expired: 'history',
-  'state moved': 'git-compare',
-  'document changed': 'git-compare',
-  'document has errors': 'question',
+  clusterChanged: 'git-compare',
+  documentChanged: 'git-compare',
+  documentErrors: 'question',
   stale: 'history',
-  'quorum unknown': 'question',
-  'no quorum': 'error',
+  quorumUnknown: 'question',
+  noQuorum: 'error',
 };
 
-/** The one step that helps against a refusal, where a button can do it. */
-function helpAgainst(short: string, clusterId: string | null): ActionButton[] {
-  if (short === 'restricted mode')
-    return [{ label: 'Manage Workspace Trust', action: { kind: 'manageTrust' } }];
-  if (short === 'stale') return [{ label: 'Refresh', action: { kind: 'refresh' } }];
+/** Returns the button that helps to resolve a blocker, if there is one. */
+function helpAgainst(code: ApplyBlockerCode, clusterId: string | null): ActionButton[] {
+  if (code === 'restrictedMode')
+    return [{ label: planPageMessages.manageTrust(), action: { kind: 'manageTrust' } }];
+  if (code === 'stale') return [{ label: planPageMessages.refresh(), action: { kind: 'refresh' } }];
   if (clusterId === null) return [];
-  if (short === 'writes off')
-    return [{ label: 'Turn On Writes…', action: { kind: 'turnOnWrites', id: clusterId } }];
-  return short === 'no quorum' || short === 'quorum unknown'
-    ? [{ label: 'Open HA Status', action: { kind: 'open', id: clusterId } }]
+  if (code === 'writesDisabled')
+    return [{ label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id: clusterId } }];
+  return code === 'noQuorum' || code === 'quorumUnknown'
+    ? [{ label: planPageMessages.openHaStatus(), action: { kind: 'open', id: clusterId } }]
     : [];
 }
 
@@ -251,29 +264,31 @@ function banners(input: PlanFacts): Banner[] {
     list.push({ id, tone, icon, what, why, next: null, buttons, sinceMs: null });
   };
   if (run !== null && run.trouble !== null && run.run?.state !== 'done')
-    add('run/trouble', 'unknown', 'debug-disconnect', 'This run is not followed now.', run.trouble);
+    add('run/trouble', 'unknown', 'debug-disconnect', planPageMessages.runUpdatesInterrupted(), run.trouble);
   if (input.failure !== null)
     add(
       'plan/failure',
       'fail',
       'error',
-      'Planning failed.',
-      `${input.failure} ${input.plan === null ? '' : 'The previous plan is shown below.'}`.trim(),
+      planPageMessages.planningFailed(),
+      input.plan === null ? input.failure : `${input.failure} ${planPageMessages.previousPlanShown()}`,
     );
   if (run !== null) return list;
-  for (const { short, sentence } of input.refusals) {
-    if (quiet.has(short) || /^\d+ blocked$/.test(short)) continue;
+  for (const { code, short, sentence } of input.refusals) {
+    if (blockersWithoutBanner.has(code)) continue;
     const why =
-      short === 'document has errors' && input.fault !== null
-        ? `Line ${input.fault.line}: ${input.fault.message} ${sentence}`
+      code === 'documentErrors' && input.fault !== null
+        ? `${planPageMessages.errorAtLine({ line: input.fault.line, error: input.fault.message })} ${sentence}`
         : sentence;
     add(
-      `plan/${short}`,
-      refusalTones[short] ?? 'warn',
-      refusalIcons[short] ?? 'warning',
-      `Apply is off: ${short}.`,
+      `plan/${code}`,
+      blockerTones[code] ?? 'warn',
+      blockerIcons[code] ?? 'warning',
+      code === 'writesDisabled'
+        ? planPageMessages.enableWritesToApply()
+        : planPageMessages.cannotApply({ reason: short }),
       why,
-      helpAgainst(short, input.clusterId),
+      helpAgainst(code, input.clusterId),
     );
   }
   return list;

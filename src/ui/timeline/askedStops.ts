@@ -2,7 +2,7 @@ import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import { asksForStop, type StoppingTask } from '../../contract/model/unaskedStop.ts';
 import type { FeedEvent } from './timelineFeed.ts';
 
-/** Tells whether a task among these events asked for a guest to go off. */
+/** Returns a predicate that checks whether a task among the given events requested a guest's stop. */
 export function askedStops(events: readonly FeedEvent[], nowMs: number): (stop: FeedEvent) => boolean {
   const tasks = new Map<string, StoppingTask[]>();
   const keyOf = ({ connectionId, event }: FeedEvent, vmid: number | null): string =>

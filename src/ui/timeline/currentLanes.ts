@@ -4,7 +4,7 @@ import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { LaneState } from './laneStates.ts';
 
-/** What the live picture says of a subject; `null` where it cannot be judged now. */
+/** Returns the current state of a timeline subject in the vocabulary of recorded events; `null` if it is unknown. */
 export function currentLane(model: FleetModel, entry: ClusterEntry, subject: string): LaneState | null {
   const reason = model.lastKnown(entry.id);
   const { quorum, master, fencing } = entry.record;
@@ -39,7 +39,7 @@ function reported(lane: LaneState): LaneState | null {
   return lane.state === 'unknown' || lane.state === '' ? null : lane;
 }
 
-/** The same reading of a node as the record's. */
+/** Derives a node's state in the same way as the aggregator's event recorder. */
 function nodeLane(subject: string, node: ClusterNode): LaneState | null {
   if (node.online === null) return null;
   const state =

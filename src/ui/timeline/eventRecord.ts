@@ -3,8 +3,8 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { toConsoleId } from '../../domain/model/fleetIds.ts';
 
 /**
- * Console id of the record that an event is about, for commands that are called on its row: the resource, guest, node, rule
- * or group, else the cluster. `null` when that record is gone.
+ * Returns the ID of the record that commands on an event's row act on: its resource, guest, node, rule or group, or
+ * else the cluster. Returns `null` if that record no longer exists.
  */
 export function recordOfEvent(
   model: FleetModel,

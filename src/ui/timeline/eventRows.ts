@@ -3,66 +3,76 @@ import { plainText } from '../../base/text.ts';
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { PageAction, TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
+import { isProblemTone, notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
+import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { taskState, taskWord } from '../guest/guestTasks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { laneState } from './laneStates.ts';
+import { recordedStateMessages } from './recordedStateMessages.ts';
+import { timelinePageMessages } from './timelinePageMessages.ts';
 import { momentText } from './timeText.ts';
 
-/** Kinds in the order in which they are offered. */
+/** Formats timeline events as table rows. */
+
+/** The labels of the event kinds, in the order in which the filter lists them. */
 export const kindWords: Readonly<Record<FleetEventKind, string>> = {
-  quorum: 'Quorum',
-  master: 'Master',
-  arming: 'HA armed',
-  node: 'Nodes',
-  fencing: 'Fencing',
-  service: 'HA resources',
-  guest: 'Guests',
-  rule: 'Rules',
-  task: 'Tasks',
-  reading: 'Connection',
+  quorum: timelinePageMessages.quorum(),
+  master: timelinePageMessages.master(),
+  arming: timelinePageMessages.arming(),
+  node: commonMessages.nodes(),
+  fencing: timelinePageMessages.fencing(),
+  service: timelinePageMessages.haResources(),
+  guest: commonMessages.guests(),
+  rule: timelinePageMessages.rules(),
+  task: timelinePageMessages.tasks(),
+  reading: timelinePageMessages.connection(),
 };
 
 export interface RowContext {
-  /** An event's id with its server, so that two servers cannot collide. */
+  /** The event's ID combined with its connection, so that it is unique across servers. */
   readonly id: string;
   readonly clusterName: string;
   readonly nowMs: number;
-  /** Name of a guest, for events that carry none. */
+  /** Looks up a guest's name for events that do not include it. */
   readonly nameOf: (vmid: number) => string | null;
   readonly open: PageAction | null;
-  /** Console id of the record that the row's menu is for; `null` when it is not known any more. */
+  /** The record that the row's context menu acts on; `null` if it no longer exists. */
   readonly about: string | null;
-  /** What that menu leaves out and what is off in it. */
+  /** The tags of the hidden and disabled items in that menu. */
   readonly unfit: string;
-  /** A guest that ran went off, and no task of Proxmox asked for it. */
+  /** Whether a running guest stopped without a Proxmox task requesting it. */
   readonly isUnasked: boolean;
-  /** Row that this one unfolds from. */
+  /** The ID of the parent row. */
   readonly partOf: string | null;
 }
 
-/** What an event is about: "105 db-01", "node pve3", "quorum". */
+/** Formats the subject of an event: "105 db-01", "Node pve3", "Quorum". */
 export function subjectText(
   event: Pick<FleetEvent, 'subject' | 'kind' | 'vmid' | 'name' | 'node'>,
   nameOf: RowContext['nameOf'],
 ): string {
   const { subject, kind, vmid } = event;
   if (kind === 'task' || kind === 'guest' || kind === 'service') {
-    if (vmid === null) return plainText(kind === 'task' ? (event.node ?? 'cluster') : subject, 80);
+    if (vmid === null)
+      return plainText(kind === 'task' ? (event.node ?? commonMessages.cluster()) : subject, 80);
     const name = event.name ?? nameOf(vmid);
     return plainText(name === null || name === '' ? String(vmid) : `${vmid} ${name}`, 80);
   }
-  return plainText(singleSubjects[subject] ?? subject.replace(/^lrm:/, 'node:').replace(':', ' '), 80);
+  const [, prefix, name = ''] = /^(node|lrm|rule|group):(.*)$/s.exec(subject) ?? [];
+  if (prefix === 'node' || prefix === 'lrm') return plainText(changeTextMessages.node({ name }), 80);
+  if (prefix === 'rule' || prefix === 'group') return plainText(changeTextMessages[prefix]({ name }), 80);
+  return plainText(clusterSubjectLabels[subject]?.() ?? subject.replace(':', ' '), 80);
 }
 
-const singleSubjects: Readonly<Record<string, string>> = {
-  quorum: 'quorum',
-  quorumDevice: 'quorum device',
-  master: 'HA manager',
-  arming: 'HA stack',
-  reading: 'connection',
+const clusterSubjectLabels: Readonly<Record<string, () => string>> = {
+  quorum: timelinePageMessages.quorum,
+  quorumDevice: timelinePageMessages.quorumDevice,
+  master: timelinePageMessages.haManager,
+  arming: timelinePageMessages.haStack,
+  reading: timelinePageMessages.connection,
 };
 
-/** The state after an event, for a task how it went. */
+/** Returns the state after an event, or the result of a task. */
 export function stateAfter(event: FleetEvent): StateView {
   if (event.kind === 'task') {
     const state = taskState({
@@ -71,45 +81,52 @@ export function stateAfter(event: FleetEvent): StateView {
       startS: event.atMs / 1000,
       endS: event.endMs === null ? null : event.endMs / 1000,
     });
-    return { ...state, label: `${taskWord(event.detail ?? 'task')}: ${state.label}`, sinceMs: null };
+    const name = event.detail === null ? timelinePageMessages.task() : taskWord(event.detail);
+    return { ...withLabel(state, `${name}: ${state.label}`), sinceMs: null };
   }
   if (event.kind === 'reading' && event.from === null)
-    return stateView('recording starts', 'calm', 'eye', 'From here on events are recorded.');
-  if (event.to === null) return notReportedState('What it became was not reported.');
+    return stateView(
+      recordedStateMessages.recordingStarted,
+      'calm',
+      'eye',
+      recordedStateMessages.recordingStartedExplanation(),
+    );
+  if (event.to === null) return notReportedState(recordedStateMessages.newStateNotReported());
   return laneState({ ...event, state: event.to });
 }
 
-/** The state before an event; `null` for what is new, and for tasks. */
+/** Returns the state before an event; `null` for new subjects and for tasks. */
 export function stateBefore(event: FleetEvent): StateView | null {
   if (event.from === null || event.kind === 'task') return null;
   return laneState({ ...event, state: event.from, node: event.fromNode });
 }
 
-/** "online → lost", "new: started on pve1". */
+/** Formats the state change of an event: "Online → Offline", "New: Started on pve1". */
 export function changeText(event: FleetEvent): string {
   const after = stateAfter(event);
   const before = stateBefore(event);
   if (event.kind === 'task' || event.kind === 'reading') return after.label;
-  if (before === null) return `new: ${after.label}`;
+  if (before === null) return timelinePageMessages.newState({ state: after.label });
   return before.label === after.label ? after.label : `${before.label} → ${after.label}`;
 }
 
+/** If an event may have occurred more than this long before it was detected, its row says so. */
 const sharpMs = 60_000;
 
 function detailText(event: FleetEvent, nowMs: number): string {
   const parts = [
     event.kind === 'task' || event.detail === 'began' ? null : event.detail,
-    event.kind === 'task' && event.node !== null ? `on ${event.node}` : null,
-    event.user === null ? null : `by ${event.user}`,
-    event.endMs === null ? null : `until ${momentText(event.endMs, nowMs)}`,
+    event.kind === 'task' && event.node !== null ? timelinePageMessages.onNode({ node: event.node }) : null,
+    event.user === null ? null : timelinePageMessages.byUser({ user: event.user }),
+    event.endMs === null ? null : timelinePageMessages.endedAt({ time: momentText(event.endMs, nowMs) }),
     event.kind !== 'reading' && event.afterMs !== null && event.atMs - event.afterMs > sharpMs
-      ? `not before ${momentText(event.afterMs, nowMs)}`
+      ? timelinePageMessages.notBefore({ time: momentText(event.afterMs, nowMs) })
       : null,
   ];
   return plainText(parts.filter((part) => part !== null && part !== '').join(' · '), 200);
 }
 
-/** An event as a row of the page's table; its times are on the console's clock already. */
+/** Converts an event to a table row. The event's times must already be local. */
 export function eventRow(event: FleetEvent, context: RowContext): TableRow {
   const state = stateAfter(event);
   return tellingRow(event, context, {
@@ -119,12 +136,12 @@ export function eventRow(event: FleetEvent, context: RowContext): TableRow {
   });
 }
 
-/** The same state of a guest as something to look into. */
+/** Marks a guest's state as a warning because the guest stopped unexpectedly. */
 function unasked(state: StateView): StateView {
-  return { ...state, tone: 'warn', explanation: 'It was running, and no Proxmox task stopped it.' };
+  return { ...state, tone: 'warn', explanation: timelinePageMessages.unexpectedStop() };
 }
 
-/** A row that stands at the time of an event and is about the same; the words are its own. */
+/** Builds a row with the time and subject of an event, and with the given state and texts. */
 export function tellingRow(
   event: FleetEvent,
   { id, about, unfit, open, partOf, nameOf, nowMs, clusterName }: RowContext,
@@ -135,7 +152,7 @@ export function tellingRow(
   }: { readonly state: StateView; readonly change: string; readonly details: string },
 ): TableRow {
   const what = subjectText(event, nameOf);
-  const kind = event.kind === 'unknown' ? 'Other' : kindWords[event.kind];
+  const kind = event.kind === 'unknown' ? timelinePageMessages.other() : kindWords[event.kind];
   return {
     id,
     about,

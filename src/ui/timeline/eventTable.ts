@@ -4,6 +4,7 @@ import { clusterDisplayName, everyCluster } from '../../domain/fleet/clusterName
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { missingRightFor } from '../../ha/checks/hiddenParts.ts';
 import { menuWords } from '../operations/unfitVerbs.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { askedStops } from './askedStops.ts';
 import { recordOfEvent } from './eventRecord.ts';
 import type { RowContext } from './eventRows.ts';
@@ -11,17 +12,20 @@ import { toStories } from './stories.ts';
 import { storyRows } from './storyRows.ts';
 import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
 import type { FeedEvent, FeedPicture } from './timelineFeed.ts';
+import { timelinePageMessages } from './timelinePageMessages.ts';
+
+/** Builds the event table of the timeline page. */
 
 const columns: readonly Column[] = [
-  { id: 'time', title: 'Time', priority: 1 },
-  { id: 'what', title: 'Subject', priority: 1 },
-  { id: 'change', title: 'What happened', priority: 1 },
-  { id: 'details', title: 'Details', priority: 3 },
-  { id: 'kind', title: 'Kind', priority: 3 },
+  { id: 'time', title: timelinePageMessages.timeColumn(), priority: 1 },
+  { id: 'what', title: timelinePageMessages.subjectColumn(), priority: 1 },
+  { id: 'change', title: timelinePageMessages.eventColumn(), priority: 1 },
+  { id: 'details', title: timelinePageMessages.detailsColumn(), priority: 3 },
+  { id: 'kind', title: commonMessages.type(), priority: 3 },
 ];
-const clusterColumn: Column = { id: 'cluster', title: 'Cluster', priority: 2 };
+const clusterColumn: Column = { id: 'cluster', title: commonMessages.cluster(), priority: 2 };
 
-/** What a timeline is made of. */
+/** The inputs from which the timeline page is built. */
 export interface TimelineFacts {
   readonly model: FleetModel;
   readonly choice: TimelineChoice;
@@ -29,7 +33,7 @@ export interface TimelineFacts {
   readonly nowMs: number;
 }
 
-/** The events that were read, of the kinds that are shown. */
+/** Returns the table of the loaded events that match the filter. */
 export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): TableModel {
   const entries = chosenClusters(model, choice);
   const isAlone = choice.cluster !== everyCluster;
@@ -40,11 +44,11 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
   const shown = picture.events.filter(
     ({ connectionId, event }) =>
       byKey.has(`${connectionId}.${event.cluster}`) &&
-      // A kind of a newer server has no box to tick, so it is shown while every box is.
+      // Kinds from a newer server have no checkbox, so they are shown only while all kinds are selected.
       (event.kind === 'unknown' ? isEveryKind : choice.kinds.includes(event.kind)),
   );
   const hasAsker = askedStops(picture.events, nowMs);
-  /** A task that the token may not see may have asked as well. */
+  /** If the token cannot see all tasks, a hidden task may have requested the stop. */
   const isUnasked = (fed: FeedEvent, entry: ClusterEntry | undefined): boolean =>
     fed.event.kind === 'guest' &&
     fed.event.to === 'stopped' &&
@@ -53,7 +57,7 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
     !hasAsker(fed);
   const formerName = formerNames(picture.events);
   const menus = new Map<string, string>();
-  /** Many events are about one record. */
+  /** Cached, because many events refer to the same record. */
   const unfitOf = (about: string): string => {
     const words = menus.get(about) ?? menuWords(model, about);
     menus.set(about, words);
@@ -78,26 +82,25 @@ export function eventTable({ model, choice, picture, nowMs }: TimelineFacts): Ta
     };
   };
   const rows = toStories(shown, choice.guest === null).flatMap((story) => storyRows(story, contextOf));
-  const none =
-    entries.length === 0 ? 'Nothing was read: no such cluster is connected.' : 'No events in this period.';
+  const none = entries.length === 0 ? timelinePageMessages.noCluster() : timelinePageMessages.noEvents();
   return {
     id: 'events',
-    title: 'Events',
+    title: timelinePageMessages.eventsTitle(),
     columns: isAlone ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    empty: picture.isReading ? 'Reading events…' : none,
-    notice: picture.hasMore ? 'Older events of this period have not been loaded yet.' : null,
+    empty: picture.isReading ? timelinePageMessages.loading() : none,
+    notice: picture.hasMore ? timelinePageMessages.olderNotLoaded() : null,
     sortedBy: 'time',
     groupings: [
-      { key: 'day', label: 'day' },
-      { key: 'subject', label: 'subject' },
-      { key: 'kind', label: 'kind' },
-      ...(isAlone ? [] : [{ key: 'cluster', label: 'cluster' }]),
+      { key: 'day', label: timelinePageMessages.groupByDay() },
+      { key: 'subject', label: timelinePageMessages.groupBySubject() },
+      { key: 'kind', label: timelinePageMessages.groupByType() },
+      ...(isAlone ? [] : [{ key: 'cluster', label: timelinePageMessages.groupByCluster() }]),
     ],
   };
 }
 
-/** Name of the guest of an event where that was destroyed since: its VMID is free, or another guest's. */
+/** Returns a lookup for the names of guests that were destroyed after an event. Their VMIDs may have been reused. */
 function formerNames(events: readonly FeedEvent[]): (fed: FeedEvent) => string | null {
   const keyOf = ({ connectionId, event }: FeedEvent): string =>
     `${connectionId}.${event.cluster}/${event.vmid}`;
@@ -111,7 +114,7 @@ function formerNames(events: readonly FeedEvent[]): (fed: FeedEvent) => string |
   return (fed) => {
     const own = lives.get(keyOf(fed)) ?? [];
     const end = own.findIndex(({ to, atMs }) => to === 'removed' && atMs >= fed.event.atMs);
-    // An end that was seen after a restart of the server has no name.
+    // A removal that was detected after a server restart has no name.
     return end === -1 ? null : (own[end]?.name ?? own[end - 1]?.name ?? null);
   };
 }

@@ -5,7 +5,7 @@ import { serverOf } from '../serverOf.ts';
 import { chosenClusters, type TimelineChoice } from './timelineChoice.ts';
 import type { FeedSource } from './timelineFeed.ts';
 
-/** The servers behind a choice, and what each is asked. */
+/** Returns the servers and queries that provide the events for a timeline filter. */
 export function feedSources(model: FleetModel, choice: TimelineChoice): FeedSource[] {
   return chosenConnections(model, choice).map(({ connection, cluster }) => {
     const offsetMs = (): number => model.clockOffsetMs(connection.id);
@@ -19,12 +19,13 @@ export function feedSources(model: FleetModel, choice: TimelineChoice): FeedSour
   });
 }
 
-/** A server with the key of the one cluster that is chosen there; `null` for all it has. */
+/** A connection with the key of its selected cluster, or `null` for all of its clusters. */
 export interface ChosenConnection {
   readonly connection: ModelConnection;
   readonly cluster: string | null;
 }
 
+/** Returns the connections that a filter covers. */
 export function chosenConnections(model: FleetModel, choice: TimelineChoice): ChosenConnection[] {
   const entries = chosenClusters(model, choice);
   if (choice.cluster !== everyCluster)
@@ -34,7 +35,7 @@ export function chosenConnections(model: FleetModel, choice: TimelineChoice): Ch
   );
 }
 
-/** For a guest also what explains its fate: quorum, fencing, and when nothing was seen. */
+/** For a single guest, also queries the events that explain its state: quorum, nodes, fencing and polling gaps. */
 function queriesOf(cluster: string | null, guest: number | null): readonly EventsFilter[] {
   const of = cluster === null ? {} : { cluster };
   return guest === null

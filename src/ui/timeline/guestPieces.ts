@@ -1,7 +1,9 @@
 import { startedButOff } from '../../domain/states/haResourceStates.ts';
 import type { Piece } from './strips.ts';
 
-/** States of HA in which it says nothing of whether the guest runs. */
+/** Merges a guest's HA history and its run state history into one strip. */
+
+/** HA states that do not indicate whether the guest is running. */
 const leavesWordToGuest: ReadonlySet<string> = new Set([
   '',
   'started',
@@ -11,12 +13,12 @@ const leavesWordToGuest: ReadonlySet<string> = new Set([
   'ignore',
   'freeze',
 ]);
-/** States of HA in which a guest is down until it runs elsewhere. */
+/** HA states in which a guest is down until it is recovered on another node. */
 const isOutage: ReadonlySet<string> = new Set(['fence', 'recovery']);
 
 /**
- * One story of a guest from two: what HA did with it, and whether it ran. HA keeps calling a guest started for the minute in
- * which its node is lost and not fenced yet, so its run state leads unless HA is busy with it.
+ * Merges the two histories. HA keeps reporting a guest as started until its offline node is fenced, so the run state
+ * takes precedence unless HA is acting on the guest.
  */
 export function guestPieces(ha: readonly Piece[], run: readonly Piece[]): Piece[] {
   const moments = [...new Set([...ha, ...run].flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort(

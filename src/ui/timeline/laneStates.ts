@@ -5,21 +5,24 @@ import type { StateView } from '../../contract/stateView.ts';
 import { guestState } from '../../domain/states/guestStates.ts';
 import { resourceWordState } from '../../domain/states/haResourceStates.ts';
 import { fencingState, lrmState, maintenancePoweredOff } from '../../domain/states/haStackStates.ts';
-import { stateView, unlistedState } from '../../domain/states/states.ts';
+import { stateView, unlistedState, withLabel } from '../../domain/states/states.ts';
+import { recordedStateMessages } from './recordedStateMessages.ts';
 
-/** What an event is about, without its time. */
+/** Maps the states in recorded events to display states. */
+
+/** The state of a timeline subject at one point in time. */
 export type LaneState = Pick<FleetEvent, 'kind' | 'subject'> & {
   readonly state: string;
   readonly node: string | null;
 };
 
-/** A recorded state in words. The words are those of the live screens; a state not listed is shown raw. */
+/** Returns the display state for a recorded state. Unrecognized states are shown verbatim. */
 export function laneState({ kind, subject, state, node }: LaneState): StateView {
   if (state === 'removed') return removedState(kind);
   switch (kind) {
     case 'service':
       if (subject.startsWith('wanted:')) return wantedState(state);
-      // While a new node is sought, the old one is not where it is.
+      // During recovery the guest is no longer on its old node and not yet on a new one.
       return onNode(resourceWordState(state, node), state === 'recovery' ? null : node);
     case 'guest':
       if (state === 'nodeLost') return downWithNode(node);
@@ -34,12 +37,9 @@ export function laneState({ kind, subject, state, node }: LaneState): StateView 
     case 'arming':
       return recordedArmingState(state);
     case 'rule':
-      // So the record words what was not reported.
-      return stateView(
-        plainText(state.replaceAll('not reported', 'not reported'), 420),
-        'calm',
-        'law',
-        'What the rule or group says.',
+      return withLabel(
+        stateView(recordedStateMessages.rule, 'calm', 'law', recordedStateMessages.ruleExplanation()),
+        plainText(state, 420),
       );
     case 'reading':
       return readingState(state);
@@ -49,31 +49,44 @@ export function laneState({ kind, subject, state, node }: LaneState): StateView 
 }
 
 function onNode(state: StateView, node: string | null): StateView {
-  if (node === null || state.label.endsWith(` from ${node}`)) return state;
-  return { ...state, label: `${state.label} on ${plainText(node, 63)}` };
+  // The label of a migration already names the source node.
+  if (node === null || state.params.node === node) return state;
+  return withLabel(state, recordedStateMessages.onNode({ state: state.label, node: plainText(node, 63) }));
 }
 
 function downWithNode(node: string | null): StateView {
   return stateView(
-    `down with ${node === null ? 'its node' : plainText(node, 63)}`,
+    node === null
+      ? recordedStateMessages.downWithUnknownNode
+      : recordedStateMessages.downWithNode.message({ node: plainText(node, 63) }),
     'fail',
     'debug-disconnect',
-    'It ran when its node was lost. On a node that was only cut off it may have gone on running.',
+    recordedStateMessages.downWithNodeExplanation(),
   );
 }
 
 function removedState(kind: FleetEventKind | 'unknown'): StateView {
   return kind === 'service'
-    ? stateView('not in HA', 'off', 'remove', 'It left HA, which says nothing about the guest.')
-    : stateView('removed', 'off', 'circle-slash', 'It no longer exists.');
+    ? stateView(
+        recordedStateMessages.removedFromHa,
+        'off',
+        'remove',
+        recordedStateMessages.removedFromHaExplanation(),
+      )
+    : stateView(
+        recordedStateMessages.removed,
+        'off',
+        'circle-slash',
+        recordedStateMessages.removedExplanation(),
+      );
 }
 
 function wantedState(state: string): StateView {
   return stateView(
-    `requested ${plainText(state, 40)}`,
+    recordedStateMessages.requested.message({ state: plainText(state, 40) }),
     'calm',
     'person',
-    'What somebody configured, not what was happening.',
+    recordedStateMessages.requestedExplanation(),
   );
 }
 
@@ -84,26 +97,46 @@ function recordedLrmState(state: string): StateView {
     { state: parsed.data, watchdog: null, timestampS: null, rawStatus: null },
     { haUsed: true, busy: null, newestReportS: null, clockOffsetMs: 0 },
   );
-  return { ...view, label: `LRM ${view.label.replace(/ LRM$/, '')}` };
+  return withLabel(view, recordedStateMessages.lrm({ state: view.shortLabel }));
 }
 
 function recordedNodeState(state: string): StateView {
   switch (state) {
     case 'online':
-      return stateView('online', 'calm', 'server', 'Member of the quorate part.');
+      return stateView(
+        recordedStateMessages.online,
+        'calm',
+        'server',
+        recordedStateMessages.onlineExplanation(),
+      );
     case 'offline':
-      return stateView('lost', 'fail', 'debug-disconnect', 'Not in the quorate part, perhaps still running.');
+      return stateView(
+        recordedStateMessages.offline,
+        'fail',
+        'debug-disconnect',
+        recordedStateMessages.offlineExplanation(),
+      );
     case 'unseen':
       return stateView(
-        'not seen',
+        recordedStateMessages.unreachable,
         'unknown',
         'question',
-        'The node that answered had no quorum and did not see this one, which proves nothing.',
+        recordedStateMessages.unreachableExplanation(),
       );
     case 'fence':
-      return stateView('being fenced', 'fail', 'zap', 'Declared lost; HA waited for its watchdog.');
+      return stateView(
+        recordedStateMessages.fencing,
+        'fail',
+        'zap',
+        recordedStateMessages.fencingExplanation(),
+      );
     case 'maintenance':
-      return stateView('maintenance', 'held', 'tools', 'Member, not to be used.');
+      return stateView(
+        recordedStateMessages.maintenance,
+        'held',
+        'tools',
+        recordedStateMessages.maintenanceExplanation(),
+      );
     case 'maintenanceOff':
       return maintenancePoweredOff();
     default:
@@ -114,13 +147,33 @@ function recordedNodeState(state: string): StateView {
 function recordedQuorumState(state: string): StateView {
   switch (state) {
     case 'quorate':
-      return stateView('quorate', 'ok', 'pass', 'A majority of votes was present.');
+      return stateView(
+        recordedStateMessages.quorate,
+        'ok',
+        'pass',
+        recordedStateMessages.quorateExplanation(),
+      );
     case 'notQuorate':
-      return stateView('no quorum', 'fail', 'error', 'The answering node saw no majority.');
+      return stateView(
+        recordedStateMessages.noQuorum,
+        'fail',
+        'error',
+        recordedStateMessages.noQuorumExplanation(),
+      );
     case 'split':
-      return stateView('split view', 'fail', 'error', 'Nodes contradicted each other.');
+      return stateView(
+        recordedStateMessages.split,
+        'fail',
+        'error',
+        recordedStateMessages.splitExplanation(),
+      );
     case 'standalone':
-      return stateView('standalone', 'off', 'server', 'One node, no votes to count.');
+      return stateView(
+        recordedStateMessages.standalone,
+        'off',
+        'server',
+        recordedStateMessages.standaloneExplanation(),
+      );
     default:
       return unlistedState(state);
   }
@@ -129,34 +182,69 @@ function recordedQuorumState(state: string): StateView {
 function recordedDeviceState(state: string): StateView {
   switch (state) {
     case 'connected':
-      return stateView('device voting', 'calm', 'plug', 'Its vote was counted.');
+      return stateView(
+        recordedStateMessages.deviceConnected,
+        'calm',
+        'plug',
+        recordedStateMessages.deviceConnectedExplanation(),
+      );
     case 'notConnected':
-      return stateView('device lost', 'warn', 'debug-disconnect', "The device's votes were missing.");
+      return stateView(
+        recordedStateMessages.deviceDisconnected,
+        'warn',
+        'debug-disconnect',
+        recordedStateMessages.deviceDisconnectedExplanation(),
+      );
     case 'none':
-      return stateView('no device', 'off', 'dash', 'There was none.');
+      return stateView(
+        recordedStateMessages.noDevice,
+        'off',
+        'dash',
+        recordedStateMessages.noDeviceExplanation(),
+      );
     default:
       return unlistedState(state);
   }
 }
 
 function recordedMasterState(state: string, node: string | null): StateView {
-  const who = node === null ? '' : ` ${plainText(node, 63)}`;
+  const master = { node: node === null ? recordedStateMessages.unknownNode() : plainText(node, 63) };
   switch (state) {
     case 'active':
-      return stateView(`master${who}`, 'calm', 'star-full', 'This node decided for the whole cluster.');
+      return stateView(
+        recordedStateMessages.master.message(master),
+        'calm',
+        'star-full',
+        recordedStateMessages.masterExplanation(),
+      );
     case 'idle':
-      return stateView('HA idle', 'off', 'circle-large-outline', 'No HA resource, so the manager slept.');
+      return stateView(
+        recordedStateMessages.haIdle,
+        'off',
+        'circle-large-outline',
+        recordedStateMessages.haIdleExplanation(),
+      );
     case 'never':
-      return stateView('HA never used', 'off', 'circle-large-outline', 'No HA manager was needed.');
+      return stateView(
+        recordedStateMessages.haNeverUsed,
+        'off',
+        'circle-large-outline',
+        recordedStateMessages.haNeverUsedExplanation(),
+      );
     case 'silent':
       return stateView(
-        `master${who} silent`,
+        recordedStateMessages.masterUnresponsive.message(master),
         'fail',
         'debug-disconnect',
-        'The deciding node stopped reporting.',
+        recordedStateMessages.masterUnresponsiveExplanation(),
       );
     case 'clockDrift':
-      return stateView(`clock drift${who}`, 'warn', 'watch', 'Clocks disagreed.');
+      return stateView(
+        recordedStateMessages.clockDrift.message(master),
+        'warn',
+        'watch',
+        recordedStateMessages.clockDriftExplanation(),
+      );
     default:
       return unlistedState(state);
   }
@@ -177,20 +265,30 @@ function recordedArmingState(state: string): StateView {
   }
 }
 
-/** What was known of our own sight. */
+/** Returns the state of the aggregator's connection to the cluster. */
 function readingState(state: string): StateView {
   switch (state) {
     case 'read':
-      return stateView('answers', 'calm', 'eye', 'The cluster was read.');
+      return stateView(
+        recordedStateMessages.connected,
+        'calm',
+        'eye',
+        recordedStateMessages.connectedExplanation(),
+      );
     case 'lost':
       return stateView(
-        'no answer',
+        recordedStateMessages.noResponse,
         'unknown',
         'debug-disconnect',
-        'The cluster did not answer, which says nothing about how it was.',
+        recordedStateMessages.noResponseExplanation(),
       );
     case 'paused':
-      return stateView('not watched', 'unknown', 'debug-pause', 'No console was open, so nothing was read.');
+      return stateView(
+        recordedStateMessages.notMonitored,
+        'unknown',
+        'debug-pause',
+        recordedStateMessages.notMonitoredExplanation(),
+      );
     default:
       return unlistedState(state);
   }

@@ -1,15 +1,17 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { FeedEvent } from './timelineFeed.ts';
 
-/** Events that belong together: what became of a node or a guest, from leaving its usual state until it rests again. */
+/** Groups related timeline events, such as all events of one node failure. */
+
+/** The events of one node or guest, from when it leaves a stable state until it reaches one again. */
 export interface Story {
-  /** Oldest first; one alone is a story as well. */
+  /** Oldest first. A group can consist of a single event. */
   readonly events: readonly [FeedEvent, ...FeedEvent[]];
-  /** What became of the guests that were lost with a node. */
+  /** The groups of the guests that went down with this node. */
   readonly guests: readonly Story[];
 }
 
-/** What follows so soon after the last event still belongs to it, milliseconds: the lists of Proxmox are not read at once. */
+/** An event that follows within this time joins the group, because Proxmox's lists are polled at different times. */
 const apartMs = 90_000;
 
 const movingStates: ReadonlySet<string | null> = new Set([
@@ -32,8 +34,10 @@ const movingTask =
   /^(?:qm|vz)(?:start|stop|shutdown|reboot|reset|suspend|resume|pause|migrate)$|^qmigrate$|^ha/;
 
 /**
- * @param events oldest first.
- * @param isOfGuests whether guests that were lost with a node are part of its story.
+ * Groups events by node or guest.
+ *
+ * @param events oldest first
+ * @param isOfGuests whether to nest the guests that went down with a node under that node's group
  */
 export function toStories(events: readonly FeedEvent[], isOfGuests: boolean): Story[] {
   const drafts: Draft[] = [];
@@ -64,12 +68,12 @@ export function toStories(events: readonly FeedEvent[], isOfGuests: boolean): St
 interface Draft {
   readonly about: string;
   readonly events: [FeedEvent, ...FeedEvent[]];
-  /** Subjects that have not come to rest. */
+  /** Subjects that have not reached a stable state. */
   readonly moving: Set<string>;
   lastMs: number;
 }
 
-/** The node or guest whose story an event may be part of. */
+/** Returns the node or guest by which an event is grouped; `null` if it is never grouped. */
 function aboutOf({ kind, subject, vmid, detail }: FleetEvent): string | null {
   const node = /^(?:node|lrm):(.+)$/.exec(subject)?.[1];
   if (node !== undefined) return `node:${node}`;
@@ -79,12 +83,12 @@ function aboutOf({ kind, subject, vmid, detail }: FleetEvent): string | null {
     : null;
 }
 
-/** Whether an event tells the state of a node or guest, and not only what somebody did about it. */
+/** Whether an event reports the state of a node or guest, rather than a task or a request. */
 export function isState({ subject }: FleetEvent): boolean {
   return /^(?:node|guest|vm|ct):/.test(subject);
 }
 
-/** Puts the guests that were lost with a node under the story of that node. */
+/** Moves the groups of guests that went down with a node under that node's group. */
 function withGuests(stories: readonly Story[]): Story[] {
   const losses = new Map<string, { readonly story: Story; readonly guests: Story[] }[]>();
   for (const story of stories) {

@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../base/format.ts';
+import { formatDuration } from '../../base/format.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { TableRow } from '../../contract/panels.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -6,11 +6,14 @@ import { isProblemTone } from '../../domain/states/states.ts';
 import { eventRow, type RowContext, stateAfter, stateBefore, tellingRow } from './eventRows.ts';
 import { isState, type Story } from './stories.ts';
 import type { FeedEvent } from './timelineFeed.ts';
+import { timelinePageMessages } from './timelinePageMessages.ts';
 
-/** What a row needs beside its event, for one with this id that unfolds from another or from none. */
+/** Formats groups of timeline events as expandable table rows. */
+
+/** Returns the context for the row of an event, given the IDs of the row and its parent. */
 export type ContextOf = (fed: FeedEvent, id: string, partOf: string | null) => RowContext;
 
-/** A story as one row that tells how it went, and the rows that it unfolds. */
+/** Returns a summary row for a group, followed by its child rows. A single event needs no summary. */
 export function storyRows(story: Story, contextOf: ContextOf, partOf: string | null = null): TableRow[] {
   const [first, ...others] = story.events;
   const id = `event:${first.connectionId}.${first.event.id}`;
@@ -27,7 +30,7 @@ export function storyRows(story: Story, contextOf: ContextOf, partOf: string | n
 }
 
 interface Summary {
-  /** Event whose subject the row names, at the time of the first. */
+  /** The event that provides the row's subject, with the time of the group's first event. */
   readonly about: FleetEvent;
   readonly state: StateView;
   readonly change: string;
@@ -43,16 +46,16 @@ const downStates: ReadonlySet<string | null> = new Set([
   'unseen',
 ]);
 const upStates: ReadonlySet<string | null> = new Set(['running', 'started', 'online', 'maintenance']);
-/** What nobody asks for. */
+/** States that are never intentional. */
 const brokenStates: ReadonlySet<string | null> = new Set(['error', 'io-error', 'internal-error']);
-/** What HA has not finished, or given up. */
+/** States in which HA has not finished recovery, or has failed. */
 const openStates: ReadonlySet<string | null> = new Set(['fence', 'recovery', 'error']);
 
 function summaryOf({ events, guests }: Story, isUnasked: (fed: FeedEvent) => boolean): Summary {
   const [{ event: first }] = events;
   const states = events.filter(({ event }) => isState(event));
   const run = states.filter(({ event }) => event.kind === 'guest');
-  // Whether a guest runs says its own state, unless HA is not done with it.
+  // The guest's own run state is used, unless HA has not finished with it.
   const lead = run.length > 0 ? run : states;
   const start = (lead[0] ?? events[0]).event;
   const last = (lead.at(-1) ?? events[0]).event;
@@ -71,46 +74,48 @@ function summaryOf({ events, guests }: Story, isUnasked: (fed: FeedEvent) => boo
     before === null
       ? after.label
       : before.label === after.label
-        ? `${after.label} again`
+        ? timelinePageMessages.sameStateAgain({ state: after.label })
         : `${before.label} → ${after.label}`;
-  const lasted =
+  const formatOutage =
+    first.vmid === null ? timelinePageMessages.afterOffline : timelinePageMessages.afterDowntime;
+  const changeWithOutage =
     down === undefined || upMs === null || upMs <= down.event.atMs
-      ? ''
-      : `, ${first.vmid === null ? 'lost' : 'down'} ${formatDuration(upMs - down.event.atMs)}`;
+      ? change
+      : formatOutage({ change, duration: formatDuration(upMs - down.event.atMs) });
   return {
     about: { ...start, atMs: first.atMs },
     state,
-    change: `${change}${lasted}${guestsText(guests)}`,
+    change: withGuestCounts(changeWithOutage, guests),
     details: [...new Set(events.flatMap(({ event }) => event.user ?? []))]
-      .map((user) => `by ${user}`)
+      .map((user) => timelinePageMessages.byUser({ user }))
       .join(' · '),
   };
 }
 
-/** A good end does not undo what happened. */
+/** Keeps an outage marked as a warning even though it has ended. */
 function passedTrouble(state: StateView): StateView {
-  return { ...state, tone: 'warn', explanation: 'It was down for a while, and nobody asked for that.' };
+  return { ...state, tone: 'warn', explanation: timelinePageMessages.pastOutage() };
 }
 
-/** Whether a guest was lost with its node; older servers report so only of those in HA. */
+/** Whether a guest went down with its node. Older servers report this only for HA guests. */
 function isLoss({ to }: FleetEvent): boolean {
   return to === 'nodeLost' || to === 'fence';
 }
 
-/** Whether a node said before that it restarts or shuts down. */
+/** Whether a node announced a reboot or shutdown. */
 function isPlanned(events: Story['events']): boolean {
   return events.some(({ event }) => event.to === 'restarting' || event.to === 'shuttingDown');
 }
 
-/** " · 5 guests down", " · 1 of 5 guests still down". */
-function guestsText(guests: readonly Story[]): string {
-  if (guests.length === 0) return '';
+/** Appends how many of a node's guests are down or running again. */
+function withGuestCounts(change: string, guests: readonly Story[]): string {
+  if (guests.length === 0) return change;
   const down = guests.filter(({ events }) => {
     const last = events.findLast(({ event }) => isState(event))?.event;
     return last === undefined || !upStates.has(last.to);
   });
-  if (down.length === guests.length) return ` · ${plural(down.length, 'guest')} down`;
+  if (down.length === guests.length) return timelinePageMessages.guestsDown({ change, count: down.length });
   return down.length === 0
-    ? ` · ${plural(guests.length, 'guest')} ${guests.length === 1 ? 'runs' : 'run'} again`
-    : ` · ${down.length} of ${plural(guests.length, 'guest')} still down`;
+    ? timelinePageMessages.guestsRecovered({ change, count: guests.length })
+    : timelinePageMessages.someGuestsDown({ change, count: down.length, total: guests.length });
 }

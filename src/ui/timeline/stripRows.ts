@@ -1,4 +1,3 @@
-import { plural } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { Strip } from '../../contract/page.ts';
@@ -10,22 +9,25 @@ import { subjectText } from './eventRows.ts';
 import { guestPieces } from './guestPieces.ts';
 import { blindSpans, lanePieces, type Piece, type Span, spansIn, stripText, toSegments } from './strips.ts';
 import type { FeedPicture } from './timelineFeed.ts';
+import { timelinePageMessages } from './timelinePageMessages.ts';
 
-/** Strips drawn at once; the table has the events of the others. */
+/** Builds the strips of the timeline page: horizontal bars that show each subject's state over time. */
+
+/** Maximum number of strips. The table lists the events of the remaining subjects. */
 const mostStrips = 60;
 
 export interface StripRowsInput {
   readonly model: FleetModel;
   readonly entries: readonly ClusterEntry[];
-  /** Guest that the page is narrowed to. */
+  /** The guest that the page is filtered to. */
   readonly vmid: number | null;
   readonly picture: FeedPicture;
   readonly window: Span;
-  /** Name of a cluster, in front of the labels when there are several. */
+  /** Returns a cluster's name, which prefixes the labels when several clusters are shown. */
   readonly nameOf: (entry: ClusterEntry) => string;
 }
 
-/** One strip per subject: the cluster's own, then its nodes, then guests to which something happened. */
+/** Returns one strip per subject: the cluster itself, then its nodes, then the guests that have events. */
 export function stripRows(input: StripRowsInput): {
   readonly strips: Strip[];
   readonly notice: string | null;
@@ -35,10 +37,7 @@ export function stripRows(input: StripRowsInput): {
   const left = all.length - strips.length;
   return {
     strips,
-    notice:
-      left === 0
-        ? null
-        : `${plural(left, 'more guest')} had events; the table has them all. Choose a guest or a shorter period.`,
+    notice: left === 0 ? null : timelinePageMessages.moreGuests({ count: left }),
   };
 }
 
@@ -58,7 +57,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
     context === undefined || context.lastKnown === 'stale' || context.lastKnown === 'neverRead';
   const blind = [
     ...blindSpans(eventsOf('reading'), window),
-    // What no server could note: since the console itself reads nothing new.
+    // The server cannot record the time since the extension itself stopped receiving updates.
     ...(isOldNow ? [{ fromMs: context?.readAtMs ?? window.fromMs, toMs: window.toMs }] : []),
   ];
   const completeFromMs = Math.min(
@@ -70,7 +69,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
   );
   const without = (subject: string, isIn: (state: string) => boolean): Span[] =>
     spansIn(eventsOf(subject), currentLane(model, entry, subject), window, isIn);
-  // Without quorum the rows of HA are memories, and a lost node reports nothing of its guests.
+  // Without quorum, HA data is stale. An offline node does not report its guests.
   const blindOrMemory = [...blind, ...without('quorum', (state) => state === 'notQuorate')];
   const lost = new Map(
     [...bySubject.keys()]
@@ -116,7 +115,7 @@ function stripsOf(input: StripRowsInput, entry: ClusterEntry): Strip[] {
     );
   });
   const urgency = ({ segments }: Strip): number => toneRank[segments.at(-1)?.tone ?? 'off'];
-  // Who is still down comes first, whatever else happened.
+  // Guests that are still down come first.
   return [...ofCluster, ...ofGuests.sort((a, b) => urgency(b) - urgency(a))];
 }
 
@@ -124,7 +123,7 @@ const lostStates: ReadonlySet<string> = new Set(['offline', 'unseen', 'fence', '
 
 type EventsBySubject = ReadonlyMap<string, readonly FleetEvent[]>;
 
-/** The cluster's own strips, then its nodes. */
+/** Returns the cluster-wide subjects, followed by the nodes. */
 function clusterSubjects(
   { model, entries, vmid }: StripRowsInput,
   entry: ClusterEntry,
@@ -148,7 +147,7 @@ function clusterSubjects(
   return [...single, ...[...new Set([...nodes, ...withEvents])].sort(compareNatural)];
 }
 
-/** Guests to which something happened, and those that are down with their node since before. */
+/** Returns the guests that have events, and those whose node has been offline since before the time range. */
 function guestsOf(model: FleetModel, entry: ClusterEntry, events: EventsBySubject): number[] {
   const withEvents = [...events.keys()].flatMap((subject) => {
     const number = /^(?:vm|ct|guest):(\d+)$/.exec(subject)?.[1];
@@ -162,7 +161,7 @@ function guestsOf(model: FleetModel, entry: ClusterEntry, events: EventsBySubjec
   return [...new Set([...withEvents, ...down])].sort((a, b) => a - b);
 }
 
-/** A guest's name in HA; `null` when HA has nothing to do with it. */
+/** Returns a guest's HA resource ID; `null` if HA has not managed it. */
 function sidOf(model: FleetModel, entry: ClusterEntry, vmid: number, events: EventsBySubject): string | null {
   const known = model.resource(model.resourceIdOf(model.guestId(entry.id, vmid)) ?? '')?.sid;
   return known ?? [`vm:${vmid}`, `ct:${vmid}`].find((sid) => events.has(sid)) ?? null;

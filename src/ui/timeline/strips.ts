@@ -1,11 +1,15 @@
 import type { FleetEvent } from '../../contract/model/fleetEvent.ts';
 import type { StripSegment } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { stateView } from '../../domain/states/states.ts';
+import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { type LaneState, laneState } from './laneStates.ts';
+import { recordedStateMessages } from './recordedStateMessages.ts';
+import { timelinePageMessages } from './timelinePageMessages.ts';
 import { momentText } from './timeText.ts';
 
-/** A span of time; epoch milliseconds. */
+/** Converts a subject's events into the state intervals and segments of its timeline strip. */
+
+/** A time span in epoch milliseconds. */
 export interface Span {
   readonly fromMs: number;
   readonly toMs: number;
@@ -15,37 +19,52 @@ export interface StripInput {
   readonly window: Span;
   /** Events of one subject, oldest first. */
   readonly events: readonly FleetEvent[];
-  /** What it is now; `null` when that is not known. */
+  /** The current state; `null` if it is unknown. */
   readonly current: LaneState | null;
-  /** Since when its events are complete. */
+  /** The time from which the events are complete. */
   readonly completeFromMs: number;
-  /** When nothing was read, or what was read was a memory. */
+  /** Spans in which the cluster was not polled or its data was stale. */
   readonly blind: readonly Span[];
-  /** By node: when what runs there was nobody's word. */
+  /** For each node, the spans in which the state of its guests was unknown. */
   readonly blindOn?: ReadonlyMap<string, readonly Span[]>;
 }
 
-/** A change that may have happened so much earlier than it was seen has an unknown time. */
+/** If a change may have occurred more than this long before it was detected, its time counts as unknown. */
 const sharpMs = 60_000;
 
-const unknownWhen = stateView('changed, unknown when', 'unknown', 'question', 'Seen only afterwards.');
-const notRecorded = stateView('not recorded', 'unknown', 'question', 'The record does not go back that far.');
-const notWatched = stateView('not known', 'unknown', 'question', 'The cluster was not read then.');
-const notReported = stateView('not reported', 'unknown', 'question', 'This was not reported.');
+const changedAtUnknownTime = stateView(
+  recordedStateMessages.changedAtUnknownTime,
+  'unknown',
+  'question',
+  recordedStateMessages.changedAtUnknownTimeExplanation(),
+);
+const notRecorded = stateView(
+  recordedStateMessages.notRecorded,
+  'unknown',
+  'question',
+  recordedStateMessages.notRecordedExplanation(),
+);
+const notWatched = stateView(
+  recordedStateMessages.unknown,
+  'unknown',
+  'question',
+  recordedStateMessages.unknownExplanation(),
+);
+const notReported = notReportedState();
 
-/** A state of a subject for as long as it held. */
+/** A span during which a subject was in one state. */
 export interface Piece extends Span {
-  /** `null`: it did not exist. */
+  /** `null` if the subject did not exist. */
   readonly state: StateView | null;
-  /** The recorded word for it; empty where nothing is known. */
+  /** The state as it was recorded; empty if it is unknown. */
   readonly word: string;
   readonly node: string | null;
 }
 
-/** Words that tell of a loss themselves, so that a lost node does not make them doubtful. */
+/** States that already describe an outage, and so remain valid while the node is offline. */
 const lossWords: ReadonlySet<string> = new Set(['nodeLost', 'fence', 'recovery']);
 
-/** What was reported of a subject, and unknown where its node was lost. */
+/** Returns a subject's state intervals. The state is unknown while the subject's node was offline. */
 export function lanePieces(input: Pick<StripInput, 'window' | 'events' | 'current' | 'blindOn'>): Piece[] {
   let pieces = piecesOf(input);
   for (const [node, spans] of input.blindOn ?? [])
@@ -54,7 +73,7 @@ export function lanePieces(input: Pick<StripInput, 'window' | 'events' | 'curren
   return pieces;
 }
 
-/** Pieces as they are drawn: unknown where nothing was read or recorded. */
+/** Converts intervals to the segments to draw. Times that were not polled or recorded are shown as unknown. */
 export function toSegments(
   reported: readonly Piece[],
   { window, completeFromMs, blind }: Pick<StripInput, 'window' | 'completeFromMs' | 'blind'>,
@@ -68,7 +87,12 @@ export function toSegments(
     toMs,
     label: state.label,
     tone: state.tone,
-    hint: `${state.label}, ${momentText(fromMs, window.toMs)} to ${momentText(toMs, window.toMs)}. ${state.explanation}`,
+    hint: timelinePageMessages.segmentHint({
+      state: state.label,
+      from: momentText(fromMs, window.toMs),
+      to: momentText(toMs, window.toMs),
+      explanation: state.explanation,
+    }),
   }));
 }
 
@@ -79,12 +103,12 @@ function piecesOf({ window, events, current }: Pick<StripInput, 'window' | 'even
   let atMs = window.fromMs;
   let before = pieceOf({ ...first, state: first.from ?? 'removed', node: first.fromNode });
   for (const event of events) {
-    // Between the last sight of the one and the first of the other it may have been either.
+    // Between the last poll of the old state and the first poll of the new one, either may have applied.
     const sinceMs =
       event.afterMs !== null && event.atMs - event.afterMs > sharpMs ? event.afterMs : event.atMs;
     pieces.push({ ...before, fromMs: atMs, toMs: sinceMs });
     if (sinceMs < event.atMs)
-      pieces.push({ fromMs: sinceMs, toMs: event.atMs, state: unknownWhen, word: '', node: null });
+      pieces.push({ fromMs: sinceMs, toMs: event.atMs, state: changedAtUnknownTime, word: '', node: null });
     atMs = event.atMs;
     before = pieceOf(event.to === null ? null : { ...event, state: event.to });
   }
@@ -106,7 +130,7 @@ function clip<T extends Span>(piece: T, window: Span): T {
   };
 }
 
-/** Lays a state over a span, or over what of it is meant; where the subject did not exist it stays away. */
+/** Replaces the state of the matching intervals within a span, except where the subject did not exist. */
 function cover(
   pieces: readonly Piece[],
   span: Span,
@@ -136,23 +160,24 @@ function joined(pieces: readonly Piece[]): (Span & { readonly state: StateView }
   return result;
 }
 
-/** Longest history that is worth hearing; the table has the rest. */
+/** Maximum number of states that a screen reader announces. The table lists the rest. */
 const mostSpoken = 12;
 
-/** "pve3: online until 12:03:14, lost until 12:05:20, then online". */
+/** Describes a strip for screen readers: "pve3: Online until 12:03:14, Offline until 12:05:20, then Online". */
 export function stripText(label: string, segments: readonly StripSegment[], nowMs: number): string {
-  if (segments.length === 0) return `${label}: not present in this period`;
+  if (segments.length === 0) return timelinePageMessages.stripEmpty({ subject: label });
   const spoken = segments.slice(-mostSpoken);
   const left = segments.length - spoken.length;
-  const parts = spoken.map((segment, index) =>
-    index === spoken.length - 1
-      ? `${spoken.length === 1 ? '' : 'then '}${segment.label}`
-      : `${segment.label} until ${momentText(segment.toMs, nowMs)}`,
-  );
-  return `${label}: ${left > 0 ? `${left} earlier states, ` : ''}${parts.join(', ')}`;
+  const parts = spoken.map(({ label: state, toMs }, index) => {
+    if (index < spoken.length - 1)
+      return timelinePageMessages.stateUntil({ state, time: momentText(toMs, nowMs) });
+    return spoken.length === 1 ? state : timelinePageMessages.finalState({ state });
+  });
+  if (left > 0) parts.unshift(timelinePageMessages.earlierStates({ count: left }));
+  return `${label}: ${parts.join(', ')}`;
 }
 
-/** Spans in which nothing was read, from the events of the subject `reading`, oldest first. */
+/** Returns the spans in which the cluster was not polled, given the events of the subject `reading`, oldest first. */
 export function blindSpans(events: readonly FleetEvent[], window: Span): Span[] {
   const spans: Span[] = [];
   let sinceMs: number | null = null;
@@ -169,7 +194,7 @@ export function blindSpans(events: readonly FleetEvent[], window: Span): Span[] 
   return spans.map((span) => clip(span, window)).filter(({ fromMs, toMs }) => toMs > fromMs);
 }
 
-/** When a subject was in one of some states, by its events, oldest first. */
+/** Returns the spans in which a subject's state matched a predicate, given its events, oldest first. */
 export function spansIn(
   events: readonly FleetEvent[],
   current: LaneState | null,

@@ -1,6 +1,8 @@
 import { clockText, clockTextWithSeconds, dayText } from '../../base/clockText.ts';
 
-/** Local time with the day where it is another one: "12:03:14", "20 Nov 12:03:14". */
+/** Formats timestamps and axis labels for the timeline. */
+
+/** Formats a local time, with the date if it is not today: "12:03:14", "20 Nov 12:03:14". */
 export function momentText(epochMs: number, nowMs: number): string {
   const time = clockTextWithSeconds(epochMs);
   return isSameDay(epochMs, nowMs) ? time : `${dayText(epochMs)} ${time}`;
@@ -13,15 +15,15 @@ const steps = [1, 2, 5, 10, 15, 30].map((minutes) => minutes * minuteMs);
 const longSteps = [1, 2, 3, 6, 12].map((hours) => hours * hourMs);
 const days = [1, 2, 5, 7].map((count) => count * dayMs);
 
-/** At most eight round moments between two, for the axis of a chart. */
+/** Returns the ticks for a time axis, at round times that divide it into at most eight steps. */
 export function axisMarks(fromMs: number, toMs: number): { readonly atMs: number; readonly label: string }[] {
   const spanMs = toMs - fromMs;
   const stepMs = [...steps, ...longSteps, ...days].find((step) => spanMs / step <= 8) ?? 30 * dayMs;
-  // Local midnight is what hours and days are counted from.
+  // Ticks are aligned to local midnight.
   const midnight = new Date(fromMs);
   midnight.setHours(0, 0, 0, 0);
   const marks: { atMs: number; label: string }[] = [];
-  // Days are counted by the calendar: some have 23 or 25 hours.
+  // Step by calendar days, because some days have 23 or 25 hours.
   const next = (atMs: number): number => {
     if (stepMs < dayMs) return atMs + stepMs;
     const date = new Date(atMs);
@@ -35,8 +37,8 @@ export function axisMarks(fromMs: number, toMs: number): { readonly atMs: number
 }
 
 function markText(atMs: number): string {
-  const text = clockText(atMs);
-  return text === '00:00' ? dayText(atMs) : text;
+  const date = new Date(atMs);
+  return date.getHours() === 0 && date.getMinutes() === 0 ? dayText(atMs) : clockText(atMs);
 }
 
 function isSameDay(a: number, b: number): boolean {

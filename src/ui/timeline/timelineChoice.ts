@@ -3,13 +3,15 @@ import { fleetEventKinds } from '../../contract/model/fleetEvent.ts';
 import { everyCluster } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 
-/** How far back a page looks. */
+/** The filter of the timeline page: cluster, guest, event kinds and time range. */
+
+/** The selectable time ranges. */
 export const timelineRanges = ['tenMinutes', 'hour', 'sixHours', 'day', 'week', 'month'] as const;
 export type TimelineRange = (typeof timelineRanges)[number];
 
-/** What a page shows. */
+/** Validates a filter that is restored from a page key. */
 export const timelineChoiceSchema = z.object({
-  /** Console id of a cluster, or {@link everyCluster}. */
+  /** A cluster's record ID, or {@link everyCluster}. */
   cluster: z.string().max(400),
   guest: z.number().int().nullable(),
   kinds: z.array(z.enum(fleetEventKinds)).readonly(),
@@ -17,7 +19,7 @@ export const timelineChoiceSchema = z.object({
 });
 export type TimelineChoice = Readonly<z.infer<typeof timelineChoiceSchema>>;
 
-/** Length of a range, milliseconds. */
+/** The length of each time range. */
 export const rangeMs: Readonly<Record<TimelineRange, number>> = {
   tenMinutes: 600_000,
   hour: 3_600_000,
@@ -27,7 +29,7 @@ export const rangeMs: Readonly<Record<TimelineRange, number>> = {
   month: 30 * 86_400_000,
 };
 
-/** Clusters that a choice means. */
+/** Returns the connected clusters that match a filter. */
 export function chosenClusters(model: FleetModel, choice: TimelineChoice): readonly ClusterEntry[] {
   if (choice.cluster === everyCluster) return model.clusters();
   const entry = model.clusterEntry(choice.cluster);

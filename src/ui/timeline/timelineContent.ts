@@ -1,4 +1,3 @@
-import { plural } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
@@ -13,6 +12,7 @@ import { leadingBanners } from '../banners/leadingBanners.ts';
 import { buttons, listChoice, liveTable, ownButton, section, text } from '../pages/blocks.ts';
 import { clusterChoice } from '../pages/clusterChoice.ts';
 import type { PageContent, TableSource } from '../pages/consolePage.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { kindWords } from './eventRows.ts';
 import type { TimelineFacts } from './eventTable.ts';
 import { stripRows } from './stripRows.ts';
@@ -24,18 +24,21 @@ import {
   type TimelineRange,
   timelineRanges,
 } from './timelineChoice.ts';
+import { timelinePageMessages } from './timelinePageMessages.ts';
 import { axisMarks, momentText } from './timeText.ts';
 
+/** Lays out the timeline page. */
+
 const rangeWords: Readonly<Record<TimelineRange, string>> = {
-  tenMinutes: 'last 10 minutes',
-  hour: 'last hour',
-  sixHours: 'last 6 hours',
-  day: 'last 24 hours',
-  week: 'last 7 days',
-  month: 'last 30 days',
+  tenMinutes: timelinePageMessages.lastTenMinutes(),
+  hour: timelinePageMessages.lastHour(),
+  sixHours: timelinePageMessages.lastSixHours(),
+  day: timelinePageMessages.lastDay(),
+  week: timelinePageMessages.lastWeek(),
+  month: timelinePageMessages.lastMonth(),
 };
 
-/** What happened, as states over time and as events. */
+/** Returns the page content: the filters, the state strips and the event table. */
 export function timelineContent(facts: TimelineFacts, events: TableSource): PageContent {
   const { model, choice, picture, nowMs } = facts;
   const entries = chosenClusters(model, choice);
@@ -44,25 +47,35 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
   const { strips, notice } = stripRows({ model, entries, vmid: choice.guest, picture, window, nameOf });
   const [only] = entries;
   const isAlone = choice.cluster !== everyCluster;
-  const about = isAlone ? (only === undefined ? 'unknown cluster' : nameOf(only)) : 'all clusters';
-  const guest = choice.guest === null ? '' : `, guest ${choice.guest}`;
-  const subtitle = `${about}${guest}, ${rangeWords[choice.range]}`;
+  const scope = isAlone
+    ? only === undefined
+      ? timelinePageMessages.unknownCluster()
+      : nameOf(only)
+    : commonMessages.allClusters();
+  const range = rangeWords[choice.range];
+  const subtitle =
+    choice.guest === null
+      ? timelinePageMessages.subtitle({ scope, range })
+      : timelinePageMessages.subtitleForGuest({ scope, vmid: choice.guest, range });
   const count = picture.events.length;
   return {
-    tab: `Timeline ${subtitle}`,
-    title: 'Timeline',
+    tab: timelinePageMessages.tab({ subtitle }),
+    title: timelinePageMessages.title(),
     subtitle,
     state: [{ state: freshnessOf(facts, entries) }],
     choices: [clusterChoice(model, choice.cluster), guestChoice(facts, entries), rangeChoice(choice)],
-    buttons: [ownButton('export', 'Export…'), ownButton('refresh', 'Refresh')],
+    buttons: [
+      ownButton('export', timelinePageMessages.export()),
+      ownButton('refresh', commonMessages.refresh()),
+    ],
     banners: [...timelineAlarms(model, choice), ...bannersOf(facts, entries)],
-    summary: picture.isReading && count === 0 ? subtitle : `${subtitle}: ${plural(count, 'event')}`,
+    summary: picture.isReading && count === 0 ? subtitle : timelinePageMessages.summary({ subtitle, count }),
     blocks: [
       {
         id: 'kinds',
         kind: 'choices',
         name: 'kind',
-        legend: 'Kinds of events',
+        legend: timelinePageMessages.eventTypes(),
         form: 'several',
         options: (Object.keys(kindWords) as FleetEventKind[]).map((kind) => ({
           value: kind,
@@ -72,11 +85,13 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
       },
       section(
         'states',
-        'States over time',
+        timelinePageMessages.statesTitle(),
         { kind: 'strips', ...window, marks: axisMarks(window.fromMs, window.toMs), strips },
         recordedFromMs === null
           ? null
-          : text([{ quiet: `Recording started at ${momentText(recordedFromMs, nowMs)}.` }]),
+          : text([
+              { quiet: timelinePageMessages.recordingStartedAt({ time: momentText(recordedFromMs, nowMs) }) },
+            ]),
         notice === null ? null : text([{ quiet: notice }]),
       ),
       liveTable('events', JSON.stringify(choice), events),
@@ -84,7 +99,13 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
         ? [
             {
               id: 'more',
-              ...buttons(ownButton('more', 'Read older events', picture.isReading ? 'reading' : null)),
+              ...buttons(
+                ownButton(
+                  'more',
+                  timelinePageMessages.loadOlder(),
+                  picture.isReading ? timelinePageMessages.loading() : null,
+                ),
+              ),
             },
           ]
         : []),
@@ -92,10 +113,13 @@ export function timelineContent(facts: TimelineFacts, events: TableSource): Page
   };
 }
 
-/** Strips show so much at the least, milliseconds. */
+/** The shortest time span that the strips show. */
 const shortestSpanMs = 2 * 60_000;
 
-/** The chosen range, without the part before anything was recorded: it would squeeze a young record against the edge. */
+/**
+ * Returns the selected range without the time before recording started, so that a short history is not squeezed
+ * against the edge.
+ */
 function drawnSpan(
   { choice, picture, nowMs }: TimelineFacts,
   entries: readonly ClusterEntry[],
@@ -113,19 +137,24 @@ function drawnSpan(
 
 function freshnessOf({ model, choice, nowMs }: TimelineFacts, entries: readonly ClusterEntry[]): StateView {
   if (choice.cluster === everyCluster)
-    return stateView(plural(entries.length, 'cluster'), 'calm', 'server', 'All known clusters.');
+    return stateView(
+      timelinePageMessages.clusterCount.message({ count: entries.length }),
+      'calm',
+      'server',
+      timelinePageMessages.allClustersExplanation(),
+    );
   const [only] = entries;
-  if (only === undefined) return notReportedState('This cluster is not known now.');
+  if (only === undefined) return notReportedState(timelinePageMessages.clusterNotConnected());
   return model.context(only.id, nowMs)?.freshness ?? notReportedState();
 }
 
-/** Guests with events; the chosen one stays among them when nothing happened to it. */
+/** Lists the guests that have events. The selected guest stays in the list even if it has none. */
 function guestChoice(facts: TimelineFacts, entries: readonly ClusterEntry[]): ChoicesBlock {
   const chosen = facts.choice.guest === null ? '' : String(facts.choice.guest);
   const guests = guestsOf(facts, entries);
   const isMissing = chosen !== '' && !guests.some(({ value }) => value === chosen);
-  return listChoice('guest', 'Guest', chosen, [
-    { value: '', label: 'All guests' },
+  return listChoice('guest', commonMessages.guest(), chosen, [
+    { value: '', label: timelinePageMessages.allGuests() },
     ...(isMissing ? [{ value: chosen, label: chosen }] : []),
     ...guests,
   ]);
@@ -134,13 +163,13 @@ function guestChoice(facts: TimelineFacts, entries: readonly ClusterEntry[]): Ch
 function rangeChoice({ range }: TimelineChoice): ChoicesBlock {
   return listChoice(
     'range',
-    'Time',
+    commonMessages.timeRange(),
     range,
     timelineRanges.map((value) => ({ value, label: rangeWords[value] })),
   );
 }
 
-/** Guests with events, by number. */
+/** Returns the guests that have events, sorted by VMID. */
 function guestsOf(
   { model, picture }: TimelineFacts,
   entries: readonly ClusterEntry[],
@@ -158,7 +187,7 @@ function guestsOf(
     });
 }
 
-/** What is wrong now, without the buttons that lead to this page. */
+/** Returns the banners of the current alarms, without their buttons that open this page. */
 export function timelineAlarms(model: FleetModel, { cluster, guest }: TimelineChoice): Banner[] {
   return leadingBanners(model, cluster, guest).map((banner) => ({
     ...banner,
@@ -177,9 +206,9 @@ function bannersOf({ model, picture }: TimelineFacts, entries: readonly ClusterE
         id,
         tone: 'warn',
         icon: 'circle-slash',
-        what: `${name}: this server keeps no timeline.`,
-        why: 'It is another program or an older version.',
-        next: 'Update the server, or read the clusters through the built-in aggregator.',
+        what: timelinePageMessages.notSupported({ connection: name }),
+        why: timelinePageMessages.notSupportedReason(),
+        next: timelinePageMessages.notSupportedNextStep(),
         buttons: [],
         sinceMs: null,
       };
@@ -188,7 +217,7 @@ function bannersOf({ model, picture }: TimelineFacts, entries: readonly ClusterE
       id,
       tone: 'unknown',
       icon: 'history',
-      what: `${name}: the timeline is not read. ${what}`,
+      what: timelinePageMessages.loadFailed({ connection: name, reason: what }),
       why,
       next,
       buttons,

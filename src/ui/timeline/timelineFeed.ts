@@ -3,18 +3,20 @@ import type { EventsQuery } from '../../client/timelineClient.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { FleetEvent, FleetEvents } from '../../contract/model/fleetEvent.ts';
 
-/** A server that is asked for events. */
+/** Loads timeline events from several servers, page by page, and merges them. */
+
+/** A server that provides events. */
 export interface FeedSource {
   readonly connectionId: string;
-  /** What is asked of it; each is read in pages of its own. */
+  /** The queries to send. Each is paged independently. */
   readonly queries: readonly Omit<EventsQuery, 'sinceMs' | 'untilMs' | 'limit' | 'before'>[];
   readonly read: (query: EventsQuery) => Promise<FleetEvents>;
-  /** A time of the server on the console's clock. */
+  /** Converts a server time to local time. */
   readonly toConsoleTime: (serverMs: number) => number;
   readonly toServerTime: (consoleMs: number) => number;
 }
 
-/** An event with its times on the console's clock. */
+/** An event with its times converted to local time. */
 export interface FeedEvent {
   readonly connectionId: string;
   readonly event: FleetEvent;
@@ -23,9 +25,9 @@ export interface FeedEvent {
 export interface FeedPicture {
   /** Oldest first. */
   readonly events: readonly FeedEvent[];
-  /** By connection: since when the events read so far are complete. */
+  /** For each connection, the time from which the loaded events are complete. */
   readonly completeFromMs: ReadonlyMap<string, number>;
-  /** By connection and cluster (`demo.prod`): since when the server records. */
+  /** For each connection and cluster (`demo.prod`), the time at which recording started. */
   readonly recordedFromMs: ReadonlyMap<string, number>;
   readonly errors: ReadonlyMap<string, FleetError>;
   readonly notices: ReadonlyMap<string, string>;
@@ -34,9 +36,12 @@ export interface FeedPicture {
 }
 
 const pageRows = 1_000;
-/** Most events on a page; whoever needs more narrows it or exports. */
+/** Maximum number of events to load. To see more, the user must narrow the filter or export the events. */
 const mostEvents = 20_000;
-/** Events may be written late (a task that ended, a server that waited for its store): so far back is read anew. */
+/**
+ * Each refresh reloads this much history, because events can be written late, such as when a task ends or the
+ * database was unavailable.
+ */
 const overlapMs = 10 * 60_000;
 
 interface Thread {
@@ -44,11 +49,11 @@ interface Thread {
   readonly query: FeedSource['queries'][number];
   hasStarted: boolean;
   next: string | null;
-  /** Oldest event read, console clock. */
+  /** Local time of the oldest loaded event. */
   oldestMs: number;
 }
 
-/** Reads the events of a window from several servers, page by page, and keeps them together. */
+/** Holds the loaded events of one time range. */
 export class TimelineFeed {
   readonly #threads: readonly Thread[];
   readonly #sinceMs: () => number;
@@ -58,7 +63,7 @@ export class TimelineFeed {
   readonly #notices = new Map<string, string>();
   #running: Promise<void> | null = null;
 
-  /** @param sinceMs where the window begins now, console clock. */
+  /** @param sinceMs returns the current start of the time range, in local time */
   constructor(sources: readonly FeedSource[], sinceMs: () => number) {
     this.#sinceMs = sinceMs;
     this.#threads = sources.flatMap((source) =>
@@ -66,12 +71,12 @@ export class TimelineFeed {
     );
   }
 
-  /** Reads what is new; the first time the newest page. Never rejects: failures are in the picture. */
+  /** Loads new events, or the latest page on the first call. Never rejects: errors are reported in the snapshot. */
   refresh(): Promise<void> {
     return this.#run((thread) => this.#readNew(thread));
   }
 
-  /** Reads one older page of each list that has one. */
+  /** Loads the next older page of each query that has one. */
   more(): Promise<void> {
     return this.#run(async (thread) => {
       if (thread.next !== null) await this.#readPage(thread, { before: thread.next });
@@ -99,7 +104,7 @@ export class TimelineFeed {
     };
   }
 
-  /** One reading after the other; who asks while one is under way waits for its turn. */
+  /** Runs loads one at a time, in the order in which they were requested. */
   #run(read: (thread: Thread) => Promise<void>): Promise<void> {
     const before = this.#running ?? Promise.resolve();
     const run = before
@@ -134,7 +139,7 @@ export class TimelineFeed {
     );
     const { next } = await this.#ask(thread, { sinceMs: thread.source.toServerTime(newest - overlapMs) });
     if (next === null) return;
-    // So much happened at once that a page does not reach back to what is known: begin anew.
+    // There are more new events than fit in one page, which leaves a gap, so start over.
     thread.hasStarted = false;
     thread.oldestMs = Infinity;
     await this.#readPage(thread, {});

@@ -13,10 +13,12 @@ import { rangeMs, type TimelineChoice, timelineChoiceSchema, timelineRanges } fr
 import { timelineAlarms, timelineContent } from './timelineContent.ts';
 import { TimelineFeed } from './timelineFeed.ts';
 
-/** How often new events are read while the page is seen, milliseconds. */
+/** The timeline page: polls for events and handles changes to the filter. */
+
+/** Poll interval while the page is visible. */
 const refreshMs = 5_000;
 
-/** What a page is about at first: everything of a cluster (`null`: of all), or what happened to a guest. */
+/** Returns the page key with the initial filter for a cluster (`null` for all clusters) and, optionally, a guest. */
 export function aboutTimeline(cluster: string | null, guest: number | null): string {
   const choice: TimelineChoice = {
     cluster: cluster ?? everyCluster,
@@ -27,7 +29,7 @@ export function aboutTimeline(cluster: string | null, guest: number | null): str
   return JSON.stringify(choice);
 }
 
-/** Opens the page with what happened; it reads new events while it is seen. */
+/** Opens the timeline page. Returns `null` if the key is not a valid filter. */
 export function openTimelinePage(about: string, surroundings: PageSurroundings): ConsolePage | null {
   const choice = parseQuestion(about, timelineChoiceSchema);
   return choice === null ? null : new TimelinePage(choice, surroundings);
@@ -38,7 +40,7 @@ class TimelinePage extends BasePage implements ConsolePage {
   readonly #events = new ListedTable(() => eventTable(this.#facts()));
   #choice: TimelineChoice;
   #feed: TimelineFeed;
-  /** Which servers the feed asks, and for what. */
+  /** Identifies the feed's servers and queries, to detect when they change. */
   #asked = '';
   #isVisible = false;
   #next: Disposable | null = null;
@@ -50,7 +52,7 @@ class TimelinePage extends BasePage implements ConsolePage {
     this.#feed = this.#newFeed();
     this.owned.add(
       surroundings.model.onDidChange(() => {
-        // Connections that came or went are others to ask.
+        // Adding or removing a connection changes which servers to query.
         if (this.#isVisible && this.#sources() !== this.#asked) this.#startOver();
       }),
     );
@@ -115,7 +117,7 @@ class TimelinePage extends BasePage implements ConsolePage {
     this.#startOver();
   }
 
-  /** Kinds are left out of what is shown, not of what is read. */
+  /** Toggles an event kind. All kinds are always loaded, so this affects only the display. */
   #toggle(kind: string): void {
     const { kinds } = this.#choice;
     const isShown = (each: FleetEventKind): boolean => kinds.includes(each) !== (each === kind);
@@ -147,7 +149,10 @@ class TimelinePage extends BasePage implements ConsolePage {
     this.#follow(this.#feed.refresh());
   }
 
-  /** Shows that something is read, and what came of it; an older feed's answer is dropped. */
+  /**
+   * Updates the page when a load starts and ends, and schedules the next one. Ignores the result if the feed has been
+   * replaced.
+   */
   #follow(reading: Promise<void>): void {
     const feed = this.#feed;
     this.changed.fire();

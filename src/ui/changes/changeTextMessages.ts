@@ -1,0 +1,59 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Labels, counts and confirmations that plans, runs and approval requests share. */
+export const changeTextMessages = defineMessages('changeText', {
+  vm: 'VM {vmid}',
+  container: 'CT {vmid}',
+  guest: 'Guest {vmid}',
+  missingVmid: 'without VMID',
+  guestWithName: '{guest} ({name})',
+  guestOnCluster: '{guest} on {cluster}',
+  node: 'Node {name}',
+  rule: 'Rule {name}',
+  group: 'Group {name}',
+  withSnapshot: '{subject} to snapshot {snapshot}',
+  andMore: 'and {count} more',
+  notSet: 'not set',
+  keyRemoved: '{key} removed',
+  haEffect: 'HA {id}: {effect}',
+  haConsequence: 'HA: {consequence}',
+
+  disks: '{count} {count:disk|disks}',
+  disksWithSize: '{count} {count:disk|disks}, {size}',
+  disksWithMinSize: '{count} {count:disk|disks}, at least {size}',
+
+  createCount: '{count} to create',
+  updateCount: '{count} to update',
+  deleteCount: '{count} {count:deletion request|deletion requests}',
+  blockedCount: '{count} blocked',
+  unrecognizedCount: '{count} unrecognized',
+  unchangedCount: '{count} unchanged',
+  warningCount: '{count} {count:warning|warnings}',
+  noChanges: 'No changes',
+
+  applyButton: 'Apply {count} {count:Change|Changes}',
+  applyQuestion: 'Apply {count} {count:change|changes} to {cluster}?',
+  applySummary: '{counts}. The protection level of {cluster} is "{level}".',
+  applyProtectedTitle: 'Apply Plan to {cluster}',
+  planSummary: 'Plan {plan}: {counts}.',
+  planSummaryWithoutId: 'Plan: {counts}.',
+  planExpiresIn: 'The plan expires in {duration}.',
+  typeClusterToApply: '{cluster} is protected. Type {expected} to apply the plan.',
+  clusterNameMismatch: 'The text does not match the cluster name.',
+  createGuest: 'Create {guest}',
+  updateGuest: 'Update {guest}',
+  deleteGuest: 'Request deletion of {guest}',
+  unknownGuestChange: 'Unknown operation on {guest}',
+  changeOnNode: '{change} on {node}',
+  guestsKeepRunning: 'Running guests will not be stopped.',
+  deletionsNeedApproval:
+    'No guest will be destroyed yet. Each deletion requires approval by a second person.',
+
+  enableWritesTitle: 'Turn On Writes on {connection}',
+  enableWritesPrompt:
+    'All users of this server will be able to make changes in Proxmox, within their permissions. Type {phrase} to continue.',
+  phraseMismatch: 'The text does not match the confirmation phrase.',
+  turnOnWrites: 'Turn On Writes…',
+  serverIsReadOnly:
+    '{connection} is a read-only server. To make changes, connect to an aggregator that has a database.',
+});

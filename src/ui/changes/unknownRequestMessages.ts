@@ -1,0 +1,27 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of an approval request whose action this version does not recognize. */
+export const unknownRequestMessages = defineMessages('unknownRequest', {
+  name: 'Unknown action',
+  noun: 'other',
+  title: 'Request {id}',
+  command: 'Execute Request for {guest}',
+  progress: 'Executing the request for {guest}',
+  approveTitle: 'Approve Request for {guest}',
+  rejectTitle: 'Reject Request for {guest}',
+  requested: '{requester} requested a change to {guest}.',
+  approvedNotification:
+    'The request for {guest} was approved. The guest will be changed when the request is executed.',
+  pendingExecution: 'The guest will not be changed until the request is executed.',
+  blocked: 'The request is still approved, but it was blocked and the guest has not been changed.',
+  notExecuted: 'The guest was not changed.',
+  executing: 'Executing',
+  succeeded: 'Executed',
+  succeededExplanation: 'This version of Proxbox does not recognize the requested action.',
+  succeededWithWarnings: 'Executed with warnings',
+  warningsExplanation: 'An action that this version of Proxbox does not recognize completed with warnings.',
+  partial: 'Partially executed',
+  partialExplanation:
+    'An action that this version of Proxbox does not recognize was only partially completed.',
+  outcomeUnknown: 'It is not known whether the guest was changed.',
+});

@@ -1,0 +1,75 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts that describe HA settings and the impact of operations on guests and HA resources. */
+export const haImpactMessages = defineMessages('haImpact', {
+  stateStarted: 'Keep running, and restart on another node if the node fails',
+  stateStopped: 'Keep stopped, and relocate if the node fails',
+  stateDisabled: 'Keep stopped, and do not relocate',
+  stateIgnored: 'Bypass HA, so that start and stop act directly on the guest',
+  shutsDownOne: 'HA will shut down the guest. Its services will be unavailable until it is started again.',
+  shutsDownSome:
+    'HA will shut down {count} of the guests. Their services will be unavailable until they are started again.',
+  restartsOne:
+    'The guest will be shut down, moved and restarted. Its services will be unavailable during the move.',
+  restartsSome:
+    '{count} of the guests will be shut down, moved and restarted. Their services will be unavailable during the move.',
+  ruleRemoved: 'Rule {rule} will be removed along with its last resource.',
+  ruleIneffective:
+    'Rule {rule} will have only {count} {count:resource|resources} left and will have no effect.',
+  ruleShrinks: 'Rule {rule} will keep {count} of its {total} resources.',
+
+  freezeButton: 'Freeze Guests',
+  freezeDescription: 'Guests stay in their current state. Start and stop requests wait until HA is armed.',
+  ignoreButton: 'Ignore Guests',
+  ignoreDescription: 'Guests can be started, stopped and migrated as if they were not managed by HA.',
+  noRunningHaGuests: 'No HA guests are running.',
+  protectionLost: '{count} HA {count:guest|guests} will lose HA protection.',
+  noFencing:
+    'Until HA is armed again, a failed node will not be fenced and its guests will not be recovered.',
+
+  predictionUnavailable: 'The effect on HA cannot be predicted.',
+  noMoves: 'No guests will be moved.',
+  onceArmed: 'Once HA is armed:',
+  newFindings: 'The change will cause {count} new {count:finding|findings}:',
+  resolvedFinding: 'Resolved: {title}.',
+  nodeOrAnother: '{node} (or another node, depending on load)',
+  currentNode: 'its current node',
+  moveFails: 'HA will try to move {resource} from {from} to {to}, but the move will fail. {reason}',
+  restartMigration: '{resource} will be stopped, moved from {from} to {to}, and restarted.',
+  liveMigration: '{resource} will be live-migrated from {from} to {to}.',
+
+  keepApart: 'Keep apart',
+  keepApartDetail: 'Run each guest on a different node, so that they do not fail together.',
+  keepTogether: 'Keep together',
+  keepTogetherDetail: 'Run all guests on the same node and move them together.',
+  preferNodes: 'Prefer nodes',
+  preferNodesDetail: 'Run on the selected nodes while one of them is online, otherwise on any node.',
+  onlyNodes: 'Restrict to nodes',
+  onlyNodesDetail: 'Never run on other nodes, even if all selected nodes are offline.',
+  unknownNode: 'Node {node} does not exist. Available nodes: {nodes}.',
+  invalidPriority: '"{entry}" is not valid. Use the form {node}:2, with a priority from 0 to 999.',
+  duplicateNode: '{node} is listed twice.',
+  noNodes: 'Enter at least one node.',
+
+  nothingToRecover: 'There is nothing to recover. The resource is no longer in the error state.',
+  guestMissing:
+    '{resource} is in the error state, but its guest was not found. If the guest was deleted, remove the resource from HA.',
+  inError: '{guest} is in the HA error state.',
+  inErrorOnNode: '{guest} on {node} is in the HA error state.',
+  noFailedTask: 'No failed task was found. Check the node before you continue.',
+  taskFailed: 'Task {task} failed: {status}.',
+  taskFailedAt: 'Task {task} failed at {time}: {status}.',
+  recoverySteps:
+    'Fix the cause first, or the error will recur. The {count:resource|resources} will be disabled to clear the error, then enabled again.',
+  recoveryShutsDownOne: 'The guest is running and will be shut down during recovery.',
+  recoveryShutsDownSome:
+    '{count} of the guests {count:is|are} running and will be shut down during recovery.',
+
+  confirmQuestion: '{operation} {subject} on {cluster}?',
+  typeClusterToContinue: '{cluster} is protected. Type {cluster} to continue.',
+  containerRebootTimeout: 'Proxmox will force-stop a container that has not shut down after 60s.',
+  keepsOneStopped: 'HA will keep the guest stopped. Its requested state will change to "stopped".',
+  keepsSomeStopped:
+    'HA will keep {count} of the guests stopped. Their requested state will change to "stopped".',
+  haShutdownTimeout: 'HA will power off a guest that has not shut down after 3 minutes.',
+});

@@ -1,0 +1,50 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts that describe the impact of draining, shutting down or rebooting a node, and of moving its guests back. */
+export const nodeImpactMessages = defineMessages('nodeImpact', {
+  nothingToMigrate: 'No guests can be migrated.',
+  willMigrate: '{count} {count:guest|guests} will be migrated: {targets}.',
+  countToNode: '{count} to {node}',
+  containersRestart: 'Containers will be stopped, moved and restarted.',
+  targetUnchecked: 'The target node could not be fully checked for these guests:',
+  alreadyMigrating: 'Already migrating: {guests}.',
+  movedByHa:
+    'HA will migrate {count} {count:guest|guests} once the node is in maintenance mode, which can only be enabled from the Proxmox shell.',
+  willShutDown: '{count} {count:guest|guests} cannot be migrated and will be shut down:',
+  undecided:
+    'No target could be determined for {count} {count:guest|guests}. You will choose what to do in the next step:',
+  stoppedRemain: '{count} stopped {count:guest|guests} will remain on the node.',
+  noReason: 'No reason was reported.',
+
+  runningAgain: 'The guest is running on this node again.',
+  stepFailed: 'The step failed.',
+  notInPlan: 'The guest was not running on this node when the drain was planned.',
+  awaitingMaintenance: 'HA will migrate the guest once the node is in maintenance mode.',
+  leftRunning: 'The guest was left running.',
+  remainingUnknown:
+    "The node's guests could not be listed after the drain, so others may still be running on it.",
+
+  willMigrateBack: '{count} {count:guest|guests} will be migrated back: {guests}.',
+  willStart: '{count} {count:guest|guests} will be started: {guests}.',
+  followers: 'Because of a keep-together rule, HA will also move {guests}.',
+  migrationDowntime: 'VMs will keep running. Containers will be stopped and restarted.',
+
+  noRunningGuests: 'No guests are known to be running on this node.',
+  drainFirst: 'Drain the node first to keep its guests running.',
+  unmanagedPoweredOff:
+    '{count} {count:guest|guests} not managed by HA will be shut down, and powered off if that takes longer than {seconds}s (the default timeout).',
+  unknownStopped: '{count} {count:guest|guests} with unknown HA status will be stopped.',
+  haCannotRestart:
+    '{count} HA {count:guest|guests} will be stopped, and HA cannot restart {count:it|them} on another node.',
+  haWaitsForReboot:
+    'By default, {count} HA {count:guest|guests} will be stopped and will stay down until the node is back.',
+  haRestartsElsewhere:
+    'By default, {count} HA {count:guest|guests} will be stopped and restarted on other nodes after a minute or two, where HA rules allow it.',
+  shutdownPolicy: "The datacenter's HA shutdown policy can change this.",
+  noQuorumNow: 'The cluster currently has no quorum.',
+  quorumUnknown: 'It is not known whether the cluster will keep quorum without this node.',
+  keepsQuorum: 'The cluster will keep quorum.',
+  losesQuorum:
+    'The cluster will lose quorum ({votes} {votes:vote|votes} left, {needed} needed) and will not accept changes.',
+  selfFence: '{nodes} will self-fence.',
+});
