@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { haStackStateMessages } from '../../../src/domain/states/haStackStateMessages.ts';
+import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
 import { nodeState } from '../../../src/domain/states/nodeStates.ts';
 import { stateText } from '../../../src/domain/states/states.ts';
 import {
@@ -12,25 +14,29 @@ import {
 import { ShownHaStatus } from '../../support/shownHaStatus.ts';
 import { openModel } from './support.ts';
 
-describe('a node that was lost before anybody looked', () => {
+describe('a node that went offline before monitoring started', () => {
   const facts = { resources: 2, clockOffsetMs: 0 };
   const said = (lastOnlineMs: number | null): string => {
     const node = buildLostNode('pve3', builtAtMs - 1_000, { lastOnlineMs });
     return stateText(nodeState(node, facts), builtAtMs, 'stopwatch');
   };
 
-  it('is lost for at least as long as it is known to be', () => {
-    assert.equal(said(null), 'lost at least 1 s');
-    assert.equal(said(builtAtMs - 600_000), 'lost at least 1 s');
+  it('shows a minimum duration', () => {
+    assert.equal(said(null), nodeStateMessages.offlineWithMinimumAge({ age: '1s' }));
+    assert.equal(said(builtAtMs - 600_000), nodeStateMessages.offlineWithMinimumAge({ age: '1s' }));
     const empty = nodeState(buildLostNode('pve3', builtAtMs, { lastOnlineMs: null }), {
       ...facts,
       resources: 0,
     });
-    assert.equal(empty.label, 'lost at least · no HA guests on it');
+    const state = nodeStateMessages.offlineWithMinimumAge({ age: '0s' });
+    assert.equal(
+      stateText(empty, builtAtMs),
+      nodeStateMessages.offlineWithDetail({ state, detail: nodeStateMessages.noHaGuests() }),
+    );
   });
 
-  it('is lost since then when it was seen online right before', () => {
-    assert.equal(said(builtAtMs - 6_000), 'lost 1 s');
+  it('shows the exact duration if it was online shortly before', () => {
+    assert.equal(said(builtAtMs - 6_000), nodeStateMessages.offlineWithAge({ age: '1s' }));
   });
 });
 
@@ -48,13 +54,13 @@ describe('the age of an LRM report', () => {
   };
   const nowS = builtAtMs / 1000;
 
-  it('is judged by the newest report beside it, not by the clock of whoever read it', () => {
+  it('is measured against the newest other report, not the local clock', () => {
     const behind = nowS - 3_600;
-    assert.equal(stateOf([nowS, nowS], nowS), 'maintenance');
-    assert.equal(stateOf([behind, behind - 3], behind + 2), 'maintenance');
+    assert.equal(stateOf([nowS, nowS], nowS), haStackStateMessages.lrmMaintenance());
+    assert.equal(stateOf([behind, behind - 3], behind + 2), haStackStateMessages.lrmMaintenance());
   });
 
-  it('makes a report that the others have left behind silent', () => {
-    assert.notEqual(stateOf([nowS - 45, nowS - 3], nowS), 'maintenance');
+  it('marks an LRM as unresponsive if its report is much older than the others', () => {
+    assert.notEqual(stateOf([nowS - 45, nowS - 3], nowS), haStackStateMessages.lrmMaintenance());
   });
 });

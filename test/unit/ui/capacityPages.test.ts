@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict';
 import type { TableModel } from '../../../src/contract/panels.ts';
+import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
+import { storageLabel } from '../../../src/domain/text/labels.ts';
+import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
+import { capacityMessages } from '../../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { growthText } from '../../../src/ui/capacity/growth.ts';
 import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
+import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import {
   buildCluster,
@@ -14,6 +19,8 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
+import { assertIncludes, fullStorageHeadline } from './expectedTexts.ts';
 import { type ModelBench, only, openModel } from './support.ts';
 
 const gib = 2 ** 30;
@@ -37,8 +44,8 @@ const tables = (page: ConsolePage): Record<string, TableModel> =>
       .blocks.flatMap((block) => (block.kind === 'liveTable' ? [[block.id, block.source.whole()]] : [])),
   );
 
-describe('the page of what clusters have left', () => {
-  it('says which storages the token may not see, and sums up no part of them', () => {
+describe('the Capacity page', () => {
+  it('names the missing privilege for hidden storages and shows no partial sum', () => {
     const right = {
       part: 'storages',
       extent: 'some',
@@ -56,9 +63,13 @@ describe('the page of what clusters have left', () => {
       }),
     );
     const { clusters, storages } = tables(page);
-    const what = 'he token may see only some storages (Datastore.Audit on /storage shows all).';
-    assert.equal(storages?.notice, `prod: t${what}`);
-    assert.deepEqual(clusters?.rows[0]?.cells.storage, { text: 'unknown', hint: `T${what}`, sort: -1 });
+    const hint = missingDataMessages.partPartlyHidden({
+      part: missingDataMessages.storagesPart(),
+      privilege: 'Datastore.Audit',
+      path: '/storage',
+    });
+    assert.equal(storages?.notice, `prod: ${hint}`);
+    assert.deepEqual(clusters?.rows[0]?.cells.storage, { text: commonMessages.unknown(), hint, sort: -1 });
     page.dispose();
   });
 
@@ -69,7 +80,7 @@ describe('the page of what clusters have left', () => {
   });
   const bench = openModel({ demo: joinFleets(fleet('roomy', 20), fleet('tight', 93)) });
 
-  it('begins with the cluster that has the least memory, and with the fullest storage', () => {
+  it('lists the cluster with the least free memory and the fullest storage first', () => {
     const page = open('all', bench);
     const { clusters, storages } = tables(page);
     assert.equal(clusters?.sortedBy, 'memory');
@@ -79,14 +90,19 @@ describe('the page of what clusters have left', () => {
     assert.deepEqual(
       byMemory.map(({ cells }) => [cells.cluster?.text, cells.memory?.text, cells.memoryUse?.text]),
       [
-        ['tight', '7 GiB', '93 %'],
-        ['roomy', '80 GiB', '20 %'],
+        ['tight', '7 GiB', '93%'],
+        ['roomy', '80 GiB', '20%'],
       ],
     );
     const ceph = storages?.rows.find(({ id }) => id === 'storage:demo.tight/ceph');
     assert.deepEqual(
       [ceph?.cells.use?.text, ceph?.cells.node?.text, ceph?.cells.state?.text, ceph?.open],
-      ['93 %', 'shared', 'running full', { kind: 'open', id: 'storage:demo.tight/ceph' }],
+      [
+        '93%',
+        capacityMessages.shared(),
+        capacityMessages.lowSpace(),
+        { kind: 'open', id: 'storage:demo.tight/ceph' },
+      ],
     );
     const old = buildCluster('tight', {
       freshness: { lastSuccessMs: builtAtMs - 600_000, consecutiveFailures: 9 },
@@ -94,7 +110,7 @@ describe('the page of what clusters have left', () => {
     only(bench).change({ clusters: [old] });
     assert.equal(
       tables(page).clusters?.rows.find(({ id }) => id === old.id.replace(':', ':demo.'))?.cells.cluster?.text,
-      'tight · last known',
+      capacityMessages.staleCluster({ cluster: 'tight' }),
     );
     void page.handle({ kind: 'input', name: 'cluster', value: 'cluster:demo.roomy' });
     assert.deepEqual(
@@ -105,7 +121,7 @@ describe('the page of what clusters have left', () => {
   });
 });
 
-describe('the page of a storage', () => {
+describe('the storage page', () => {
   const points = (perDay: number, days = 7) =>
     Array.from({ length: days + 1 }, (_, day) => ({
       timeS: builtAtMs / 1000 - (days - day) * dayS,
@@ -113,42 +129,51 @@ describe('the page of a storage', () => {
       totalBytes: 1000 * gib,
     }));
 
-  it('words growth by its trend, and foresees nothing that is far away or not reported', () => {
+  it('describes the growth trend and forecasts at most a year ahead', () => {
     const text = (perDay: number) => growthText(points(perDay), 600 * gib, 1000 * gib);
-    assert.equal(text(20 * gib), 'grows by 20 GiB a day, full in about 20 days');
-    assert.equal(text(gib / 2), 'grows by 512 MiB a day');
-    assert.equal(text(-30 * gib), 'shrinks by 30 GiB a day');
+    assert.equal(text(20 * gib), capacityMessages.fullInDays({ size: '20 GiB', days: 20 }));
+    assert.equal(text(gib / 2), capacityMessages.growing({ size: '512 MiB' }));
+    assert.equal(text(-30 * gib), capacityMessages.shrinking({ size: '30 GiB' }));
     assert.equal(
       growthText(points(20 * gib), 995 * gib, 1000 * gib),
-      'grows by 20 GiB a day, full within a day',
+      capacityMessages.fullWithinDay({ size: '20 GiB' }),
     );
-    assert.equal(growthText(points(20 * gib), 1000 * gib, 1000 * gib), 'grows by 20 GiB a day');
-    assert.equal(text(0), 'hardly changes');
-    assert.equal(growthText([], 1, 2), 'not reported');
+    assert.equal(
+      growthText(points(20 * gib), 1000 * gib, 1000 * gib),
+      capacityMessages.growing({ size: '20 GiB' }),
+    );
+    assert.equal(text(0), capacityMessages.growthStable());
+    assert.equal(growthText([], 1, 2), commonMessages.notReported());
   });
 
-  it('begins with its own alarm, without a button that leads to itself', () => {
+  it("shows the storage's own alarm without a link to the same page", () => {
     const storages = ['local-lvm', 'local'].map((name) => buildStorage(name, { usedRatio: 1 }));
     const bench = openModel({ demo: { ...buildFleet('prod'), storages } });
     const page = open('storage:demo.prod/local-lvm@pve1', bench);
     const { tab, banners } = page.build(builtAtMs);
-    assert.equal(tab, 'local-lvm on pve1 in prod');
+    assert.equal(
+      tab,
+      capacityMessages.storageTab({
+        storage: storageLabel({ name: 'local-lvm', node: 'pve1' }),
+        cluster: 'prod',
+      }),
+    );
     assert.equal(banners.length, 1);
-    assert.match(banners[0]?.what ?? '', /^storage local-lvm on pve1 100 % full/);
-    assert.match(banners[0]?.next ?? '', /^Free space/);
+    assertIncludes(banners[0]?.what, fullStorageHeadline('local-lvm', 'pve1'));
+    assert.equal(banners[0]?.next, storageStateMessages.fullNextStep());
     assert.ok(!banners[0]?.buttons.some(({ action }) => action.kind === 'open'));
     page.dispose();
   });
 
-  it('blames no program for a storage that is not listed', async () => {
+  it('shows no load error for an unknown storage', async () => {
     const page = open('storage:demo.prod/gone@pve1', openModel({ demo: buildFleet('prod') }));
     page.setVisible?.(true);
     await settle();
-    assert.doesNotMatch(pageText(page.build(builtAtMs)), /went wrong/);
+    assert.doesNotMatch(pageText(page.build(builtAtMs)), messagePattern(capacityMessages.loadFailed));
     page.dispose();
   });
 
-  it('shows use, thin pool, growth and the guests that lie there, and reads on until all were looked at', async () => {
+  it('shows usage, thin pool, growth and guests, and polls until all guests are scanned', async () => {
     const storages = [buildStorage('local-lvm')];
     const bench = openModel({
       demo: { ...buildFleet('prod'), storages, guests: [buildGuest(101, { name: 'db' })] },
@@ -176,16 +201,16 @@ describe('the page of a storage', () => {
       };
     };
     const page = open('storage:demo.prod/local-lvm@pve1', bench);
-    assert.equal(page.build(builtAtMs).title, 'local-lvm on pve1');
+    assert.equal(page.build(builtAtMs).title, storageLabel({ name: 'local-lvm', node: 'pve1' }));
     page.setVisible?.(true);
     await settle();
     const text = pageText(page.build(builtAtMs));
     for (const part of [
-      'Used 600 GiB of 1000 GiB · 400 GiB free',
-      'Growth grows by 20 GiB a day, full in about 20 days',
-      'Thin pool pve/data, 60 % used',
-      'Metadata 85 % of its metadata used',
-      '2 more guests still to be read.',
+      `${capacityMessages.used()} ${capacityMessages.usedAndFree({ used: '600 GiB', total: '1000 GiB', free: '400 GiB' })}`,
+      `${capacityMessages.growth()} ${capacityMessages.fullInDays({ size: '20 GiB', days: 20 })}`,
+      `${capacityMessages.thinPool()} ${capacityMessages.thinPoolUsage({ pool: 'pve/data', percent: '60%' })}`,
+      `${capacityMessages.metadata()} ${capacityMessages.metadataUsage({ percent: '85%' })}`,
+      capacityMessages.guestsPending({ count: 2 }),
       '101 db · 32 GiB · pve1',
     ])
       assert.ok(text.includes(part), `${part}\n${text}`);
@@ -194,22 +219,25 @@ describe('the page of a storage', () => {
       '/fleet/clusters/prod/storages/local-lvm',
       { timeframe: 'week', node: 'pve1' },
     ]);
-    assert.doesNotMatch(pageText(page.build(builtAtMs)), /still to be read/);
+    assert.doesNotMatch(pageText(page.build(builtAtMs)), messagePattern(capacityMessages.guestsPending));
     await bench.clock.advance(30_000);
     assert.equal(asked.length, 2);
     page.dispose();
     assert.doesNotMatch(JSON.stringify(asked), /undefined/);
   });
 
-  it('says that it cannot be read, and keeps what was', async () => {
+  it('reports a load error and keeps the known facts', async () => {
     const bench = openModel({
       demo: { ...buildFleet('prod'), storages: [buildStorage('nas', { node: null })] },
     });
     const page = open('storage:demo.prod/nas', bench);
     page.setVisible?.(true);
     await settle();
-    assert.match(pageText(page.build(builtAtMs)), /Not readable/);
-    assert.match(pageText(page.build(builtAtMs)), /Nodes shared by pve1, pve2, pve3/);
+    assert.match(pageText(page.build(builtAtMs)), messagePattern(capacityMessages.loadFailed));
+    assertIncludes(
+      pageText(page.build(builtAtMs)),
+      `${commonMessages.nodes()} ${capacityMessages.sharedBy({ nodes: 'pve1, pve2, pve3' })}`,
+    );
     page.dispose();
   });
 });

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { clusterCapacity, cpuText, roomText } from '../../../src/domain/fleet/clusterCapacity.ts';
+import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
+import { labelMessages } from '../../../src/domain/text/labelMessages.ts';
 import {
   buildCluster,
   buildFleet,
@@ -19,6 +21,10 @@ function capacity(records: Partial<FleetRecords>): (string | null)[] {
   return [cpuText(cpu), roomText(memory), roomText(storage)];
 }
 
+const cpuUsage = (percent: string, count: number): string =>
+  labelMessages.cpuUsage({ percent, cores: count });
+const freeSpace = (free: string, total: string): string => storageStateMessages.freeSpace({ free, total });
+
 describe('the capacity of a cluster', () => {
   const node = (name: string, over = {}) =>
     buildNode(name, { cpuRatio: 0.5, maxCpu: 8, memoryBytes: 24 * gib, maxMemoryBytes: 32 * gib, ...over });
@@ -28,20 +34,20 @@ describe('the capacity of a cluster', () => {
     buildStorage('pbs', { node: null, content: ['backup'], usedRatio: null }),
   ];
 
-  it('is the sum of its nodes, and of the storages that take disks of guests', () => {
+  it('sums its nodes and the storages that can hold guest disks', () => {
     const nodes = [node('pve1'), node('pve2', { cpuRatio: 0 })];
     assert.deepEqual(capacity({ nodes, storages }), [
-      '25 % of 16 cores',
-      '16 GiB free of 64 GiB',
-      '125 GiB free of 200 GiB',
+      cpuUsage('25%', 16),
+      freeSpace('16 GiB', '64 GiB'),
+      freeSpace('125 GiB', '200 GiB'),
     ]);
   });
 
-  it('leaves out what is lost, and claims no sum where a part was not reported', () => {
+  it('excludes offline nodes and has no total if a value is missing', () => {
     const lost = buildLostNode('pve2', builtAtMs);
     assert.deepEqual(capacity({ nodes: [node('pve1'), lost], storages: [] }), [
-      '50 % of 8 cores',
-      '8 GiB free of 32 GiB',
+      cpuUsage('50%', 8),
+      freeSpace('8 GiB', '32 GiB'),
       null,
     ]);
     assert.deepEqual(capacity({ nodes: [node('pve1'), node('pve2', { memoryBytes: null })] })[1], null);
@@ -53,8 +59,8 @@ describe('the capacity of a cluster', () => {
     } as const;
     const clusters = [buildCluster('prod', { missingRights: [right] })];
     assert.deepEqual(capacity({ clusters, nodes: [node('pve1')], storages }), [
-      '50 % of 8 cores',
-      '8 GiB free of 32 GiB',
+      cpuUsage('50%', 8),
+      freeSpace('8 GiB', '32 GiB'),
       null,
     ]);
   });

@@ -10,7 +10,7 @@ const mapping = createRequire(import.meta.url)('@vscode/codicons/src/template/ma
   string[]
 >;
 
-/** Icons as they stand in the sources: third argument of a state, or a property of that name. */
+/** Finds the icon ids in a source file: the argument after a state's tone, and `icon` properties. */
 function iconsIn(source: string): string[] {
   const states = source.matchAll(/'(?:fail|unknown|warn|held|busy|ok|calm|off)',\s*'([a-z~-]+)'/g);
   const properties = source.matchAll(/\bicon: '([a-z~-]+)'/g);

@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
 import type { TableModel } from '../../../src/contract/panels.ts';
+import { taskState, taskWord } from '../../../src/ui/guest/guestTasks.ts';
 import type { ConsolePage } from '../../../src/ui/pages/consolePage.ts';
+import { failedTaskMessages } from '../../../src/ui/tasks/failedTaskMessages.ts';
 import { rangeStartMs } from '../../../src/ui/tasks/taskRange.ts';
 import { aboutFailedTasks, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
+import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildError, buildFleet, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
+import { assertIncludes } from './expectedTexts.ts';
 import { only, openModel } from './support.ts';
 
 const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
@@ -47,23 +52,24 @@ function table(page: ConsolePage): TableModel {
 }
 
 describe('failed tasks', () => {
-  it('are listed with what failed, and a click opens the log', async () => {
+  it('are listed with their result and open the task log', async () => {
     const { page, asked } = await open(null, { tasks: [task] });
     const [row] = table(page).rows;
     assert.deepEqual(
       [row?.cells.task?.text, row?.cells.result?.text, row?.cells.cluster?.text, row?.cells.took?.text],
-      ['back up 101 guest-101', 'failed: job errors', 'prod', '1 min'],
+      [`${taskWord('vzdump')} 101 guest-101`, taskState(task, 0).label, 'prod', '1m'],
     );
+    assertIncludes(row?.cells.result?.text, 'job errors');
     assert.deepEqual(row?.open, { kind: 'taskLog', id: 'cluster:demo.prod', upid });
     assert.deepEqual(Object.keys(asked[0] ?? {}), ['since']);
     page.dispose();
   });
 
-  it('of a node are asked of that node, and another cluster or time can be chosen', async () => {
+  it('are queried for the selected node, cluster and time range', async () => {
     const { page, asked } = await open('node:demo.prod/pve2', { tasks: [] });
     assert.deepEqual([asked[0]?.cluster, asked[0]?.node], ['prod', 'pve2']);
-    assert.equal(page.build(builtAtMs).title, 'Failed tasks on pve2');
-    assert.equal(table(page).empty, 'No task failed in this period.');
+    assert.equal(page.build(builtAtMs).title, failedTaskMessages.nodeTitle({ node: 'pve2' }));
+    assert.equal(table(page).empty, failedTaskMessages.empty());
     void page.handle({ kind: 'input', name: 'range', value: 'week' });
     void page.handle({ kind: 'input', name: 'cluster', value: 'all' });
     void page.handle({ kind: 'input', name: 'range', value: 'century' });
@@ -73,7 +79,7 @@ describe('failed tasks', () => {
     page.dispose();
   });
 
-  it('are asked for as soon as the cluster is known, as after a reload of the window', async () => {
+  it('are queried as soon as the cluster is loaded, as after a window reload', async () => {
     const bench = openModel({ demo: joinFleets() });
     only(bench).answers = () => ({ serverTimeMs: builtAtMs, tasks: [task] });
     const page = openTasksPage(aboutFailedTasks('cluster:demo.prod'), {
@@ -85,7 +91,10 @@ describe('failed tasks', () => {
     assert.ok(page);
     page.setVisible?.(true);
     await settle();
-    assert.deepEqual([page.build(builtAtMs).subtitle, table(page).rows.length], ['all clusters', 0]);
+    assert.deepEqual(
+      [page.build(builtAtMs).subtitle, table(page).rows.length],
+      [commonMessages.allClusters(), 0],
+    );
     let drawn = 0;
     page.onDidChange(() => {
       drawn += 1;
@@ -97,25 +106,28 @@ describe('failed tasks', () => {
     page.dispose();
   });
 
-  it('are never called none where somebody was not asked', async () => {
+  it('are reported as incomplete if a node or server did not respond', async () => {
     const error = { ...buildError({ code: 'nodeUnreachable' }), message: 'pve3 is offline.' };
     const unread = [{ cluster: 'prod', node: 'pve3', error }];
     const { page, bench } = await open(null, { tasks: [], unread, cut: [{ cluster: 'prod', node: 'pve1' }] });
-    assert.match(table(page).empty, /not every node answered/);
+    assert.equal(table(page).empty, failedTaskMessages.emptyIncomplete());
     assert.equal(
       table(page).notice,
-      'Tasks of pve3 in prod are missing: pve3 is offline. Only the newest tasks of pve1 in prod are listed.',
+      [
+        failedTaskMessages.nodeLoadFailed({ node: 'pve3', cluster: 'prod', error: 'pve3 is offline.' }),
+        failedTaskMessages.truncated({ node: 'pve1', cluster: 'prod' }),
+      ].join(' '),
     );
     only(bench).answers = () => {
       throw new Error('no such route');
     };
     void page.handle({ kind: 'input', name: 'range', value: 'day' });
     await settle();
-    assert.match(table(page).notice ?? '', /^Tasks of demo are missing: /);
+    assert.match(table(page).notice ?? '', messagePattern(failedTaskMessages.loadFailed, { source: 'demo' }));
     page.dispose();
   });
 
-  it('of the last night begin with the evening before', () => {
+  it('for last night start on the previous evening', () => {
     const at = (day: number, hour: number) => new Date(2026, 0, day, hour).getTime();
     assert.equal(rangeStartMs('night', at(8, 3)), at(7, 18));
     assert.equal(rangeStartMs('night', at(8, 9)), at(7, 18));

@@ -3,6 +3,10 @@ import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import type { TableRow } from '../../../src/contract/panels.ts';
 import { everyCluster } from '../../../src/domain/fleet/clusterNames.ts';
 import { FindingsWatch } from '../../../src/domain/prediction/findingsWatch.ts';
+import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
+import { saidAll } from '../../../src/ha/checks/findingText.ts';
+import { haDocumentMessages } from '../../../src/ui/checks/haDocumentMessages.ts';
+import { haTableMessages } from '../../../src/ui/haStatus/haTableMessages.ts';
 import {
   buildCluster,
   buildFencing,
@@ -19,7 +23,7 @@ import { only, openModel } from './support.ts';
 
 const prod = 'cluster:demo.prod';
 
-/** The small fleet without its guest outside HA, so that nothing is wrong with it. */
+/** Returns the small fleet without its unmanaged guest, so that it has no findings. */
 const faultless = (key = 'prod'): FleetRecords => {
   const fleet = buildFleet(key);
   return { ...fleet, guests: fleet.guests.filter(({ haManaged }) => haManaged === 'managed') };
@@ -28,14 +32,14 @@ const outside = buildNodeRule('db', ['pve2', 'pve3'], ['vm:101']);
 
 async function watched(records: Partial<FleetRecords>, limitMs = 1_800_000) {
   const bench = openModel({ demo: records });
-  // The watch comes to a model that has told its news already.
+  // Let the model emit its initial change before the watch starts.
   await bench.clock.advance(300);
   const watch = new FindingsWatch(bench.model, bench.clock, () => limitMs);
   const looks: string[] = [];
   watch.onDidLook((id) => looks.push(id));
   await bench.clock.advance(2_500);
   const codes = (id = prod): string[] | undefined => bench.model.findings(id)?.map(({ code }) => code);
-  /** Lets time pass while the server goes on reading, so that nothing becomes old. */
+  /** Advances the clock while the server keeps polling, so that the data does not become stale. */
   const pass = async (ms: number, records: Partial<FleetRecords> = {}): Promise<void> => {
     for (let left = ms; left > 0; left -= 5_000) {
       const nowMs = bench.clock.now();
@@ -64,35 +68,35 @@ async function watched(records: Partial<FleetRecords>, limitMs = 1_800_000) {
 }
 
 describe('watching for findings', () => {
-  it('looks once a cluster was quiet, and again only at clusters that changed in what matters', async () => {
+  it('checks a cluster after it settles, and again only after a relevant change', async () => {
     const { looks, codes, end, ...bench } = await watched(joinFleets(faultless('prod'), faultless('lab')));
     assert.deepEqual(codes(), []);
     assert.deepEqual([...looks].sort(), ['cluster:demo.lab', prod]);
     looks.length = 0;
     only(bench).change({ guests: [buildGuest(101, { cpuRatio: 0.9, memoryBytes: 5 })] });
     await bench.clock.advance(3_000);
-    assert.deepEqual(looks, [], 'load finds nothing');
+    assert.deepEqual(looks, [], 'a change in load triggers no check');
     only(bench).change({ rules: [outside] });
     only(bench).change({ guests: [buildGuest(102, { node: 'pve3' })] });
     await bench.clock.advance(3_000);
-    assert.deepEqual(looks, [prod], 'a burst of news is one look');
+    assert.deepEqual(looks, [prod], 'a burst of changes triggers one check');
     only(bench).change({}, ['rule:prod/db-apart']);
     await bench.clock.advance(3_000);
-    assert.equal(looks.length, 2, 'what went is news as well');
+    assert.equal(looks.length, 2, 'a removal triggers a check');
     end();
   });
 
-  it('takes nothing for a fact once the picture is a memory, and says so at once', async () => {
+  it('clears the findings as soon as the data is stale', async () => {
     const { codes, end, ...bench } = await watched({ ...faultless(), rules: [outside] });
     assert.deepEqual(codes(), ['outside-strict-nodes']);
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
-    assert.equal(codes(), undefined, 'the old findings are not shown for a moment');
+    assert.equal(codes(), undefined, 'the old findings are cleared immediately');
     await bench.clock.advance(300);
     assert.deepEqual(codes(), ['not-checked']);
     end();
   });
 
-  it('reminds of a disarmed stack when its time has come, without any news', async () => {
+  it('reports a disarmed stack after the time limit, without any other change', async () => {
     const disarmed = buildCluster('prod', {
       fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }),
     });
@@ -105,7 +109,7 @@ describe('watching for findings', () => {
     end();
   });
 
-  it('calls a better node missed only after a minute in which nothing moved', async () => {
+  it('reports a resource that is not on its best node only after a minute without moves', async () => {
     const rule = { ...outside, strict: false };
     const bench = await watched({ ...faultless(), rules: [rule] });
     assert.deepEqual(bench.codes(), []);
@@ -121,7 +125,7 @@ describe('watching for findings', () => {
     bench.end();
   });
 
-  it('forgets a cluster that went', async () => {
+  it('drops the findings of a removed cluster', async () => {
     const { codes, end, model, ...bench } = await watched({ ...faultless(), rules: [outside] });
     model.setConnections([]);
     await bench.clock.advance(3_000);
@@ -134,23 +138,26 @@ describe('findings on the HA status page', () => {
   const textOf = ({ cells }: TableRow): (string | undefined)[] =>
     ['finding', 'severity', 'next', 'about'].map((id) => cells[id]?.text);
 
-  it('are not checked yet before anybody looked, and faultless only after', async () => {
+  it('are reported as absent only after a check', async () => {
     const { model } = openModel({ demo: faultless() });
-    assert.equal(new ShownHaStatus(model, prod).whole(builtAtMs).tables.findings.empty, 'Not checked yet.');
+    assert.equal(
+      new ShownHaStatus(model, prod).whole(builtAtMs).tables.findings.empty,
+      haTableMessages.notChecked(),
+    );
     const bench = await watched(faultless());
     const { findings } = new ShownHaStatus(bench.model, prod).whole(builtAtMs).tables;
-    assert.deepEqual([findings.rows.length, findings.empty], [0, 'No findings.']);
+    assert.deepEqual([findings.rows.length, findings.empty], [0, haTableMessages.noFindings()]);
     bench.end();
   });
 
-  it('stand worst first, each with its next step and a link', async () => {
+  it('are sorted by severity, each with a next step and a link', async () => {
     const bench = await watched({
       ...faultless(),
       rules: [outside, buildRule('gone', { affinity: 'positive', resources: ['vm:102', 'vm:999'] })],
       guests: [...faultless().guests, buildGuest(300, { haManaged: 'notManaged' })],
     });
     const { rows, title } = new ShownHaStatus(bench.model, prod).whole(builtAtMs).tables.findings;
-    assert.equal(title, 'Findings');
+    assert.equal(title, haTableMessages.findings());
     assert.deepEqual(
       rows.map(({ tone }) => tone),
       ['warn', 'warn', 'calm'],
@@ -158,10 +165,10 @@ describe('findings on the HA status page', () => {
     const [first] = rows.filter(({ id }) => id.includes('outside'));
     assert.ok(first);
     assert.deepEqual(textOf(first), [
-      'vm:101 runs on pve1, which is not allowed',
-      'warning',
-      'Look at the last migration task of the guest: moving it may fail.',
-      'vm:101 and db',
+      checkMessages.outsideStrictNodesTitle({ sid: 'vm:101', node: 'pve1' }),
+      haDocumentMessages.severityWarning(),
+      checkMessages.checkMigrationStep(),
+      saidAll(['vm:101', 'db']),
     ]);
     assert.deepEqual(first.open, { kind: 'open', id: 'guest:demo.prod/101' });
     const [missing] = rows.filter(({ id }) => id.includes('unknown-guest'));
@@ -169,7 +176,7 @@ describe('findings on the HA status page', () => {
     bench.end();
   });
 
-  it('are patched in when they change, and never left standing as facts', async () => {
+  it('are patched when they change and removed when the data is stale', async () => {
     const bench = await watched(joinFleets(faultless('prod'), faultless('lab')));
     const view = new ShownHaStatus(bench.model, everyCluster);
     view.whole(builtAtMs);
@@ -185,12 +192,12 @@ describe('findings on the HA status page', () => {
     });
     only(bench).change({ rules: [outside] });
     await bench.clock.advance(3_000);
-    assert.deepEqual(patches, [{ upserted: 1, removed: 0, empty: 'No findings.' }]);
+    assert.deepEqual(patches, [{ upserted: 1, removed: 0, empty: haTableMessages.noFindings() }]);
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
     await bench.clock.advance(3_000);
     assert.deepEqual(patches.slice(1), [
-      { upserted: 0, removed: 1, empty: 'Not checked yet.' },
-      { upserted: 1, removed: 0, empty: 'No findings.' },
+      { upserted: 0, removed: 1, empty: haTableMessages.notChecked() },
+      { upserted: 1, removed: 0, empty: haTableMessages.noFindings() },
     ]);
     bench.end();
   });

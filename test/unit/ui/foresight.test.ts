@@ -6,11 +6,18 @@ import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import { DecidingRecords } from '../../../src/domain/prediction/decidingRecords.ts';
 import { pictureNow } from '../../../src/domain/prediction/pictureOf.ts';
 import { SurvivalWatch } from '../../../src/domain/prediction/survivalWatch.ts';
+import { failureToleranceMessages } from '../../../src/domain/states/failureToleranceMessages.ts';
+import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
 import { nodesToLose, survivalState } from '../../../src/domain/states/survival.ts';
+import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { unreportedInputs } from '../../../src/ha/prediction/missingInputs.ts';
+import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { whatIf } from '../../../src/ha/prediction/whatIf.ts';
+import { localResourceMessages } from '../../../src/ha/ties/localResourceMessages.ts';
 import { failureAnswer } from '../../../src/ui/prediction/failureAnswer.ts';
+import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
+import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import {
   buildCluster,
@@ -21,6 +28,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { gib, guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
 
 const stateOf = (picture: ReturnType<typeof pictureWith>) =>
@@ -36,10 +44,20 @@ const strict = rule('gpu', {
   strict: true,
 });
 
-describe('surviving the loss of any one node', () => {
-  it('is yes only when quorum holds and every resource finds a node, whichever node it is', () => {
-    assert.deepEqual([stateOf(pictureWith()).label, stateOf(pictureWith()).tone], ['yes', 'ok']);
-    assert.equal(stateOf(pictureWith({ rules: [strict] })).label, 'no (pve3: 1 guest stuck)');
+const noEligibleNode = (node: string): string => failureToleranceMessages.noEligibleNode({ node, count: 1 });
+const cannotStart = (node: string): string => failureToleranceMessages.cannotStart({ node, count: 1 });
+const notTolerated = (...failures: string[]): string =>
+  failureToleranceMessages.notTolerated({ failures: failures.join('; ') });
+const unknownBadge = failureToleranceMessages.unknownBadge();
+const oneGuestDownBadge = failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' });
+
+describe('node failure tolerance', () => {
+  it('requires quorum and an eligible node for every resource, whichever node fails', () => {
+    assert.deepEqual(
+      [stateOf(pictureWith()).code, stateOf(pictureWith()).tone],
+      [failureToleranceMessages.tolerated.code, 'ok'],
+    );
+    assert.equal(stateOf(pictureWith({ rules: [strict] })).label, notTolerated(noEligibleNode('pve3')));
     const two = pictureWith();
     const state = stateOf({
       ...two,
@@ -47,40 +65,48 @@ describe('surviving the loss of any one node', () => {
       resources: [service(101, 'pve1')],
       cluster: { ...two.cluster, quorum: { ...two.cluster.quorum, votes: 2, neededVotes: 2 } },
     });
-    assert.equal(state.label, 'no (pve1: quorum is lost; pve2: quorum is lost)');
+    assert.equal(
+      state.label,
+      notTolerated(...['pve1', 'pve2'].map((node) => failureToleranceMessages.losesQuorum({ node }))),
+    );
   });
 
-  it('is not simply yes when memory gets short, or when HA leaves a running guest alone', () => {
+  it('warns if memory would run out or HA would not recover a running guest', () => {
     const large = guest(103, 'pve3', { maxMemoryBytes: 12 * gib });
     const tight = stateOf(pictureWith({ guests: [guest(101, 'pve1'), guest(102, 'pve2'), large] }));
+    const shortage = { target: 'pve1', node: 'pve3' };
     assert.deepEqual(
       [tight.label, tight.badge, tight.tone],
-      ['short of memory (pve1 without pve3)', 'short of memory without pve3', 'warn'],
+      [
+        failureToleranceMessages.lowMemory({ targets: failureToleranceMessages.lowMemoryTarget(shortage) }),
+        failureToleranceMessages.lowMemoryBadge({ node: 'pve3' }),
+        'warn',
+      ],
     );
-    assert.deepEqual(tight.stranded, ['pve1 runs short of memory without pve3.']);
+    assert.deepEqual(tight.stranded, [failureToleranceMessages.lowMemoryDetail(shortage)]);
     const gaveUp = service(103, 'pve3', { crmState: 'error', state: 'error' });
     const state = stateOf(pictureWith({ resources: [service(101, 'pve1'), gaveUp] }));
-    assert.equal(state.label, 'no (pve3: 1 guest cannot start elsewhere)');
+    assert.equal(state.label, notTolerated(cannotStart('pve3')));
   });
 
-  it('is not known while no HA manager works', () => {
+  it('is unknown while the HA manager is not responding', () => {
     const cluster = buildCluster('prod', { master: buildMaster({ state: 'silent' }) });
     assert.equal(stateOf(pictureWith({ cluster })).tone, 'unknown');
   });
 
-  it('is no while HA is disarmed, because nobody starts anything elsewhere', () => {
+  it('is absent while HA is disarmed', () => {
     for (const state of ['disarming', 'disarmed'] as const) {
       const reported = stateOf(
         pictureWith({ cluster: buildCluster('prod', { fencing: buildFencing({ state }) }) }),
       );
       assert.deepEqual(
-        [reported.label, reported.tone, reported.badge],
-        ['no (HA is disarmed)', 'warn', 'no failover'],
+        [reported.code, reported.tone, reported.badge],
+        [failureToleranceMessages.disarmed.code, 'warn', failureToleranceMessages.disarmedBadge()],
       );
     }
   });
 
-  it('is never yes when something was not reported', () => {
+  it('is never certain if data is missing or stale', () => {
     const picture = pictureWith();
     const silent = stateOf({ ...picture, nodes: picture.nodes.map((node) => ({ ...node, votes: null })) });
     assert.equal(silent.tone, 'unknown');
@@ -88,31 +114,33 @@ describe('surviving the loss of any one node', () => {
       ...picture,
       cluster: { ...picture.cluster, freshness: { ...picture.cluster.freshness, consecutiveFailures: 1 } },
     });
-    assert.deepEqual([stale.label, stale.tone], ['yes, as far as known', 'held']);
+    assert.deepEqual([stale.code, stale.tone], [failureToleranceMessages.probablyTolerated.code, 'held']);
     assert.equal(survivalState([], []).tone, 'unknown');
   });
 
-  it('is unknown as soon as a list could not be read, or not whole', () => {
+  it('is unknown if a list is missing or incomplete', () => {
     for (const name of ['status', 'haStatus', 'haResources', 'haRules', 'resources'] as const) {
       for (const section of [{ droppedRows: 5 }, { state: 'failed' as const }, { state: 'never' as const }]) {
         const state = stateOf(
           pictureWith({ cluster: buildCluster('prod', { sections: { [name]: section } }) }),
         );
-        assert.deepEqual([state.tone, state.badge], ['unknown', 'failover unknown'], name);
+        assert.deepEqual([state.tone, state.badge], ['unknown', unknownBadge], name);
       }
     }
     const unlisted = rule('odd', { kind: 'unknown', resources: ['vm:103'] });
     assert.equal(stateOf(pictureWith({ rules: [unlisted] })).tone, 'unknown');
-    // What is lost for sure stays bad news whatever else was not reported.
+    // A certain failure is still reported when other data is missing.
     const broken = { ...buildCluster('prod', { sections: { resources: { droppedRows: 1 } } }) };
     assert.equal(stateOf(pictureWith({ rules: [strict], cluster: broken })).tone, 'warn');
   });
 
-  it('says in a few words for the row of the cluster which loss is the worst', () => {
-    assert.equal(stateOf(pictureWith()).badge, 'survives any one node');
+  it("names the worst node failure in the badge for the cluster's row", () => {
+    assert.equal(stateOf(pictureWith()).badge, failureToleranceMessages.toleratedBadge());
     const stranding = stateOf(pictureWith({ rules: [strict] }));
-    assert.equal(stranding.badge, '1 guest down if pve3 fails');
-    assert.deepEqual(stranding.stranded, ['vm:103 guest-103: Rule gpu allows only pve3.']);
+    assert.equal(stranding.badge, oneGuestDownBadge);
+    assert.deepEqual(stranding.stranded, [
+      `vm:103 guest-103: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' })}`,
+    ]);
     const picture = pictureWith();
     const few = {
       ...picture,
@@ -120,11 +148,14 @@ describe('surviving the loss of any one node', () => {
       resources: [service(101, 'pve1')],
       cluster: { ...picture.cluster, quorum: { ...picture.cluster.quorum, votes: 2, neededVotes: 2 } },
     };
-    assert.equal(stateOf(few).badge, 'no quorum if pve1 or 1 other node fails');
-    assert.equal(survivalState([], []).badge, 'failover unknown');
+    assert.equal(
+      stateOf(few).badge,
+      failureToleranceMessages.quorumLossOfSeveralBadge({ node: 'pve1', others: 1 }),
+    );
+    assert.equal(survivalState([], []).badge, unknownBadge);
   });
 
-  it('counts a guest as stranded that is placed where it cannot start, and never says yes of one that was not read', () => {
+  it('accounts for guests with local resources, and is unknown if their configuration was not loaded', () => {
     const picture = pictureWith();
     const tied = (ties: GuestTies | null) =>
       stateOf({
@@ -134,17 +165,21 @@ describe('surviving the loss of any one node', () => {
     const local = buildTies({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     assert.deepEqual(
       [tied(local).label, tied(local).badge],
-      ['no (pve3: 1 guest cannot start elsewhere)', '1 guest down if pve3 fails'],
+      [notTolerated(cannotStart('pve3')), oneGuestDownBadge],
     );
-    assert.deepEqual([tied(null).tone, tied(null).badge], ['unknown', 'failover unknown']);
+    assert.deepEqual([tied(null).tone, tied(null).badge], ['unknown', unknownBadge]);
     assert.match(
       tied(null).explanation,
-      /whether 1 guest can start elsewhere\. vm:103: .* its disks and devices were not read/,
+      messagePattern(failureToleranceMessages.uncertainStarts, {
+        count: 1,
+        sid: 'vm:103',
+        reason: new RegExp(`.*${messagePattern(localResourceMessages.configNotLoaded).source}`),
+      }),
     );
-    assert.equal(tied(buildTies()).label, 'yes');
+    assert.equal(tied(buildTies()).code, failureToleranceMessages.tolerated.code);
   });
 
-  it('is worked out beside everything else once a cluster was quiet, and again when it changed', async () => {
+  it('is calculated in the background after a cluster settles, and again after a change', async () => {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
     const { cluster, nodes, resources, guests } = pictureWith();
@@ -159,30 +194,30 @@ describe('surviving the loss of any one node', () => {
     const [{ id } = { id: '' }] = model.clusters();
     assert.equal(model.survival(id), undefined);
     await clock.advance(2_000);
-    assert.equal(model.survival(id)?.label, 'yes');
+    assert.equal(model.survival(id)?.code, failureToleranceMessages.tolerated.code);
     connection.change({ rules: [strict] });
     await clock.advance(3_000);
-    assert.equal(model.survival(id)?.label, 'no (pve3: 1 guest stuck)');
+    assert.equal(model.survival(id)?.label, notTolerated(noEligibleNode('pve3')));
     const local = buildTies({ storages: [{ name: 'local-lvm', shared: false, use: 'disk' }] });
     connection.change({ guests: [guest(102, 'pve2', { ties: local })] });
     await clock.advance(3_000);
-    assert.equal(model.survival(id)?.label, 'no (pve2: 1 guest cannot start elsewhere; pve3: 1 guest stuck)');
-    // News that come while it is worked out are looked at next, however often they come.
+    assert.equal(model.survival(id)?.label, notTolerated(cannotStart('pve2'), noEligibleNode('pve3')));
+    // Changes that arrive during a calculation trigger the next one, however frequent they are.
     for (let vmid = 110; vmid < 120; vmid += 1) {
       connection.change({ guests: [guest(vmid, 'pve1')] });
       await clock.advance(500);
     }
     connection.change({ rules: [{ ...strict, disabled: true }], guests: [guest(102, 'pve2')] });
     await clock.advance(6_000);
-    assert.equal(model.survival(id)?.label, 'yes');
+    assert.equal(model.survival(id)?.code, failureToleranceMessages.tolerated.code);
     watch.dispose();
     model.dispose();
     assert.equal(clock.pendingTimers, 0);
   });
 });
 
-describe('foresight of a cluster that takes long to look at', () => {
-  /** Looks at a cluster while news of its guests come all the time, each turn of the work taking a second. */
+describe('predictions for a cluster that is slow to evaluate', () => {
+  /** Counts the calculations while guests change constantly and each step of the work takes a second. */
   async function looksInTwoMinutes(ties: GuestTies | null): Promise<number> {
     const clock = new FakeClock(builtAtMs);
     const busy: Clock = {
@@ -215,17 +250,17 @@ describe('foresight of a cluster that takes long to look at', () => {
     return looks;
   }
 
-  it('is renewed without delay while it promises something, and rests in between while it cannot', async () => {
+  it('are refreshed promptly while they are conclusive, and less often otherwise', async () => {
     assert.ok((await looksInTwoMinutes(buildTies())) >= 12);
     assert.ok((await looksInTwoMinutes(null)) <= 5);
   });
 });
 
-describe('the picture of a loss', () => {
+describe('the node failure diagram', () => {
   const page = (fields: Partial<ClusterPicture>, ...lost: string[]) =>
     failureAnswer(pictureWith(fields), 'prod', lost);
 
-  it('calls no node fine that is off, or that runs short of memory', () => {
+  it('marks nodes that are offline or would run out of memory', () => {
     const nodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'].map((name) =>
       buildNode(name, {
         online: name !== 'pve5',
@@ -237,21 +272,36 @@ describe('the picture of a loss', () => {
     const resources = [service(102, 'pve2'), service(103, 'pve3'), service(104, 'pve4')];
     const { columns, reasons } = page({ cluster, nodes, resources }, 'pve3');
     assert.deepEqual(
-      columns.map(({ node, state }) => `${node} ${state.label}`),
-      ['pve1 short of memory', 'pve2 stays', 'pve3 lost', 'pve4 stays', 'pve5 not online'],
+      columns.map(({ node, state }) => [node, state.code]),
+      [
+        ['pve1', predictionPageMessages.nodeLowMemory.code],
+        ['pve2', predictionPageMessages.nodeOnline.code],
+        ['pve3', predictionPageMessages.nodeFailed.code],
+        ['pve4', predictionPageMessages.nodeOnline.code],
+        ['pve5', predictionPageMessages.nodeOffline.code],
+      ],
     );
-    assert.deepEqual(reasons, ['pve1 has too little memory if every arriving guest uses its limit.']);
-    assert.equal(columns[0]?.load, 'memory 14 GiB → 18 GiB of 16 GiB · cpu 34 % → unknown');
+    assert.deepEqual(reasons, [predictionMessages.insufficientMemory({ node: 'pve1' })]);
+    assert.equal(
+      columns[0]?.load,
+      predictionPageMessages.load({
+        memoryBefore: '14 GiB',
+        memoryAfter: '18 GiB',
+        memoryTotal: '16 GiB',
+        cpuBefore: '34%',
+        cpuAfter: predictionPageMessages.unknownValue(),
+      }),
+    );
   });
 
-  it('draws of a crowded node first what changes, and counts what it leaves out', () => {
+  it('draws the affected guests of a crowded node first and counts the rest', () => {
     const crowd = Array.from({ length: 100 }, (_, index) => service(200 + index, 'pve1'));
     const { columns } = page({ resources: [...crowd, service(900, 'pve3')] }, 'pve3');
     const target = columns.find(({ after }) => after.some(({ id }) => id === 'vm:900'));
     assert.equal(target?.node, 'pve2');
     const { columns: back } = page({ resources: [service(900, 'pve1'), ...crowd] }, 'pve1');
     const lost = back[0]?.before ?? [];
-    assert.deepEqual([lost.length, lost.at(-1)?.label], [81, 'and 21 more']);
+    assert.deepEqual([lost.length, lost.at(-1)?.label], [81, commonMessages.andMore({ count: 21 })]);
     const moved = [...crowd, service(900, 'pve3')];
     const home = rule('home', {
       kind: 'nodeAffinity',
@@ -262,7 +312,7 @@ describe('the picture of a loss', () => {
     assert.equal(first?.id, 'vm:900');
   });
 
-  it('keeps on the lost node what finds no other, and what HA does not manage', () => {
+  it('keeps stuck and unmanaged guests on the failed node', () => {
     const picture = pictureWith({
       rules: [strict],
       resources: [
@@ -282,37 +332,37 @@ describe('the picture of a loss', () => {
     const { columns } = failureAnswer(picture, 'prod', ['pve3']);
     const drawn = columns.map(({ node, before, after }) => [
       node,
-      ...[before, after].map((cells) => cells.map(({ label, state }) => `${label}: ${state.label}`).join()),
+      ...[before, after].map((cells) => cells.map(({ label, state }) => `${label}: ${state.label}`)),
     ]);
+    const unchanged = `101 guest-101: ${predictionPageMessages.guestUnchanged()}`;
+    const stuck = `103 guest-103: ${predictionPageMessages.guestStuck()}`;
+    const recovered = `104 guest-104: ${predictionPageMessages.guestRecovers({ node: 'pve2' })}`;
+    const down = [105, 200].map((vmid) => `${vmid} guest-${vmid}: ${predictionPageMessages.guestDown()}`);
     assert.deepEqual(drawn, [
-      ['pve1', '101 guest-101: stays', '101 guest-101: stays'],
-      ['pve2', '', '104 guest-104: to pve2'],
-      [
-        'pve3',
-        '103 guest-103: stuck,104 guest-104: to pve2,105 guest-105: stays down,200 guest-200: stays down',
-        '103 guest-103: stuck,105 guest-105: stays down,200 guest-200: stays down',
-      ],
+      ['pve1', [unchanged], [unchanged]],
+      ['pve2', [], [recovered]],
+      ['pve3', [stuck, recovered, ...down], [stuck, ...down]],
     ]);
   });
 });
 
-describe('the nodes beside a loss', () => {
-  it('are not said to go on when they do not run even now', () => {
+describe('the remaining nodes in a failure prediction', () => {
+  it('are not shown as online if they are already offline', () => {
     const { nodes, ...rest } = pictureWith();
     const picture = {
       ...rest,
       nodes: nodes.map((node) => (node.name === 'pve2' ? { ...node, online: false } : node)),
     };
     const { columns } = failureAnswer(picture, 'prod', ['pve3']);
-    assert.deepEqual(columns.map(({ node, state }) => [node, state.label]).slice(0, 2), [
-      ['pve1', 'stays'],
-      ['pve2', 'not online'],
+    assert.deepEqual(columns.map(({ node, state }) => [node, state.code]).slice(0, 2), [
+      ['pve1', predictionPageMessages.nodeOnline.code],
+      ['pve2', predictionPageMessages.nodeOffline.code],
     ]);
   });
 });
 
-describe('a cluster of which nothing was heard for long', () => {
-  it('gives no exact answer, although its own last reading was good', async () => {
+describe('a cluster with stale data', () => {
+  it('has no exact prediction, even if its last poll succeeded', async () => {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
     const { cluster, nodes, resources, guests } = pictureWith();
@@ -331,13 +381,13 @@ describe('a cluster of which nothing was heard for long', () => {
     };
     assert.equal(ask().isExact, true);
     await clock.advance(10 * 60_000);
-    assert.deepEqual(ask().unknowns, ['The picture of this cluster is old.']);
+    assert.deepEqual(ask().unknowns, [missingDataMessages.stale()]);
     model.dispose();
   });
 });
 
-describe('records that decide about foresight', () => {
-  it('are those whose place, size or ties changed, not those whose load did', async () => {
+describe('the records that invalidate a prediction', () => {
+  it('are those whose node, size or local resources changed, not their load', async () => {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
     const { cluster, nodes, resources, guests } = pictureWith();
@@ -366,7 +416,7 @@ describe('records that decide about foresight', () => {
     assert.deepEqual(await seenAfter({ cpuRatio: 0.9, ties: { ...ties, readAtMs: builtAtMs + 1 } }), []);
     assert.deepEqual(await seenAfter({ ties: null }), [id]);
     assert.deepEqual(await seenAfter({ ties: null, maxCpu: 16 }), [id]);
-    // What every reading brings: load, times and texts.
+    // Load, timestamps and status texts change with every poll.
     const [busyNode] = nodes;
     assert.ok(busyNode);
     const busy = nodes.map((node) => ({ ...node, cpuRatio: 0.9, memoryBytes: 8.5 * gib }));
@@ -380,7 +430,7 @@ describe('records that decide about foresight', () => {
     connection.change({ nodes: busy.map((node) => ({ ...node, online: node.name !== 'pve1' })) });
     await clock.advance(500);
     assert.deepEqual(reported.flat(), [id]);
-    // Memory decides whether guests fit, once enough of it was taken, however slowly.
+    // Memory usage invalidates the prediction once it has changed enough, however slowly.
     for (const [memoryBytes, isReported] of [
       [9 * gib, false],
       [9.5 * gib, true],
@@ -397,7 +447,7 @@ describe('records that decide about foresight', () => {
 });
 
 describe('a drain in the tree', () => {
-  it('follows the states of resources, not only their places', async () => {
+  it('tracks the states of resources as well as their nodes', async () => {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
     const { cluster, nodes, guests } = pictureWith();
@@ -412,7 +462,7 @@ describe('a drain in the tree', () => {
     });
     model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
     const label = (): string | undefined => model.state('node:c0.prod/pve3')?.label;
-    assert.equal(label(), 'maintenance · 2 to move');
+    assert.equal(label(), nodeStateMessages.draining({ count: 2 }));
     const watch = new SurvivalWatch(model, clock);
     const gpu = rule('gpu', {
       kind: 'nodeAffinity',
@@ -424,21 +474,21 @@ describe('a drain in the tree', () => {
     await clock.advance(3_000);
     assert.deepEqual(
       [label(), model.state('node:c0.prod/pve3')?.tone],
-      ['maintenance · 2 to move, 1 stuck', 'warn'],
+      [nodeStateMessages.drainBlocked({ count: 2, blocked: 1 }), 'warn'],
     );
     connection.change({ rules: [{ ...gpu, strict: false }] });
     await clock.advance(3_000);
-    assert.equal(label(), 'maintenance · 2 to move');
+    assert.equal(label(), nodeStateMessages.draining({ count: 2 }));
     watch.dispose();
     connection.change({ resources: [service(104, 'pve1')] });
     await clock.advance(250);
-    assert.equal(label(), 'maintenance · 1 to move');
+    assert.equal(label(), nodeStateMessages.draining({ count: 1 }));
     connection.change({ resources: [service(103, 'pve3', { crmState: 'stopped' })] });
     await clock.advance(250);
-    assert.equal(label(), 'maintenance · drained');
+    assert.equal(label(), nodeStateMessages.drained());
     connection.change({ resources: [service(103, 'pve3', { crmState: null })] });
     await clock.advance(250);
-    assert.equal(label(), 'maintenance');
+    assert.equal(label(), nodeStateMessages.maintenance());
     model.dispose();
   });
 });

@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict';
+import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { findFindings } from '../../../src/ha/checks/findFindings.ts';
+import { missingDataMessages } from '../../../src/ha/checks/missingDataMessages.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
 import { haDocument } from '../../../src/ui/checks/haDocument.ts';
+import { haDocumentMessages } from '../../../src/ui/checks/haDocumentMessages.ts';
 import { problemsOf } from '../../../src/ui/checks/problems.ts';
+import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { buildCluster, buildFencing, buildGroup, builtAtMs } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
+import { assertIncludes, assertStartsWith } from './expectedTexts.ts';
 
 const strict = rule('db', {
   kind: 'nodeAffinity',
@@ -16,7 +22,7 @@ const strict = rule('db', {
   resources: ['vm:101'],
 });
 
-/** Problems of a cluster as "line text: code". */
+/** Returns a cluster's problems, each with the text of the line that it points to. */
 function problems(fields: Partial<ClusterPicture>) {
   const picture = pictureWith(fields);
   const document = haDocument(picture, 'prod');
@@ -34,8 +40,8 @@ function problems(fields: Partial<ClusterPicture>) {
   }));
 }
 
-describe('the document of HA configuration', () => {
-  it('lists groups, rules and resources in the manner of the files of Proxmox', () => {
+describe('the HA configuration document', () => {
+  it("lists groups, rules and resources in the format of Proxmox's files", () => {
     const { text } = haDocument(
       pictureWith({
         groups: [buildGroup('old', { nodes: [{ name: 'pve1', priority: 1 }], restricted: true })],
@@ -60,17 +66,24 @@ describe('the document of HA configuration', () => {
     );
   });
 
-  it('says which list could not be read instead of calling it empty', () => {
+  it('distinguishes a list that failed to load from an empty one', () => {
     const cluster = buildCluster('prod', {
       placementModel: 'both',
       sections: { haRules: { state: 'failed' }, haGroups: {} },
     });
     const { text } = haDocument(pictureWith({ cluster }), 'prod');
-    assert.match(text, /^# Rules: The list of HA rules could not be read\./m);
-    assert.match(text, /^# Groups: none$/m);
+    const reason = missingDataMessages.sectionFailed({ section: missingDataMessages.haRulesSection() });
+    assertIncludes(
+      text,
+      `\n# ${haDocumentMessages.staleSection({ section: haDocumentMessages.rules(), reason })}\n`,
+    );
+    assertIncludes(
+      text,
+      `\n# ${haDocumentMessages.emptySection({ section: haDocumentMessages.groups() })}\n`,
+    );
   });
 
-  it('keeps whatever a name holds on one line', () => {
+  it('keeps a name with line breaks on one line', () => {
     const hostile = 'db\nnode-affinity: forged\n\tnodes pve9\u2028<b>';
     const { text } = haDocument(
       pictureWith({
@@ -84,7 +97,7 @@ describe('the document of HA configuration', () => {
     assert.equal(text.split('\n').filter((line) => line.startsWith('\tnodes pve9')).length, 0);
   });
 
-  it('does not change while nothing was changed', () => {
+  it('does not change when only timestamps change', () => {
     const picture = pictureWith();
     const cluster = { ...picture.cluster, freshness: { ...picture.cluster.freshness, lastSuccessMs: 1 } };
     const later = {
@@ -97,17 +110,22 @@ describe('the document of HA configuration', () => {
 });
 
 describe('problems', () => {
-  it('stand at the line of their subject and point to the others', () => {
+  it('point to the line of their subject and list related lines', () => {
     const [problem, ...others] = problems({ rules: [strict] });
     assert.deepEqual([problem?.code, problem?.at, others.length], ['outside-strict-nodes', 'vm: 101', 0]);
     assert.deepEqual(
       problem?.related.map(({ message }) => message),
       ['node-affinity: db'],
     );
-    assert.match(problem?.message ?? '', /^vm:101 runs on pve1, which is not allowed\. Rule db .* Next: /);
+    assertStartsWith(
+      problem?.message,
+      `${checkMessages.outsideStrictNodesTitle({ sid: 'vm:101', node: 'pve1' })}. `,
+    );
+    assert.match(problem?.message ?? '', messagePattern(checkMessages.allowsOnly, { rule: /\S+ db/ }));
+    assert.match(problem?.message ?? '', messagePattern(commonMessages.nextStep));
   });
 
-  it('about rules and groups stand at these', () => {
+  it('about a rule or group point to its line', () => {
     const alone = rule('alone', { resources: ['vm:101'] });
     assert.deepEqual(
       problems({ rules: [alone] }).map(({ at }) => at),
@@ -120,7 +138,7 @@ describe('problems', () => {
     );
   });
 
-  it('about the cluster stand at its lines', () => {
+  it('about the cluster point to the matching cluster line', () => {
     const cluster = buildCluster('prod', {
       quorum: { expectedVotes: 2 },
       fencing: buildFencing({ state: 'disarmed', sinceMs: 0 }),
@@ -133,7 +151,7 @@ describe('problems', () => {
         ['disarmed-long', 'ha-stack disarmed', 'error'],
         ['not-checked', 'cluster: prod', 'unknown'],
         ['two-votes', 'expected-votes 2', 'information'],
-        ['unmanaged-guests', '# Running guests that are not HA-managed', 'information'],
+        ['unmanaged-guests', `# ${haDocumentMessages.unmanagedGuests()}`, 'information'],
       ],
     );
   });

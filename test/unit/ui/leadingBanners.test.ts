@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { failureStateMessages } from '../../../src/domain/states/failureStateMessages.ts';
+import { bannerMessages } from '../../../src/ui/banners/bannerMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
 import { haStatusHeader } from '../../../src/ui/haStatus/haStatusHeader.ts';
 import type { ConsolePage, PageSurroundings } from '../../../src/ui/pages/consolePage.ts';
 import { aboutFailedTasks, openTasksPage } from '../../../src/ui/tasks/tasksPage.ts';
 import { aboutTimeline, openTimelinePage } from '../../../src/ui/timeline/timelinePage.ts';
 import { buildError, buildFleet, buildStorage, builtAtMs, joinFleets } from '../../support/fleetBuilders.ts';
+import { assertIncludes, assertStartsWith, fullStorageHeadline, headline } from './expectedTexts.ts';
 import { type ModelBench, openModel } from './support.ts';
 
 type Open = (cluster: string | null, surroundings: PageSurroundings) => ConsolePage | null;
@@ -25,13 +28,13 @@ const firstLines = (page: ConsolePage): string[] => page.build(builtAtMs).banner
 const full = { storages: [buildStorage('local-lvm', { usedRatio: 1 })] };
 
 for (const [name, open] of Object.entries(pages))
-  describe(`what is wrong on the page of ${name}`, () => {
-    it('comes as soon as it is known, and only for the chosen cluster', async () => {
+  describe(`alarm banners on the ${name} page`, () => {
+    it('appear immediately, and only for the selected cluster', async () => {
       const bench = openModel({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
       const prod = open('cluster:demo.prod', surroundingsOf(bench)) ?? assert.fail();
       const lab = open('cluster:demo.lab', surroundingsOf(bench)) ?? assert.fail();
       await bench.clock.advance(250);
-      assert.deepEqual(firstLines(prod), ['Nothing is failing now.']);
+      assert.deepEqual(firstLines(prod), [bannerMessages.allClear()]);
       let changes = 0;
       prod.onDidChange(() => {
         changes += 1;
@@ -39,24 +42,27 @@ for (const [name, open] of Object.entries(pages))
       bench.connections.demo?.change(full);
       await bench.clock.advance(250);
       assert.equal(changes, 1);
-      assert.match(firstLines(prod)[0] ?? '', /^storage local-lvm on pve1 100 % full/);
-      assert.deepEqual(firstLines(lab), ['Nothing is failing now.']);
+      assertIncludes(firstLines(prod)[0], fullStorageHeadline('local-lvm', 'pve1'));
+      assert.deepEqual(firstLines(lab), [bannerMessages.allClear()]);
       prod.dispose();
       lab.dispose();
     });
 
-    it('names a server that has reported no cluster, where all are chosen, and does not call that well', () => {
+    it('replace the all-clear for all clusters if a server has not reported any cluster', () => {
       const bench = openModel({ demo: buildFleet('prod'), berlin: null });
       bench.connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
       const page = open(null, surroundingsOf(bench)) ?? assert.fail();
-      assert.match(firstLines(page)[0] ?? '', /^berlin: key refused/);
-      assert.ok(!firstLines(page).includes('Nothing is failing now.'));
+      assertStartsWith(
+        firstLines(page)[0],
+        headline(failureStateMessages.keyRejected(), { cluster: 'berlin' }),
+      );
+      assert.ok(!firstLines(page).includes(bannerMessages.allClear()));
       page.dispose();
     });
   });
 
-describe('what is wrong on the HA page beside a server that does not answer', () => {
-  it('is nothing for one cluster, but not for all', () => {
+describe('the HA status page while another server is failing', () => {
+  it('shows the all-clear for one cluster, but not for all clusters', () => {
     const { model, connections } = openModel({ demo: buildFleet('prod'), berlin: null });
     connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
     const isCalm = (selected: string): boolean =>
@@ -65,8 +71,8 @@ describe('what is wrong on the HA page beside a server that does not answer', ()
   });
 });
 
-describe('what is wrong on the timeline of one guest', () => {
-  it('leaves out the trouble of others', () => {
+describe("alarm banners on a guest's timeline", () => {
+  it('omit alarms that do not affect the guest', () => {
     const bench = openModel({ demo: { ...buildFleet('prod'), ...full } });
     const page =
       openTimelinePage(aboutTimeline('cluster:demo.prod', 101), surroundingsOf(bench)) ?? assert.fail();

@@ -1,33 +1,54 @@
 import assert from 'node:assert/strict';
 import type { DrainProgress } from '../../../src/contract/model/maintenance.ts';
 import type { ClusterPicture } from '../../../src/ha/prediction/clusterPicture.ts';
+import { readinessMessages } from '../../../src/ha/prediction/readinessMessages.ts';
+import { drainStatusMessages } from '../../../src/ui/prediction/drainStatusMessages.ts';
 import { drainFigures, drainSentence } from '../../../src/ui/prediction/drainWords.ts';
 import { maintenanceAnswer } from '../../../src/ui/prediction/maintenanceAnswer.ts';
+import { predictionPageMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildLrm } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../ha/pictureBuilders.ts';
+import { assertStartsWith } from './expectedTexts.ts';
 
 const page = (fields: Partial<ClusterPicture> = {}, node = 'pve3') =>
   maintenanceAnswer(pictureWith(fields), 'prod', node);
 
-describe('the page of a node to be taken out of service', () => {
-  it('answers first, with the next step and what speaks against it', () => {
+const loadText = (memoryAfter: string, cpuAfter: string): string =>
+  predictionPageMessages.load({
+    memoryBefore: '8 GiB',
+    memoryAfter,
+    memoryTotal: '16 GiB',
+    cpuBefore: '34%',
+    cpuAfter,
+  });
+
+describe('the maintenance report', () => {
+  it('summarizes readiness, the next step and the concerns', () => {
     const shown = page();
     assert.equal(
       shown.verdict,
-      'pve3 can be taken out of service, with care. 1 HA resource moves, nothing stops. Without it 2 votes are left, 2 needed: can lose none. Start it from the menu of the node, with Enter Maintenance in Terminal.',
+      [
+        predictionPageMessages.readyWithConcerns({ node: 'pve3' }),
+        predictionPageMessages.resourcesMove({ count: 1 }),
+        predictionPageMessages.noGuestsShutDown(),
+        predictionPageMessages.quorumHoldsWithVotes({ votes: 2, needed: 2 }),
+        predictionPageMessages.noVotesToSpare(),
+        predictionPageMessages.howToStart(),
+      ].join(' '),
     );
-    assert.deepEqual(shown.reasons, ['Without pve3 no further vote may be lost.']);
+    assert.deepEqual(shown.reasons, [readinessMessages.noVotesToSpare({ node: 'pve3' })]);
     assert.deepEqual(
       shown.columns.map(({ node, load, after }) => [node, load, after.map(({ id }) => id)]),
       [
-        ['pve1', 'memory 8 GiB → 12 GiB of 16 GiB · cpu 34 % → unknown', ['vm:101', 'vm:103']],
-        ['pve2', 'memory 8 GiB → 8 GiB of 16 GiB · cpu 34 % → 34 %', ['vm:102']],
+        ['pve1', loadText('12 GiB', predictionPageMessages.unknownValue()), ['vm:101', 'vm:103']],
+        ['pve2', loadText('8 GiB', '34%'), ['vm:102']],
         ['pve3', '', []],
       ],
     );
   });
 
-  it('keeps a stuck resource on the node, before what moves, and gives no command', () => {
+  it('lists a stuck resource first, keeps it on the node and offers no command', () => {
     const shown = page({
       rules: [
         rule('gpu', {
@@ -40,14 +61,15 @@ describe('the page of a node to be taken out of service', () => {
       resources: [service(103, 'pve3'), service(104, 'pve3')],
       guests: [guest(103, 'pve3'), guest(104, 'pve3'), guest(200, 'pve3', { haManaged: 'notManaged' })],
     });
-    assert.match(shown.verdict, /^pve3 cannot be taken out of service now\./);
+    assertStartsWith(shown.verdict, predictionPageMessages.blocked({ node: 'pve3' }));
     assert.doesNotMatch(shown.verdict, /ha-manager/);
+    assert.doesNotMatch(shown.verdict, messagePattern(predictionPageMessages.howToStart));
     assert.deepEqual(
       shown.fates.map(({ id, state }) => [id, state.label]),
       [
-        ['vm:104', 'stuck'],
-        ['vm:200', 'stays and stops'],
-        ['vm:103', 'moves to pve1'],
+        ['vm:104', predictionPageMessages.guestStuck()],
+        ['vm:200', predictionPageMessages.guestShutDown()],
+        ['vm:103', predictionPageMessages.guestMoves({ node: 'pve1' })],
       ],
     );
     assert.deepEqual(
@@ -56,7 +78,7 @@ describe('the page of a node to be taken out of service', () => {
     );
   });
 
-  it('says how far a drain has got and tells a drained node from a dead one', () => {
+  it('shows drain progress and distinguishes a drained node from a failed one', () => {
     const drain = (fields: Partial<DrainProgress>): DrainProgress => ({
       state: 'draining',
       left: 5,
@@ -65,18 +87,28 @@ describe('the page of a node to be taken out of service', () => {
       moved: null,
       ...fields,
     });
-    assert.equal(drainFigures(drain({})), '5 still on it, 1 moving, 1 stuck');
-    assert.equal(drainFigures(drain({ moved: 2, underway: 0, stuck: 0 })), '2 of 7 moved');
+    assert.equal(
+      drainFigures(drain({})),
+      [
+        drainStatusMessages.remaining({ count: 5 }),
+        drainStatusMessages.moving({ count: 1 }),
+        drainStatusMessages.stuck({ count: 1 }),
+      ].join(', '),
+    );
+    assert.equal(
+      drainFigures(drain({ moved: 2, underway: 0, stuck: 0 })),
+      drainStatusMessages.moved({ moved: 2, total: 7 }),
+    );
     assert.equal(
       drainFigures(drain({ left: null, underway: 0, stuck: null })),
-      'how many are still on it is not known',
+      drainStatusMessages.remainingUnknown(),
     );
     const words = (state: DrainProgress['state']): string | null => drainSentence(drain({ state }), 'pve3');
     assert.equal(words('inUse'), null);
-    assert.match(words('drained') ?? '', /no running HA resource is left/);
-    assert.match(words('poweredOff') ?? '', /was drained and is switched off/);
-    assert.match(words('lost') ?? '', /went away before it was drained, with 5 HA resources/);
-    assert.match(words('unknown') ?? '', /is not known/);
+    assert.equal(words('drained'), drainStatusMessages.drained({ node: 'pve3' }));
+    assert.equal(words('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));
+    assert.equal(words('lost'), drainStatusMessages.lost({ node: 'pve3', count: 5 }));
+    assert.equal(words('unknown'), drainStatusMessages.unknown({ node: 'pve3' }));
     const [first, ...others] = pictureWith().nodes;
     const off = page(
       {
@@ -90,11 +122,11 @@ describe('the page of a node to be taken out of service', () => {
       },
       'pve1',
     );
-    assert.match(off.verdict, /^pve1 was drained and is switched off\. /);
-    assert.equal(off.columns[0]?.state.label, 'maintenance, powered off');
+    assertStartsWith(off.verdict, drainStatusMessages.poweredOff({ node: 'pve1' }));
+    assert.equal(off.columns[0]?.state.code, predictionPageMessages.nodePoweredOff.code);
   });
 
-  it('shows outside text as text and never more than it should', () => {
+  it('removes control characters from names', () => {
     const shown = page({ resources: [service(103, 'pve3', { name: '<b>\u202eevil</b>\nx' })] });
     assert.doesNotMatch(JSON.stringify(shown.fates), /\u202e|\\n/);
   });

@@ -4,7 +4,7 @@ import { proxmoxUrl } from '../../../src/ui/proxmoxUrl.ts';
 import { buildCluster, buildFleet } from '../../support/fleetBuilders.ts';
 import { openModel } from './support.ts';
 
-/** What "Open in Proxmox" opens for a cluster whose server reports this address. */
+/** Returns the URL that "Open in Proxmox" opens for a cluster with this endpoint. */
 function opened(url: string): string | null {
   const reported = buildCluster('prod');
   const cluster = clusterSchema.parse({
@@ -15,8 +15,8 @@ function opened(url: string): string | null {
   return proxmoxUrl(model, 'cluster:server.prod');
 }
 
-describe('the address of an object in Proxmox', () => {
-  it('is that of the endpoint', () => {
+describe('the Proxmox URL of an object', () => {
+  it("is based on the cluster's endpoint", () => {
     for (const url of [
       'https://10.0.0.11:8006',
       'https://[2001:db8::1]:8006',
@@ -25,7 +25,7 @@ describe('the address of an object in Proxmox', () => {
       assert.equal(opened(url), `${url}/`);
   });
 
-  it('is none where a server tells an address that no browser should open', () => {
+  it('is null if the server reports an unsafe address', () => {
     for (const url of [
       'vscode://evil.example/install',
       'command:workbench.action.quit',

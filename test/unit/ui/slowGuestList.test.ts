@@ -3,8 +3,9 @@ import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { buildError, buildLostNode, builtAtMs, type ClusterOverrides } from '../../support/fleetBuilders.ts';
 import { openNotices } from '../domain/notifications/support.ts';
+import { assertIncludes, offlineHeadline } from './expectedTexts.ts';
 
-/** What an operator reads while a node dies with nine HA guests. */
+/** Returns what the UI shows after a node with nine HA guests fails. */
 async function watchLoss(sections: NonNullable<ClusterOverrides['sections']>) {
   const bench = await openNotices({ cluster: { sections } });
   const tree = createFleetTree(bench.model, bench.clock);
@@ -22,12 +23,12 @@ async function watchLoss(sections: NonNullable<ClusterOverrides['sections']>) {
   return reported;
 }
 
-describe('a cluster whose list of guests cannot be read', () => {
-  it('tells the loss of a node as soon, and in the same words, as any other', async () => {
+describe('a cluster whose guest list fails to load', () => {
+  it('reports a node failure as quickly and in the same way as any other cluster', async () => {
     const error = buildError({ code: 'timeout', sinceMs: builtAtMs });
     const usual = await watchLoss({});
     assert.equal(usual.notices.length, 1);
-    assert.match(usual.statusBar, /pve4 lost 1\d s · 11 guests down/);
+    assertIncludes(usual.statusBar, offlineHeadline('pve4', 11, { age: '10s' }));
     assert.ok(usual.badge > 0);
     assert.deepEqual(await watchLoss({ resources: { state: 'failed', readAtMs: builtAtMs, error } }), usual);
   });

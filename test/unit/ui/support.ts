@@ -4,13 +4,14 @@ import { FleetModel, type ModelConnection } from '../../../src/domain/fleet/flee
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildEvent, builtAtMs, FakeConnection } from '../../support/fleetBuilders.ts';
 
-/** A model over hand-made connections, on a clock that stands still. */
+/** A fleet model with fake connections and a fake clock. */
 export interface ModelBench {
   readonly clock: FakeClock;
   readonly model: FleetModel;
   readonly connections: Readonly<Record<string, FakeConnection>>;
 }
 
+/** Creates a model with one connection per entry. `null` creates a connection that has not reported any data. */
 export function openModel(
   fleets: Readonly<Record<string, Partial<FleetRecords> | null>>,
   over: Partial<Omit<ModelConnection, 'id' | 'connection'>> = {},
@@ -33,14 +34,14 @@ export function openModel(
   return { clock, model, connections };
 }
 
-/** The one connection of a bench. */
+/** Returns the connection of a fixture that has only one. */
 export function only(bench: ModelBench): FakeConnection {
   const [connection] = Object.values(bench.connections);
-  if (connection === undefined) throw new Error('the bench has no connection');
+  if (connection === undefined) throw new Error('the fixture has no connection');
   return connection;
 }
 
-/** A change of run state or node of guest 101, so many minutes ago, by default on pve3. */
+/** Builds an event for a change of guest 101's state or node some minutes ago. The default node is pve3. */
 export function guestMove(
   minutes: number,
   from: string,
@@ -52,7 +53,7 @@ export function guestMove(
   return buildEvent({ kind: 'guest', subject: 'guest:101', vmid: 101, atMs, from, fromNode, to, node });
 }
 
-/** What HA did with the same guest. */
+/** Builds the same event for the guest's HA resource. */
 export function haMove(...move: Parameters<typeof guestMove>): FleetEvent {
   return { ...guestMove(...move), kind: 'service', subject: 'vm:101' };
 }

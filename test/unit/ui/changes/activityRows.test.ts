@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
+import { activityMessages } from '../../../../src/ui/activity/activityMessages.ts';
 import { activityRows } from '../../../../src/ui/activity/activityRows.ts';
+import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
+import { opWord } from '../../../../src/ui/changes/operateWords.ts';
+import { changeLabel } from '../../../../src/ui/changes/planWords.ts';
+import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
+import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { nowMs, pictureWith, requestWith } from './deletionSupport.ts';
 
 const run = (fields: object = {}) =>
@@ -30,14 +38,14 @@ const rowsOf = (...pictures: Parameters<typeof pictureWith>[0][]) =>
   );
 
 describe('rows of the Activity view', () => {
-  it('say what will be here while there is nothing', () => {
+  it('show a placeholder when there is no activity', () => {
     assert.deepEqual(
       rowsOf({}).map(({ label }) => label),
-      ['Runs and long tasks appear here.'],
+      [activityMessages.empty()],
     );
   });
 
-  it('put the newest run of all servers first, and the journal last', () => {
+  it('list the newest run of all servers first, and the journal last', () => {
     const rows = rowsOf(
       { runs: [run({ run_uuid: 'old', created_at: nowMs / 1000 - 500 })], entries: [entry(1, 5)] },
       { connectionId: 'b', runs: [run({ run_uuid: 'new' })], entries: [entry(1, 9)] },
@@ -52,7 +60,7 @@ describe('rows of the Activity view', () => {
     );
   });
 
-  it('keep what was known beside the reason why it is not read, and never a server without a write side', () => {
+  it('keep the last known runs after a failure, and skip servers without write support', () => {
     const rows = rowsOf(
       { runs: [run()], failure: 'prod-api: no answer.' },
       { connectionId: 'old', isOffered: false, runs: [run()] },
@@ -64,19 +72,19 @@ describe('rows of the Activity view', () => {
     assert.equal(rows[0]?.state?.tone, 'unknown');
   });
 
-  it('name clusters as the tree does, in runs and in the journal', () => {
+  it('use the display names of clusters in runs and in the journal', () => {
     const picture = pictureWith({ runs: [run()], entries: [{ ...entry(1, 1), cluster: 'prod' }] });
     const [row, journal] = activityRows([{ ...picture, nameCluster: (key) => `${key} (demo)` }], () => nowMs);
-    assert.match(row?.label ?? '', / \(demo\), /);
+    assert.equal(row?.label, activityMessages.applyRun({ count: 0, cluster: 'lab (demo)' }));
     assert.match(journal?.children[0]?.label ?? '', /prod \(demo\)$/);
   });
 
-  it('reckon ages by the clock of the server that wrote the times', () => {
+  it("calculate ages with the server's clock", () => {
     const [row] = activityRows([pictureWith({ runs: [run()] })], () => nowMs + 60_000);
-    assert.match(row?.description ?? '', /2 min ago/);
+    assert.match(row?.description ?? '', messagePattern(commonMessages.ago, { age: '2m' }));
   });
 
-  it('open the log of the task behind a run, a change and an entry of the journal', () => {
+  it('open the task log of a run, a run item and a journal entry', () => {
     const upid = 'UPID:pve1:0001:0002:69200000:qmcreate:140:root@pam:';
     const made = { index: 0, op: 'create', kind: 'qemu', vmid: 140, proxmox_upid: upid };
     const written = { ...entry(1, 5), cluster: 'lab', outcome: { upid, outcome: 'done' } };
@@ -94,7 +102,7 @@ describe('rows of the Activity view', () => {
     );
   });
 
-  it('name what a run does with several guests', () => {
+  it('name the operations of a run on several guests', () => {
     const labelOf = (...ops: string[]) => {
       const results = ops.map((op, index) => ({
         index,
@@ -105,17 +113,22 @@ describe('rows of the Activity view', () => {
       }));
       return rowsOf({ runs: [run({ results })] })[0]?.label;
     };
+    const guests = (count: number): string => runStateMessages.guestCount({ count });
     assert.deepEqual(
       [
         labelOf('migrate', 'migrate', 'shutdown'),
         labelOf('start', 'start'),
         labelOf('start', 'stop', 'reset'),
       ],
-      ['Migrate and Shut Down 3 guests on lab', 'Start 2 guests on lab', 'Operate 3 guests on lab'],
+      [
+        `${runStateMessages.twoOperations({ first: opWord('migrate'), second: opWord('shutdown') })} ${guests(3)}`,
+        `${opWord('start')} ${guests(2)}`,
+        runStateMessages.multipleOperations({ subject: guests(3) }),
+      ].map((operation) => activityMessages.operationRun({ operation, cluster: 'lab' })),
     );
   });
 
-  it('open the request that a run left', () => {
+  it('open the approval request that a run created', () => {
     const [row] = rowsOf({
       runs: [
         run({
@@ -134,11 +147,14 @@ describe('rows of the Activity view', () => {
       ],
     });
     const [item] = row?.children ?? [];
-    assert.equal(item?.label, 'delete vm 105 db\ufffd01');
+    assert.equal(
+      item?.label,
+      `${opWord('delete')} ${changeLabel({ kind: 'qemu', vmid: 105, name: 'db\ufffd01' })}`,
+    );
     assert.deepEqual(item?.open?.argument, { connectionId: 'api', requestId: 42 });
   });
 
-  it('say how that request stands by now', () => {
+  it('show the current state of that request', () => {
     const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
     const asked = { index: 0, op: 'delete', kind: 'qemu', vmid: 105, deletion_request_id: 42 };
     const results = [{ ...asked, status: 'delete-pending-approval', message: 'It waits.' }];
@@ -146,9 +162,9 @@ describe('rows of the Activity view', () => {
       const requests = [requestWith({ id: 42, ...fields })];
       return rowsOf({ requests, runs: [run({ results })] })[0]?.children[0];
     };
-    assert.equal(itemWith({ state: 'pending' })?.description, 'needs your decision');
-    assert.equal(itemWith({ id: 43 })?.description, 'asked for · It waits.');
+    assert.equal(itemWith({ state: 'pending' })?.description, requestStateMessages.needsYourApproval());
+    assert.equal(itemWith({ id: 43 })?.description, `${runStateMessages.approvalRequested()} · It waits.`);
     const gone = itemWith({ state: 'succeeded', outcome: 'done', upid });
-    assert.deepEqual([gone?.description, gone?.task?.upid], ['destroyed', upid]);
+    assert.deepEqual([gone?.description, gone?.task?.upid], [destroyRequestMessages.succeeded(), upid]);
   });
 });

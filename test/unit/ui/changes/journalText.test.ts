@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { auditEntrySchema } from '../../../../src/contract/intent/audit.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { activityMessages } from '../../../../src/ui/activity/activityMessages.ts';
 import { journalText } from '../../../../src/ui/activity/journalText.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { assertStartsWith } from '../expectedTexts.ts';
 
 const entry = (fields: object) =>
   auditEntrySchema.parse({
@@ -20,37 +24,44 @@ const entriesOf = (entries: Parameters<typeof journalText>[0]['entries'], isCut 
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'));
 
-describe('the journal as a text', () => {
-  it('has a line per action: when, number, how it ended, who, what, and what was said below', () => {
+describe('the audit journal as text', () => {
+  it('shows time, number, result, actor and action on one line, with the message below', () => {
     assert.deepEqual(entriesOf([entry({ message: 'VM 105 agreed.' })]), [
-      '2026-03-01 12:30:05  #7  done  mira  deletion request approved lab/qemu/105',
+      `2026-03-01 12:30:05  #7  ${activityMessages.succeeded()}  mira  deletion request approved lab/qemu/105`,
       '    VM 105 agreed.',
     ]);
   });
 
-  it('calls a rollback one, although the journal files it as a deletion request', () => {
+  it('labels a rollback as such, although it is recorded as a deletion request', () => {
     const details = { action: 'rollback', snapshot: 'before-upgrade' };
     assert.match(
       entriesOf([entry({ action: 'deletion_request_execute', details })])[0] ?? '',
-      / rollback request execute lab\/qemu\/105 to before-upgrade$/,
+      messagePattern(activityMessages.actionWithSnapshot, {
+        action: ' rollback request execute lab/qemu/105',
+        snapshot: /before-upgrade$/,
+      }),
     );
   });
 
-  it('never reads an action without an end, or with an unknown one, as done', () => {
+  it('does not show an incomplete or unknown result as successful', () => {
     const [open, unknown] = entriesOf([entry({ result: 'open' }), entry({ result: 'gone_fishing' })]);
-    assert.match(open ?? '', /not completed/);
-    assert.match(unknown ?? '', /not reported/);
+    assert.match(open ?? '', messagePattern(activityMessages.incomplete));
+    assert.match(unknown ?? '', messagePattern(stateMessages.notReported));
   });
 
-  it('keeps a line to one entry whatever its names hold, and says what was not reported', () => {
+  it('keeps each entry on one line and marks a missing time', () => {
     const lines = entriesOf([entry({ at: null, actor: null, target: 'a\nb\u202ec', message: null })]);
     assert.equal(lines.length, 1);
-    assert.match(lines[0] ?? '', /^time not reported .*a\ufffdb\ufffdc$/);
-    assert.match(entriesOf([entry({ at: 9e15 })])[0] ?? '', /^time not reported/);
+    assertStartsWith(lines[0], activityMessages.timeNotReported());
+    assert.match(lines[0] ?? '', /a\ufffdb\ufffdc$/);
+    assertStartsWith(entriesOf([entry({ at: 9e15 })])[0], activityMessages.timeNotReported());
   });
 
-  it('says that older entries exist, and that nothing was done', () => {
-    assert.match(journalText({ connectionName: 'x', entries: [entry({})], isCut: true }), /Older entries/);
-    assert.deepEqual(entriesOf([]), ['Nothing has been done through this server yet.']);
+  it('notes when the journal is truncated or empty', () => {
+    assert.match(
+      journalText({ connectionName: 'x', entries: [entry({})], isCut: true }),
+      messagePattern(activityMessages.journalTruncated),
+    );
+    assert.deepEqual(entriesOf([]), [activityMessages.journalEmpty()]);
   });
 });

@@ -3,10 +3,29 @@ import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
 import type { Banner, Cell, TableRow } from '../../../../src/contract/panels.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { everyCluster } from '../../../../src/domain/fleet/clusterNames.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
+import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { isRefusal } from '../../../../src/domain/states/freshnessStates.ts';
-import { stateView } from '../../../../src/domain/states/states.ts';
+import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
+import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
+import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { notReportedState, stateView } from '../../../../src/domain/states/states.ts';
+import { withUnknownBadge } from '../../../../src/domain/states/survival.ts';
+import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
+import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
+import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
+import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
+import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildCluster,
   buildError,
@@ -23,7 +42,15 @@ import {
   type ClusterOverrides,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { type HaStatusChange, ShownHaStatus, type WholeHaStatus } from '../../../support/shownHaStatus.ts';
+import {
+  assertIncludes,
+  assertStartsWith,
+  headline,
+  offlineHeadline,
+  quorateLabel,
+} from '../expectedTexts.ts';
 import { type ModelBench, only, openModel } from '../support.ts';
 
 const prod = 'cluster:demo.prod';
@@ -37,7 +64,7 @@ function page(
   return new ShownHaStatus(model, selected).whole(builtAtMs);
 }
 
-/** A banner by the end of its id, or that of an alarm by its beginning. */
+/** Finds a banner by the suffix of its id, or an alarm banner by its kind. */
 function banner(model: WholeHaStatus, part: string): Banner {
   const found = model.header.banners.find(({ id }) => id.endsWith(part) || id.startsWith(`${part} `));
   assert.ok(
@@ -52,25 +79,31 @@ const cell = (row: TableRow | undefined, column: string): Cell | undefined => ro
 const row = (model: WholeHaStatus, table: keyof WholeHaStatus['tables'], id: string): TableRow | undefined =>
   model.tables[table].rows.find((candidate) => candidate.id === id);
 
+const unknown = commonMessages.unknown();
+const notReported = commonMessages.notReported();
+const online = nodeStateMessages.online();
+const lrmActive = haStackStateMessages.lrmActive();
+const staleNoQuorum = haTableMessages.staleNoQuorum({ cluster: 'prod' });
+
 describe('HA status page', () => {
-  it('says in one calm line that nothing is wrong with a healthy cluster', () => {
+  it('shows the all-clear for a healthy cluster', () => {
     const model = page(buildFleet());
-    assert.equal(model.header.title, 'HA status of prod');
+    assert.equal(model.header.title, haStatusMessages.title({ cluster: 'prod' }));
     assert.deepEqual(
       model.header.banners.map(({ tone, what, why }) => [tone, what, why]),
-      [['ok', 'Nothing is failing now.', null]],
+      [['ok', bannerMessages.allClear(), null]],
     );
     assert.equal(model.header.announcement, '');
     const [group] = model.header.cardGroups;
-    assert.deepEqual(group?.mode, { label: 'Cluster', tone: 'ok' });
+    assert.deepEqual(group?.mode, { label: quorumStateMessages.modeCluster(), tone: 'ok' });
     assert.deepEqual(
       group?.cards.map(({ id, state }) => `${id}: ${state.label} (${state.tone})`),
       [
-        'quorum: quorate 3/3 · can lose 1 (ok)',
-        'survival: checking (busy)',
-        'stack: armed (ok)',
-        'manager: master pve1 (calm)',
-        'cluster: Proxmox VE 9.1.4 (calm)',
+        `quorum: ${quorateLabel()} (ok)`,
+        `survival: ${haStatusMessages.calculating()} (busy)`,
+        `stack: ${haStackStateMessages.armed()} (ok)`,
+        `manager: ${haStackStateMessages.master({ node: 'pve1' })} (calm)`,
+        `cluster: ${haStatusMessages.version({ version: '9.1.4' })} (calm)`,
       ],
     );
     assert.deepEqual(
@@ -81,21 +114,21 @@ describe('HA status page', () => {
         cells.ha?.text,
       ]),
       [
-        ['pve1', 'online · master', 'active', '1'],
-        ['pve2', 'online', 'active', '1'],
-        ['pve3', 'online', 'active', '0'],
+        ['pve1', haTableMessages.masterState({ state: online }), lrmActive, '1'],
+        ['pve2', online, lrmActive, '1'],
+        ['pve3', online, lrmActive, '0'],
       ],
     );
   });
 
-  it('takes no good word of an LRM whose node is lost', () => {
+  it('shows the LRM state of an offline node as last known', () => {
     const lost = { ...buildLostNode('pve2', builtAtMs), lrm: buildLrm() };
     const model = page({ ...buildFleet(), nodes: [buildNode('pve1'), lost] });
     const { text, tone } = cell(row(model, 'nodes', 'node:demo.prod/pve2'), 'lrm') ?? {};
-    assert.deepEqual([text, tone], ['was active', 'unknown']);
+    assert.deepEqual([text, tone], [stateMessages.lastKnown({ state: lrmActive }), 'unknown']);
   });
 
-  it('reads an absent figure as unknown or not reported, and zero as zero', () => {
+  it('distinguishes missing values from zero', () => {
     const model = page({
       ...buildFleet(),
       nodes: [buildNode('pve1', { cpuRatio: null, memoryBytes: null, lrm: null })],
@@ -104,16 +137,16 @@ describe('HA status page', () => {
     const node = row(model, 'nodes', 'node:demo.prod/pve1');
     assert.deepEqual(
       ['cpu', 'memory', 'lrm'].map((id) => cell(node, id)?.text),
-      ['unknown', 'unknown', 'no report'],
+      [unknown, unknown, haStackStateMessages.lrmNoStatus()],
     );
     const resource = row(model, 'resources', 'ha:demo.prod/vm:101');
     assert.deepEqual(
       ['restarts', 'moves', 'failback', 'node'].map((id) => cell(resource, id)?.text),
-      ['0', 'not reported', 'not reported', 'unknown'],
+      ['0', notReported, notReported, unknown],
     );
   });
 
-  it('takes failback from the group where groups decide, and sees none without one', () => {
+  it("takes failback from the resource's group on clusters that use groups", () => {
     const model = page({
       ...buildFleet('prod', { placementModel: 'groups' }),
       groups: [buildGroup('db', { nofailback: true })],
@@ -123,10 +156,10 @@ describe('HA status page', () => {
       ],
     });
     const shown = (sid: string) => cell(row(model, 'resources', `ha:demo.prod/${sid}`), 'failback')?.text;
-    assert.deepEqual([shown('vm:101'), shown('vm:102')], ['no', '–']);
+    assert.deepEqual([shown('vm:101'), shown('vm:102')], [commonMessages.no(), '–']);
   });
 
-  it('says nothing about the watchdog and guests of a lost node', () => {
+  it('shows the watchdog and guests of an offline node as unknown', () => {
     const model = page({
       ...buildFleet(),
       nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs - 42_000)],
@@ -134,17 +167,21 @@ describe('HA status page', () => {
     const lost = row(model, 'nodes', 'node:demo.prod/pve2');
     assert.deepEqual(
       [cell(lost, 'watchdog')?.text, cell(lost, 'guests')?.text, lost?.tone],
-      ['unknown', 'unknown', 'fail'],
+      [unknown, unknown, 'fail'],
     );
     assert.equal(banner(model, 'nodeLost')?.sinceMs, builtAtMs - 42_000);
-    assert.match(
+    assert.equal(
       words(banner(model, 'nodeLost')),
-      /^pve2 lost · 1 guest down What HA does about 1 guest is being calculated\. Check power/,
+      [
+        offlineHeadline('pve2', 1),
+        recoveryMessages.calculating({ count: 1 }),
+        stateMessages.checkPowerAndNetwork(),
+      ].join(' '),
     );
-    assert.equal(model.header.announcement, 'pve2 lost, 1 guest down, prod.');
+    assert.equal(model.header.announcement, `${offlineHeadline('pve2', 1, { cluster: 'prod' })}.`);
   });
 
-  it('says of a node that came back that the HA manager has not seen it yet, and does not call it lost', () => {
+  it('shows a returning node as rejoining HA, not as offline', () => {
     const model = page({
       ...buildFleet('prod', { placementModel: 'both' }),
       nodes: [buildNode('pve1'), buildNode('pve2', { haState: 'unknown' })],
@@ -152,13 +189,16 @@ describe('HA status page', () => {
     const back = row(model, 'nodes', 'node:demo.prod/pve2');
     assert.deepEqual(
       [cell(back, 'state')?.text, back?.tone, cell(back, 'guests')?.text, cell(back, 'watchdog')?.text],
-      ['online, the HA manager has not seen it yet', 'warn', '1', 'armed'],
+      [nodeStateMessages.rejoining(), 'warn', '1', haStackStateMessages.armed()],
     );
     assert.equal(model.header.banners.filter(({ id }) => id.includes('lost')).length, 0);
-    assert.match(words(banner(model, 'movingToRules')), /because the HA manager has not seen pve2 yet/);
+    assertIncludes(
+      banner(model, 'movingToRules').why,
+      bannerMessages.migrationBlocked({ blockers: bannerMessages.blockerUnseen({ node: 'pve2' }) }),
+    );
   });
 
-  it('sorts trouble first, then by number', () => {
+  it('sorts problems first, then by VMID', () => {
     const model = page({
       ...buildFleet(),
       resources: [buildResource(1000), buildResource(99), buildResource(500, { state: 'error' })],
@@ -173,7 +213,7 @@ describe('HA status page', () => {
     );
   });
 
-  it('names limits, differences and conflicts', () => {
+  it('shows constraints, differing request states and rule conflicts', () => {
     const model = page({
       ...buildFleet(),
       resources: [buildResource(101, { state: 'error', group: 'db' })],
@@ -181,53 +221,69 @@ describe('HA status page', () => {
     });
     const resource = row(model, 'resources', 'ha:demo.prod/vm:101');
     assert.equal(cell(resource, 'limits')?.text, 'db, db-apart');
-    assert.equal(cell(resource, 'wanted')?.text, 'started · differs');
+    assert.equal(cell(resource, 'wanted')?.text, haTableMessages.requestStateDiffers({ state: 'started' }));
     const rule = row(model, 'rules', 'rule:demo.prod/db-apart');
     assert.deepEqual(
       [cell(rule, 'state')?.text, cell(rule, 'conflict')?.text],
-      ['infeasible, not applied', 'resources: too few resources'],
+      [placementStateMessages.ignored(), 'resources: too few resources'],
     );
     assert.equal(rule?.cells.strict?.text, '–', 'only a node rule can be strict');
   });
 
-  it('marks every row as last known without quorum, except for whom the answering node reaches', () => {
+  it('marks all rows except nodes as last known without quorum', () => {
     const model = page(buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }));
     for (const table of ['nodes', 'resources', 'rules'] as const) {
-      assert.match(model.tables[table].notice ?? '', /prod: no quorum, so these rows are last known/);
+      assertIncludes(model.tables[table].notice, staleNoQuorum);
       for (const { tone, cells } of model.tables[table].rows) {
         assert.equal(tone, table === 'nodes' ? 'fail' : 'unknown');
-        assert.match(cells.state?.text ?? '', table === 'nodes' ? /^in the minority, online$/ : /^was /);
+        assert.match(
+          cells.state?.text ?? '',
+          messagePattern(table === 'nodes' ? nodeStateMessages.inMinority : stateMessages.lastKnown),
+        );
       }
     }
-    assert.match(words(banner(model, 'quorumLost')), /no quorum 1\/3.*Restore network or power/);
+    const { what, next } = banner(model, 'quorumLost');
+    assertIncludes(
+      what,
+      quorumAlarmMessages.noQuorumWithVotes({
+        votes: quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
+      }),
+    );
+    assertIncludes(next, quorumStateMessages.noQuorumNextStep());
     const tones = model.header.cardGroups[0]?.cards.map(({ state }) => state.tone);
     assert.deepEqual(tones, ['fail', 'unknown', 'unknown', 'unknown', 'calm']);
   });
 
-  it('says what the loss of one node would strand, and leads to the question', () => {
+  it('shows the guests that a node failure would leave down, and links to What If', () => {
     const { model } = openModel({ demo: buildFleet() });
     const card = () =>
       new ShownHaStatus(model, prod)
         .whole(builtAtMs)
         .header.cardGroups[0]?.cards.find(({ id }) => id === 'survival');
+    const badge = failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' });
+    const stranded = [
+      `vm:109 gpu: ${predictionMessages.ruleAllowsOnly({ rule: 'gpu-host', nodes: 'pve3' })}`,
+    ];
+    const label = failureToleranceMessages.notTolerated.message({ failures: 'pve3' });
     model.setSurvival(prod, {
-      ...stateView('no (pve3: 1 guest stuck)', 'warn', 'warning', 'No.', 'Ask.'),
-      badge: 'pve3 strands 1',
-      stranded: ['vm:109 gpu: Rule gpu-host allows only pve3.'],
+      ...stateView(label, 'warn', 'warning', ''),
+      badge,
+      shortBadge: badge,
+      stranded,
     });
     assert.deepEqual(
       [card()?.state.label, card()?.facts.map(({ value }) => value), card()?.buttons?.[0]?.action],
-      ['pve3 strands 1', ['vm:109 gpu: Rule gpu-host allows only pve3.'], { kind: 'whatIf', id: prod }],
+      [badge, stranded, { kind: 'whatIf', id: prod }],
     );
-    const unreported = stateView('not reported', 'unknown', 'question', 'Disks of vm:103 were not read.');
-    model.setSurvival(prod, { ...unreported, badge: 'failover unknown', stranded: [] });
+    const unreported = notReportedState(failureToleranceMessages.missingInput());
+    model.setSurvival(prod, withUnknownBadge(unreported));
     assert.deepEqual(
       card()?.facts.map(({ value }) => value),
       [unreported.explanation],
     );
   });
 
-  it('has one row of headlines per cluster where it shows several', () => {
+  it('shows one row of cards per cluster when it shows several', () => {
     const model = page(joinFleets(buildFleet('prod'), buildFleet('lab')), everyCluster);
     assert.deepEqual(
       model.header.cardGroups.map(({ name, cards }) => [name, cards.map(({ id }) => id).join()]),
@@ -238,7 +294,7 @@ describe('HA status page', () => {
     );
   });
 
-  it('begins with each lost node, lets the cluster alone warn of disarmed HA, and says nothing twice', () => {
+  it('shows one banner per offline node and a single one for disarmed HA', () => {
     const model = page({
       ...buildFleet('prod', { fencing: buildFencing({ state: 'disarmed' }) }),
       nodes: [
@@ -251,56 +307,65 @@ describe('HA status page', () => {
     assert.deepEqual(
       model.header.banners.map(({ what }) => what),
       [
-        'pve3 lost · no guest down',
-        'pve4 lost · no guest down',
-        'prod: HA disarmed · no failover for 2 guests',
+        offlineHeadline('pve3', 0),
+        offlineHeadline('pve4', 0),
+        headline(haAlarmMessages.disarmed(), {
+          cluster: 'prod',
+          impact: haAlarmMessages.noFailover({ count: 2 }),
+        }),
       ],
     );
     assert.ok(model.header.cardGroups[0]?.cards.every(({ id }) => id !== 'attention'));
   });
 
-  it('names what hurts only later behind what is wrong now, with the way to each', () => {
+  it('lists persistent warnings after active alarms, each with a button', () => {
     const fleet = buildFleet();
     const paused = { ...fleet, guests: [buildGuest(105, { name: 'debug-vm', status: 'paused' })] };
     const quiet = page(paused).header.banners;
+    const warnings = headline(guestAlarmMessages.paused(), { subject: 'debug-vm' });
     assert.deepEqual(
       quiet.map(({ what, why }) => `${what} ${why}`),
-      ['Nothing is failing now. To keep in mind: debug-vm paused.'],
+      [
+        `${bannerMessages.allClear()} ${bannerMessages.warnings()} ${bannerMessages.warningList({ warnings })}`,
+      ],
     );
     const lost = page({ ...paused, nodes: [buildNode('pve1'), buildLostNode('pve3', builtAtMs)] });
     assert.deepEqual(
       lost.header.banners.map(({ what }) => what),
-      ['pve3 lost · no guest down', 'To keep in mind:'],
+      [offlineHeadline('pve3', 0), bannerMessages.warnings()],
     );
     for (const [button] of [quiet[0]?.buttons ?? [], lost.header.banners[1]?.buttons ?? []])
-      assert.deepEqual(button, { label: 'Open Guest', action: { kind: 'open', id: 'guest:demo.prod/105' } });
+      assert.deepEqual(button, {
+        label: alarmMessages.openGuest(),
+        action: { kind: 'open', id: 'guest:demo.prod/105' },
+      });
   });
 
-  it('words empty tables by their cause', () => {
+  it('explains why a table is empty', () => {
     const empty = (over: ClusterOverrides) => page({ clusters: [buildCluster('prod', over)] }).tables;
     const tables = empty({});
+    assert.equal(tables.resources.empty, haTableMessages.noResourcesOn({ cluster: 'prod' }));
+    assert.equal(tables.rules.empty, haTableMessages.noRules());
+    assert.equal(tables.groups.empty, haTableMessages.groupsMigrated({ count: 1 }));
     assert.equal(
-      tables.resources.empty,
-      'No HA resources on prod. If a node dies, its guests stay stopped until somebody starts them.',
+      empty({ sections: { haGroups: { state: 'read' } } }).groups.empty,
+      haTableMessages.noGroups(),
     );
-    assert.equal(tables.rules.empty, 'No HA rules.');
-    assert.equal(tables.groups.empty, 'Groups were moved to rules on this cluster.');
-    assert.equal(empty({ sections: { haGroups: { state: 'read' } } }).groups.empty, 'No HA groups.');
     assert.equal(
       empty({ sections: { haRules: { state: 'notOffered' } } }).rules.empty,
-      'HA rules: not offered by this server.',
+      haTableMessages.notSupported({ table: haStatusMessages.rules() }),
     );
     assert.equal(
       empty({ sections: { haResources: { state: 'failed' } } }).resources.empty,
-      'HA resources could not be read on prod.',
+      haTableMessages.loadFailedOn({ cluster: 'prod' }),
     );
     assert.equal(
       empty({ sections: { haResources: { state: 'never' } } }).resources.empty,
-      'Nothing has been read here yet.',
+      stateMessages.notLoadedExplanation(),
     );
   });
 
-  it('shows all clusters with a column and a card row each', () => {
+  it('adds a cluster column and a card row per cluster for all clusters', () => {
     const { model } = openModel({
       demo: joinFleets(buildFleet('prod'), buildFleet('lab')),
       other: buildFleet('prod'),
@@ -309,7 +374,7 @@ describe('HA status page', () => {
     const all = shown.whole(builtAtMs);
     assert.deepEqual(
       shown.page.build(builtAtMs).choices?.[0]?.options.map(({ label }) => label),
-      ['All clusters', 'lab', 'prod (demo)', 'prod (other)'],
+      [commonMessages.allClusters(), 'lab', 'prod (demo)', 'prod (other)'],
     );
     assert.deepEqual(
       all.tables.resources.columns.slice(0, 2).map(({ id }) => id),
@@ -323,7 +388,7 @@ describe('HA status page', () => {
     assert.equal(single.tables.resources.rows.length, 2);
   });
 
-  it('shows hostile names as text', () => {
+  it('removes control characters from names', () => {
     const name = '<img src=x onerror=alert(1)> \u202e';
     const model = page({
       ...buildFleet('prod', { name }),
@@ -335,25 +400,69 @@ describe('HA status page', () => {
 });
 
 describe('banners of the HA status page', () => {
-  const cases: [FleetErrorCode, RegExp, string[]][] = [
-    ['timeout', /no answer in time on 10\.0\.0\.11:8006/i, ['test']],
-    ['plainToTlsPort', /port 8006 expects HTTPS, the connection is set to HTTP/i, ['enableHttps', 'edit']],
-    ['tlsToPlainPort', /port 8006 does not speak HTTPS/i, ['disableHttps', 'edit']],
-    ['tlsUntrusted', /the certificate is not trusted/i, ['reviewCertificate', 'disableVerify']],
-    ['tlsFingerprintMismatch', /not the pinned one.*The key was not sent/i, ['reviewCertificate']],
-    ['unauthorized', /rejects this key/i, ['updateKey']],
-    ['lockedOut', /locked after too many wrong keys.*Free again in 4 min 12 s/i, ['updateKey']],
-    ['rateLimited', /too many requests.*Reading goes on in 4 min 12 s/i, []],
-    ['notOffered', /version 0\.1\.0 has no route GET \/proxmox\/cluster\/ha\/summary.*0\.0\.11/i, ['test']],
+  const port = connectionErrorMessages.port({ number: 8006 });
+  const cases: [FleetErrorCode, RegExp[], string[]][] = [
+    ['timeout', [messagePattern(connectionErrorMessages.timeout, { server: '10.0.0.11:8006' })], ['test']],
+    [
+      'plainToTlsPort',
+      [messagePattern(connectionErrorMessages.portRequiresHttps, { port })],
+      ['enableHttps', 'edit'],
+    ],
+    [
+      'tlsToPlainPort',
+      [messagePattern(connectionErrorMessages.portNotHttps, { port })],
+      ['disableHttps', 'edit'],
+    ],
+    [
+      'tlsUntrusted',
+      [messagePattern(connectionErrorMessages.certificateUntrusted)],
+      ['reviewCertificate', 'disableVerify'],
+    ],
+    [
+      'tlsFingerprintMismatch',
+      [
+        messagePattern(connectionErrorMessages.certificateChanged),
+        messagePattern(connectionErrorMessages.keyNotSent),
+      ],
+      ['reviewCertificate'],
+    ],
+    ['unauthorized', [messagePattern(connectionErrorMessages.keyRejected)], ['updateKey']],
+    [
+      'lockedOut',
+      [
+        messagePattern(connectionErrorMessages.lockedOut),
+        messagePattern(connectionErrorMessages.lockoutEnds, { duration: '4m 12s' }),
+      ],
+      ['updateKey'],
+    ],
+    [
+      'rateLimited',
+      [
+        messagePattern(connectionErrorMessages.rateLimited),
+        messagePattern(connectionErrorMessages.pollingResumes, { duration: '4m 12s' }),
+      ],
+      [],
+    ],
+    [
+      'notOffered',
+      [
+        messagePattern(connectionErrorMessages.routeMissing, {
+          server: connectionErrorMessages.version({ version: '0.1.0' }),
+          route: 'GET /proxmox/cluster/ha/summary',
+        }),
+        messagePattern(connectionErrorMessages.updateServer, { version: '0.0.11' }),
+      ],
+      ['test'],
+    ],
   ];
-  for (const [code, text, verbs] of cases) {
-    it(`tells ${code} of the server`, () => {
+  for (const [code, patterns, verbs] of cases) {
+    it(`shows the server error ${code}`, () => {
       const bench = openModel({ demo: buildFleet() });
       const error = buildError({ code, sinceMs: builtAtMs - 60_000 });
       only(bench).setState({ kind: 'waiting', error, retryAtMs: builtAtMs + 252_000 });
       const view = new ShownHaStatus(bench.model, prod).whole(builtAtMs);
       const shown = banner(view, isRefusal(code) ? 'connection' : 'unreachable');
-      assert.match(words(shown), text);
+      for (const pattern of patterns) assert.match(words(shown), pattern);
       assert.deepEqual(
         shown.buttons.flatMap(({ action }) => (action.kind === 'connection' ? action.verb : [])),
         verbs,
@@ -362,28 +471,39 @@ describe('banners of the HA status page', () => {
   }
 
   for (const code of fleetErrorCodeSchema.unwrap().options) {
-    it(`tells ${code} of a cluster that is not read any more`, () => {
+    it(`shows the cluster error ${code}`, () => {
       const error = buildError({ code: code as FleetErrorCode });
       const model = page(buildFleet('prod', { freshness: { error, consecutiveFailures: 3 } }));
       const shown = banner(model, isRefusal(code as FleetErrorCode) ? 'connection' : 'unreachable');
-      assert.match(shown.what, /^prod: .+ · state of 3 guests unknown$/);
+      assert.match(
+        shown.what,
+        messagePattern(alarmMessages.withCluster, {
+          cluster: /^prod/,
+          headline: messagePattern(alarmMessages.withImpact, {
+            impact: connectivityAlarmMessages.guestsUnknown({ count: 3 }),
+          }),
+        }),
+      );
       assert.notEqual(shown.next, null);
-      assert.ok(shown.buttons.length <= 3 && shown.buttons.some(({ label }) => label === 'Acknowledge'));
+      assert.ok(
+        shown.buttons.length <= 3 && shown.buttons.some(({ action }) => action.kind === 'acknowledge'),
+      );
       assert.notEqual(shown.tone, 'ok');
     });
   }
 
-  it('names what a too old server lacks', () => {
+  it('names the route that an outdated server lacks', () => {
     const bench = openModel({ demo: buildFleet() });
     only(bench).capabilities = { version: '0.0.10', fleet: false, ha: false };
     const shown = banner(new ShownHaStatus(bench.model, prod).whole(builtAtMs), '/tooOld');
-    assert.match(
-      words(shown),
-      /version 0\.0\.10 has no HA routes\. GET \/proxmox\/cluster\/ha\/summary is missing.*0\.0\.11 or later/,
+    assert.equal(shown.what, bannerMessages.versionWithoutHa({ connection: 'demo', version: '0.0.10' }));
+    assert.equal(
+      shown.why,
+      bannerMessages.haRouteMissing({ route: 'GET /proxmox/cluster/ha/summary', minimum: '0.0.11' }),
     );
   });
 
-  it('keeps lasting notes quiet and last', () => {
+  it('lists persistent notices last', () => {
     const model = page(buildFleet('prod', { quorum: { state: 'split' } }), prod, {
       kind: 'demo',
       tls: 'notVerified',
@@ -392,12 +512,15 @@ describe('banners of the HA status page', () => {
       model.header.banners.map(({ tone }) => tone),
       ['fail', 'warn', 'calm'],
     );
-    assert.match(banner(model, '/demo').what, /^Demo data/);
-    assert.match(page(buildFleet(), prod, { tls: 'plain' }).header.banners[1]?.what ?? '', /not encrypted/);
+    assert.equal(banner(model, '/demo').what, bannerMessages.demo());
+    assert.equal(
+      page(buildFleet(), prod, { tls: 'plain' }).header.banners[1]?.what,
+      bannerMessages.notEncrypted({ connection: 'demo' }),
+    );
     assert.equal(page(buildFleet(), prod, { tls: 'pinned' }).header.banners.length, 1);
   });
 
-  it('tells a disarmed stack with its time', () => {
+  it('shows how long HA has been disarmed', () => {
     const sinceMs = builtAtMs - 12 * 60_000;
     const shown = banner(
       page(
@@ -406,10 +529,10 @@ describe('banners of the HA status page', () => {
       'haOff',
     );
     assert.deepEqual([shown.sinceMs, shown.tone], [sinceMs, 'warn']);
-    assert.match(words(shown), /HA does not restart it/);
+    assert.match(words(shown), messagePattern(haAlarmMessages.disarmedExplanation));
   });
 
-  it('says why the move of groups to rules is stuck', () => {
+  it('explains why the migration of groups to rules is blocked', () => {
     const model = page({
       ...buildFleet('prod', { placementModel: 'both' }),
       nodes: [
@@ -418,30 +541,37 @@ describe('banners of the HA status page', () => {
         buildLostNode('pve3', builtAtMs),
       ],
     });
-    assert.match(words(banner(model, '/movingToRules')), /pve2 is in maintenance, pve3 is not online/);
+    const blockers = [
+      bannerMessages.blockerMaintenance({ node: 'pve2' }),
+      bannerMessages.blockerOffline({ node: 'pve3' }),
+    ];
+    assertIncludes(banner(model, '/movingToRules').why, blockers.join(', '));
   });
 
-  it('lists both sides of a split view', () => {
+  it('lists both sides of a network partition', () => {
     const views = [
       { endpoint: 'a', node: 'pve1', quorate: true, atMs: null, error: null },
       { endpoint: 'b', node: 'pve5', quorate: false, atMs: null, error: null },
     ];
     const model = page(buildFleet('prod', { quorum: { state: 'split', views } }));
-    assert.match(words(banner(model, 'splitView')), /pve5 is up without quorum; the side of pve1 has it/);
+    assert.match(
+      words(banner(model, 'splitView')),
+      messagePattern(quorumAlarmMessages.partitionExplanation, { minority: 'pve5', majority: 'pve1' }),
+    );
   });
 
-  it('tells old data, duplicates, rows left out and parts that fail', () => {
+  it('reports stale data, duplicates, unparsable entries and failed sections', () => {
     const { clock, model } = openModel({ demo: buildFleet() });
     clock.sleep(120_000);
     const stale = new ShownHaStatus(model, prod).whole(clock.now());
     assert.equal(banner(stale, 'unreachable').sinceMs, builtAtMs);
     assert.match(
       words(banner(page(buildFleet('prod', { duplicateOf: 'lab' })), '/duplicate')),
-      /same cluster as lab/,
+      messagePattern(bannerMessages.duplicateCluster, { other: 'lab' }),
     );
     assert.match(
       words(banner(page(buildFleet('prod', { sections: { haRules: { droppedRows: 2 } } })), '/droppedRows')),
-      /2 rows could not be understood/,
+      messagePattern(bannerMessages.droppedRows, { count: 2 }),
     );
     const error = buildError({ code: 'forbidden' });
     const partly = page(
@@ -449,11 +579,13 @@ describe('banners of the HA status page', () => {
         sections: { haRules: { state: 'failed', error }, qdevice: { state: 'failed', error } },
       }),
     );
+    const sections = [bannerMessages.sectionHaRules(), bannerMessages.sectionQdevice()].join(', ');
+    assert.match(banner(partly, '/forbidden').what, messagePattern(connectionErrorMessages.tokenForbidden));
+    assertStartsWith(banner(partly, '/forbidden').why, bannerMessages.missingSections({ sections }));
     assert.match(
-      words(banner(partly, '/forbidden')),
-      /may not read this part.*HA rules, the quorum device|may not read this part.*Missing: HA rules, the quorum device/,
+      partly.tables.rules.notice ?? '',
+      messagePattern(haTableMessages.sectionFailed, { cluster: 'prod' }),
     );
-    assert.match(partly.tables.rules.notice ?? '', /Showing what was last known/);
   });
 });
 
@@ -480,7 +612,7 @@ describe('patches of the HA status page', () => {
     };
   }
 
-  it('hold only rows that read differently', async () => {
+  it('contain only the rows that changed', async () => {
     const bench = await openView(buildFleet());
     only(bench).change({
       resources: [
@@ -496,32 +628,32 @@ describe('patches of the HA status page', () => {
     );
   });
 
-  it('are none when the page would look the same', async () => {
+  it('are not sent if nothing visible changed', async () => {
     const bench = await openView(buildFleet());
     only(bench).change({ resources: [buildResource(101, { rawStatus: 'x' })] });
     assert.equal(await bench.next(), null);
     only(bench).change(buildFleet('lab'));
     const patch = await bench.next();
-    assert.deepEqual(Object.keys(patch?.tables ?? {}), [], 'another cluster only joins the picker');
+    assert.deepEqual(Object.keys(patch?.tables ?? {}), [], 'another cluster is only added to the dropdown');
     assert.equal(bench.view.page.build(0).choices?.[0]?.options.length, 3);
   });
 
-  it('name rows that are gone', async () => {
+  it('list removed rows', async () => {
     const bench = await openView(buildFleet());
     only(bench).change({}, ['ha:prod/vm:101']);
     assert.deepEqual((await bench.next())?.tables.resources?.removed, ['ha:demo.prod/vm:101']);
   });
 
-  it('reach every row when quorum is lost', async () => {
+  it('include every row when quorum is lost', async () => {
     const bench = await openView(buildFleet());
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
     const patch = await bench.next();
     assert.equal(patch?.tables.nodes?.upserted.length, 3);
     assert.equal(patch?.tables.resources?.upserted.length, 2);
-    assert.match(patch?.tables.rules?.notice ?? '', /no quorum/);
+    assertIncludes(patch?.tables.rules?.notice, staleNoQuorum);
   });
 
-  it('start over for another cluster', async () => {
+  it('restart after switching to another cluster', async () => {
     const bench = await openView(joinFleets(buildFleet('prod'), buildFleet('lab')));
     bench.view.page.turnTo?.('cluster:demo.lab');
     const model = bench.view.whole(bench.clock.now());
@@ -537,7 +669,7 @@ describe('a long table of the HA status page', () => {
     Array.from({ length: count }, (_unused, index) => buildResource(first + index));
   const idsOf = (rows: readonly TableRow[] = []): string[] => rows.map(({ id }) => id);
 
-  it('comes in parts, trouble first, and says how many rows are still to come', () => {
+  it('is sent in batches, problems first, with the number of pending rows', () => {
     const { model } = openModel({
       demo: { ...buildFleet(), resources: [...many(2_500), buildResource(9_000, { state: 'error' })] },
     });
@@ -554,7 +686,7 @@ describe('a long table of the HA status page', () => {
     assert.deepEqual([all.length, new Set(all).size], [2_501, 2_501]);
   });
 
-  it('never shows a record that went while its row was still to come', async () => {
+  it('omits a record that is removed while its row is pending', async () => {
     const bench = openModel({ demo: { ...buildFleet(), resources: many(1_000) } });
     const view = new ShownHaStatus(bench.model, prod);
     view.whole(builtAtMs);
@@ -570,7 +702,7 @@ describe('a long table of the HA status page', () => {
     assert.ok(!reported.includes('ha:demo.prod/vm:1099'));
   });
 
-  it('tells at once that quorum is lost, and of every row that it is last known', async () => {
+  it('reports quorum loss immediately and then marks every row as last known', async () => {
     const bench = openModel({ demo: { ...buildFleet(), resources: many(2_500) } });
     const view = new ShownHaStatus(bench.model, prod);
     view.whole(builtAtMs);
@@ -580,13 +712,14 @@ describe('a long table of the HA status page', () => {
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
     await bench.clock.advance(250);
     const [patch] = patches;
-    assert.match(patch?.tables.resources?.notice ?? '', /no quorum, so these rows are last known/);
+    assertIncludes(patch?.tables.resources?.notice, staleNoQuorum);
     assert.equal(patch?.tables.resources?.awaited, undefined, 'the page has all rows already');
     assert.equal(patch?.more, true);
     const rows = [...patches, ...view.rest(builtAtMs)].flatMap(
       (each) => each?.tables.resources?.upserted ?? [],
     );
     assert.equal(new Set(idsOf(rows)).size, 2_500);
-    for (const { cells } of rows) assert.match(cells.state?.text ?? '', /^was /);
+    for (const { cells } of rows)
+      assert.match(cells.state?.text ?? '', messagePattern(stateMessages.lastKnown));
   });
 });

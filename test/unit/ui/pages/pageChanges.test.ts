@@ -17,8 +17,8 @@ const content = (fields: Partial<PageContent> = {}): PageContent => ({
   ...fields,
 });
 
-describe('what a page is sent', () => {
-  it('is all of it first, then only what differs, then nothing', () => {
+describe('page updates', () => {
+  it('send the full page first, then only changes', () => {
     const changes = new PageChanges();
     const whole = changes.next('a', content(), 1);
     assert.equal(whole?.head?.title, 'Page');
@@ -42,7 +42,7 @@ describe('what a page is sent', () => {
     });
   });
 
-  it('names the blocks in their new order when one went or moved', () => {
+  it('list the blocks in their new order after one is removed or moved', () => {
     const changes = new PageChanges();
     const [first, second] = content().blocks;
     assert.ok(first && second);
@@ -55,20 +55,20 @@ describe('what a page is sent', () => {
     assert.deepEqual(ids([first]), [{ kind: 'same', id: 'first' }]);
   });
 
-  it('is all of it again once the page forgot', () => {
+  it('send the full page again after a reset', () => {
     const changes = new PageChanges();
     changes.next('a', content(), 1);
     changes.forget();
     assert.equal(changes.next('a', content(), 2)?.blocks.filter(({ kind }) => kind === 'same').length, 0);
   });
 
-  it('has the head with it when the page is about something else', () => {
+  it("include the header when the page's subject changes", () => {
     const changes = new PageChanges();
     changes.next('a', content(), 1);
     assert.equal(changes.next('b', content(), 2)?.about, 'b');
   });
 
-  it('has a long table once, then its patches, and anew when its rows are about something else', () => {
+  it('send a live table once, then patches, and in full again when its subject changes', () => {
     const row = (id: string, text: string): TableRow => ({
       id,
       tone: 'calm',

@@ -1,13 +1,20 @@
 import assert from 'node:assert/strict';
+import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import type { ConsolePage } from '../../../../src/ui/pages/consolePage.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { aboutForesight, openForesightPage } from '../../../../src/ui/prediction/foresightPage.ts';
+import { predictionPageMessages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildFleet, buildNode } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { assertStartsWith } from '../expectedTexts.ts';
 import { only, openModel } from '../support.ts';
 
 const clusterId = 'cluster:demo.prod';
 
-describe('the page that foresees', () => {
+const failureSubtitle = (nodes: string, count: number): string =>
+  predictionPageMessages.failureSubtitle({ nodes, count, cluster: 'prod' });
+
+describe('the prediction page', () => {
   let bench: ReturnType<typeof openModel>;
   let copied: string[];
   beforeEach(() => {
@@ -30,7 +37,7 @@ describe('the page that foresees', () => {
   };
   const choose = (page: ConsolePage, value: string) => page.handle({ kind: 'input', name: 'node', value });
 
-  it('adds and takes away nodes that fail, and is about what it shows then', () => {
+  it('toggles failed nodes and updates its key', () => {
     const page = open('failure');
     let news = 0;
     page.onDidChange(() => {
@@ -38,21 +45,27 @@ describe('the page that foresees', () => {
     });
     void choose(page, 'pve2');
     assert.equal(page.about, '["cluster:demo.prod",["pve1","pve2"],"failure"]');
-    assert.equal(page.build(0).tab, 'What if pve1, pve2 fail on prod');
+    assert.equal(
+      page.build(0).tab,
+      `${predictionPageMessages.whatIfTitle()}: ${failureSubtitle('pve1, pve2', 2)}`,
+    );
     void choose(page, 'pve1');
-    assert.equal(page.build(0).subtitle, 'pve2 fails on prod');
+    assert.equal(page.build(0).subtitle, failureSubtitle('pve2', 1));
     assert.equal(news, 2);
     page.dispose();
   });
 
-  it('asks about one node at a time when it is to be taken out of service', () => {
+  it('selects one node at a time for maintenance', () => {
     const page = open('maintenance');
     void choose(page, 'pve2');
-    assert.equal(page.build(0).tab, 'Maintenance pve2 on prod');
+    assert.equal(
+      page.build(0).tab,
+      `${predictionPageMessages.maintenanceTitle()}: ${predictionPageMessages.maintenanceSubtitle({ node: 'pve2', cluster: 'prod' })}`,
+    );
     page.dispose();
   });
 
-  it('is answered anew a moment after its cluster changed, however often that was', async () => {
+  it('refreshes once after a burst of changes to its cluster', async () => {
     const page = open('failure');
     let news = 0;
     page.onDidChange(() => {
@@ -67,19 +80,28 @@ describe('the page that foresees', () => {
     page.dispose();
   });
 
-  it('copies the answer first, then what becomes of each guest and why', async () => {
+  it('copies the summary, the outcome for each guest and the timeline', async () => {
     const page = open('failure');
     await page.handle({ kind: 'input', name: 'copy', value: '' });
     const [text = ''] = copied;
-    assert.match(text, /^What if: pve1 fails on prod \(.*\)\nQuorum holds /);
-    assert.match(text, /\nWhat changes:\n- vm:\d+ .* · pve1 · /);
-    assert.match(text, /\nTimeline:\n- pve1 dies\./);
+    const lines = text.split('\n');
+    const firstLineOf = (section: string): string => lines[lines.indexOf(`${section}:`) + 1] ?? '';
+    assertStartsWith(lines[0], `${predictionPageMessages.whatIfTitle()}: ${failureSubtitle('pve1', 1)} (`);
+    assert.match(lines[1] ?? '', messagePattern(predictionPageMessages.quorumHoldsWithVotes));
+    assert.match(firstLineOf(predictionPageMessages.affectedGuests()), /^- vm:\d+ .* · pve1 · /);
+    assert.equal(
+      firstLineOf(predictionPageMessages.timeline()),
+      `- ${predictionMessages.timelineNodesFail({ nodes: 'pve1', count: 1 })}`,
+    );
     page.dispose();
   });
 
-  it('says that it knows nothing of a cluster that is not there, and is not opened about nonsense', () => {
+  it('reports an unknown cluster and rejects invalid keys', () => {
     const page = openAbout('["cluster:demo.gone",["pve1"]]');
-    assert.match(page === null ? '' : pageText(page.build(0)), /so nothing can be predicted/);
+    assert.match(
+      page === null ? '' : pageText(page.build(0)),
+      messagePattern(predictionPageMessages.clusterNotConnected),
+    );
     page?.dispose();
     for (const nonsense of ['', '{}', '["x"]', 'cluster:demo.prod'])
       assert.equal(openAbout(nonsense), null, nonsense);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { clockTextWithSeconds } from '../../../../src/base/clockText.ts';
 import { countdownText, nextMark } from '../../../../src/contract/countdown.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import {
@@ -7,7 +8,14 @@ import {
   failoverMarks,
   failoverOf,
 } from '../../../../src/domain/alarms/failover.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { markdownText } from '../../../../src/ui/text/markdown.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
+import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
+import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import {
   buildCluster,
   buildFencing,
@@ -20,12 +28,15 @@ import {
   type ClusterOverrides,
 } from '../../../support/fleetBuilders.ts';
 import { ShownHaStatus } from '../../../support/shownHaStatus.ts';
+import { assertIncludes, assertStartsWith, fencingIn, recoveryIn } from '../expectedTexts.ts';
 import { only, openModel } from '../support.ts';
 
 const long: ClusterOverrides = { freshness: { intervalMs: 600_000 } };
 const nodeId = 'node:c0.prod/pve2';
+const fencingDue = recoveryMessages.fencingDue();
+const bothDue = [fencingDue, recoveryMessages.recoveryDue()];
 
-/** pve2 with one HA resource, lost at `builtAtMs`. */
+/** Opens a model in which pve2 has one HA resource and went offline at `builtAtMs`. */
 function openLoss(over: ClusterOverrides = {}, upserted: Partial<FleetRecords> = {}) {
   const bench = openModel({
     c0: {
@@ -44,47 +55,47 @@ function openLoss(over: ClusterOverrides = {}, upserted: Partial<FleetRecords> =
   return { ...bench, failover, facts };
 }
 
-describe('the countdown of a lost node', () => {
-  it('names the fence at a minute and the earliest recovery at two, and never goes below zero', () => {
+describe('the failover countdown of an offline node', () => {
+  it('counts down to fencing after one minute and to recovery after two, never below zero', () => {
     const { facts, failover } = openLoss();
-    assert.deepEqual(facts(0), ['fence in 1 min']);
-    assert.deepEqual(facts(59), ['fence in 1 s']);
-    assert.deepEqual(facts(60), ['fencing is due', 'earliest recovery in about 1 min']);
-    assert.deepEqual(facts(500), ['fencing is due', 'recovery is due']);
+    assert.deepEqual(facts(0), [fencingIn('1m')]);
+    assert.deepEqual(facts(59), [fencingIn('1s')]);
+    assert.deepEqual(facts(60), [fencingDue, recoveryIn('1m')]);
+    assert.deepEqual(facts(500), bothDue);
     const marks = failoverMarks(failover() as Failover);
     const reported = (atMs: number) => marks.map((mark) => countdownText(mark, builtAtMs + atMs));
-    assert.deepEqual(reported(42_000), ['fence in 18 s', 'earliest recovery in about 1 min 18 s']);
-    assert.deepEqual(reported(59_600), ['fence in 1 s', 'earliest recovery in about 1 min 1 s']);
-    assert.deepEqual(reported(1e9), ['fencing is due', 'recovery is due']);
-    assert.equal(nextMark(marks, builtAtMs + 70_000)?.what, 'earliest recovery');
+    assert.deepEqual(reported(42_000), [fencingIn('18s'), recoveryIn('1m 18s')]);
+    assert.deepEqual(reported(59_600), [fencingIn('1s'), recoveryIn('1m 1s')]);
+    assert.deepEqual(reported(1e9), bothDue);
+    assert.equal(nextMark(marks, builtAtMs + 70_000)?.what, recoveryMessages.earliestRecovery());
   });
 
-  it('waits only for recovery once the manager fences it', () => {
+  it('counts down only to recovery once fencing has started', () => {
     const { facts } = openLoss({}, { nodes: [buildLostNode('pve2', builtAtMs, { haState: 'fence' })] });
-    assert.deepEqual(facts(70), ['earliest recovery in about 50 s']);
+    assert.deepEqual(facts(70), [recoveryIn('50s')]);
   });
 
-  it('says "at most" when nobody saw the node before it was lost, or not for a while', () => {
+  it('shows an upper bound if the node was not seen online shortly before', () => {
     for (const lastOnlineMs of [null, builtAtMs - 60_000]) {
       const { facts } = openLoss({}, { nodes: [buildLostNode('pve2', builtAtMs, { lastOnlineMs })] });
-      assert.deepEqual(facts(42), ['fence in at most 18 s']);
-      assert.deepEqual(facts(61), ['fencing is due', 'earliest recovery in at most 59 s']);
+      assert.deepEqual(facts(42), [fencingIn('18s', 'latest')]);
+      assert.deepEqual(facts(61), [fencingDue, recoveryIn('59s', 'latest')]);
     }
     const unreported = openLoss({}, { nodes: [buildLostNode('pve2', builtAtMs, { lostSinceMs: null })] });
-    assert.deepEqual(unreported.facts(42), ['fence in at most 18 s']);
+    assert.deepEqual(unreported.facts(42), [fencingIn('18s', 'latest')]);
   });
 
-  it('takes longer when the master went with it, also once another one was chosen', () => {
+  it('takes longer if the node was the master, even after a new one is elected', () => {
     const bench = openLoss({ master: buildMaster({ node: 'pve2' }) });
-    assert.deepEqual(bench.facts(70), ['fence in about 1 min 50 s']);
+    assert.deepEqual(bench.facts(70), [fencingIn('1m 50s', 'about')]);
     only(bench).change({
       clusters: [buildCluster('prod', { ...long, master: buildMaster({ node: 'pve1' }) })],
     });
-    assert.deepEqual(bench.facts(130), ['fence in about 50 s']);
-    assert.deepEqual(bench.facts(181), ['fencing is due', 'recovery is due']);
+    assert.deepEqual(bench.facts(130), [fencingIn('50s', 'about')]);
+    assert.deepEqual(bench.facts(181), bothDue);
   });
 
-  it("runs by the server's clock, told on the console's", () => {
+  it("converts the server's timestamps to the local clock", () => {
     const bench = openLoss();
     const serverMs = builtAtMs + 600_000;
     const ahead = buildSnapshot(
@@ -97,33 +108,33 @@ describe('the countdown of a lost node', () => {
     );
     only(bench).store.applySnapshot(ahead, builtAtMs);
     assert.equal(bench.failover()?.sinceMs, builtAtMs - 42_000);
-    assert.deepEqual(bench.facts(0), ['fence in 18 s']);
+    assert.deepEqual(bench.facts(0), [fencingIn('18s')]);
   });
 
   const none: [string, ClusterOverrides, Partial<FleetRecords>][] = [
     ['HA is disarmed', { fencing: buildFencing({ state: 'disarmed' }) }, {}],
     ['the cluster has no quorum', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }, {}],
     [
-      'it is in declared maintenance',
+      'the node is in maintenance',
       {},
       { nodes: [buildLostNode('pve2', builtAtMs, { haState: 'maintenance' })] },
     ],
-    ['it was removed', {}, { nodes: [buildLostNode('pve2', builtAtMs, { haState: 'gone' })] }],
-    ['nothing of HA is on it', {}, { resources: [buildResource(101, { node: 'pve1' })] }],
+    ['the node was removed', {}, { nodes: [buildLostNode('pve2', builtAtMs, { haState: 'gone' })] }],
+    ['the node has no HA resources', {}, { resources: [buildResource(101, { node: 'pve1' })] }],
     [
-      'what is on it is not to run',
+      'its resources are disabled',
       {},
       { resources: [buildResource(101, { node: 'pve2', requestState: 'disabled' })] },
     ],
-    ['what is on it is frozen', {}, { resources: [buildResource(101, { node: 'pve2', state: 'freeze' })] }],
-    ['it is there', {}, { nodes: [buildNode('pve2')] }],
+    ['its resources are frozen', {}, { resources: [buildResource(101, { node: 'pve2', state: 'freeze' })] }],
+    ['the node is online', {}, { nodes: [buildNode('pve2')] }],
   ];
   for (const [why, over, upserted] of none)
     it(`does not run when ${why}`, () => assert.equal(openLoss(over, upserted).failover(), null));
 });
 
-describe('countdowns on screen', () => {
-  it('tick in the tree for rows that count, and only for those', async () => {
+describe('failover countdowns in the UI', () => {
+  it('update only the tree rows that show one', async () => {
     const bench = openLoss();
     const tree = createFleetTree(bench.model, bench.clock);
     assert.equal(tree.isCounting, false);
@@ -139,19 +150,37 @@ describe('countdowns on screen', () => {
     await bench.clock.advance(1_000);
     tree.tick();
     assert.deepEqual(announced, [counting]);
-    assert.equal(tree.row(counting)?.description, 'fence in 59 s · check power and network');
-    assert.match(tree.row(counting)?.accessibleLabel ?? '', /^pve2, node, lost, fence soon, 1 HA, act now/);
-    assert.deepEqual([tree.row(nodeId)?.description, tree.row(nodeId)?.tone], ['lost', 'fail']);
-    assert.match(
+    assert.equal(
+      tree.row(counting)?.description,
+      `${fencingIn('59s')} · ${stateMessages.checkPowerAndNetwork()}`,
+    );
+    assertStartsWith(
+      tree.row(counting)?.accessibleLabel,
+      [
+        'pve2',
+        commonMessages.node(),
+        nodeStateMessages.offline(),
+        treeMessages.accessibleCountdown({ event: recoveryMessages.fencing() }),
+        treeMessages.haResourceCount({ count: 1 }),
+        commonMessages.toneCritical(),
+      ].join(', '),
+    );
+    assert.deepEqual(
+      [tree.row(nodeId)?.description, tree.row(nodeId)?.tone],
+      [nodeStateMessages.offline(), 'fail'],
+    );
+    const dueAt = (delayMs: number): string =>
+      markdownText(treeTooltipMessages.aboutTime({ time: clockTextWithSeconds(builtAtMs + delayMs) }));
+    assertIncludes(
       tree.tooltip(nodeId).markdown,
-      /\n- Fence: about \d\d\\:\d\d\\:00\n- Earliest recovery: about \d\d\\:\d\d\\:00\n/,
+      `\n- ${treeTooltipMessages.fencing()}: ${dueAt(60_000)}\n- ${treeTooltipMessages.earliestRecovery()}: ${dueAt(120_000)}\n`,
     );
     only(bench).change({ nodes: [buildNode('pve2')] });
     await bench.clock.advance(300);
     assert.equal(tree.isCounting, false);
   });
 
-  it('stand behind the state of the node on the HA page', () => {
+  it("follow the node's state on the HA status page", () => {
     const bench = openLoss(
       {},
       {
@@ -167,8 +196,8 @@ describe('countdowns on screen', () => {
     const cell = tables.nodes.rows.find(({ id }) => id === nodeId)?.cells.state;
     assert.deepEqual(
       cell?.marks?.map(({ what }) => what),
-      ['fence', 'earliest recovery'],
+      [recoveryMessages.fencing(), recoveryMessages.earliestRecovery()],
     );
-    assert.deepEqual([cell?.text, cell?.sinceMs], ['lost', undefined]);
+    assert.deepEqual([cell?.text, cell?.sinceMs], [nodeStateMessages.offline(), undefined]);
   });
 });

@@ -1,8 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { defaultTimedText, formatTimedText } from '../../../../src/contract/timedText.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { failureStateMessages } from '../../../../src/domain/states/failureStateMessages.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
+import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import {
   buildCluster,
   buildError,
@@ -16,6 +26,15 @@ import {
   type ClusterOverrides,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import {
+  assertIncludes,
+  assertStartsWith,
+  facts,
+  headline,
+  offlineHeadline,
+  quorateLabel,
+} from '../expectedTexts.ts';
 import { only, openModel } from '../support.ts';
 
 const fleets = (...list: [string, ClusterOverrides?][]) =>
@@ -44,6 +63,12 @@ const waiting = (over: Parameters<typeof buildError>[0] = {}): ConnectionState =
   retryAtMs: builtAtMs + 252_000,
 });
 
+const twoClusters = (name: string, margin: string): string =>
+  facts(statusBarMessages.clusterCount({ count: 2 }), `${name}: ${margin}`);
+const guestsUnknown = { cluster: 'prod', impact: connectivityAlarmMessages.guestsUnknown({ count: 3 }) };
+const notMonitored = { cluster: 'server', impact: connectivityAlarmMessages.clustersNotMonitored() };
+const acknowledgedPrefix = `$(bell-slash) ${statusBarMessages.acknowledged()} ·`;
+
 describe('quorum in the status bar', () => {
   const lost = {
     ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
@@ -51,64 +76,64 @@ describe('quorum in the status bar', () => {
   };
   const rows: [string, () => ReturnType<typeof summarize>, string, string][] = [
     [
-      'one good cluster',
+      'one healthy cluster',
       () => summarize(buildFleet('prod', { quorum: { approximate: false } })),
-      '$(pass) quorate 3/3 · can lose 1',
+      `$(pass) ${quorateLabel()}`,
       'none',
     ],
-    ['worked out votes', () => summarize(buildFleet()), '$(pass) quorate 3/3 · can lose 1', 'none'],
+    ['calculated votes', () => summarize(buildFleet()), `$(pass) ${quorateLabel()}`, 'none'],
     [
-      'several good ones',
+      'several healthy clusters',
       () => summarize(fleets(['prod'], ['lab', { quorum: { margin: 2 } }])),
-      '$(pass) 2 clusters · prod can lose 1',
+      `$(pass) ${twoClusters('prod', quorumStateMessages.margin({ count: 1 }))}`,
       'none',
     ],
     [
-      'demo',
+      'a demo cluster',
       () => summarize(buildFleet(), { kind: 'demo' }),
-      '$(beaker) demo · quorate 3/3 · can lose 1',
+      `$(beaker) ${facts(statusBarMessages.demo(), quorateLabel())}`,
       'none',
     ],
     [
-      'a lone node',
+      'a standalone node',
       () => summarize(buildFleet('edge', { mode: 'standalone', quorum: { state: 'standalone' } })),
-      '$(server) edge standalone',
+      `$(server) edge: ${quorumStateMessages.standalone()}`,
       'none',
     ],
     [
-      'small by design',
+      'a two-node cluster',
       () => summarize(buildFleet('lab', small)),
-      '$(info) quorate 2/2 · can lose none',
+      `$(info) ${quorateLabel(2, 0)}`,
       'none',
     ],
     [
-      'small by design among others',
+      'a two-node cluster among others',
       () => summarize(fleets(['prod'], ['lab', small])),
-      '$(info) 2 clusters · lab can lose none',
+      `$(info) ${twoClusters('lab', quorumStateMessages.noMargin())}`,
       'none',
     ],
     [
-      'an untold margin among others',
+      'an unknown margin among others',
       () => summarize(fleets(['prod'], ['lab', { quorum: { votes: null, margin: null } }])),
-      '$(info) 2 clusters · lab margin not reported',
+      `$(info) ${twoClusters('lab', quorumStateMessages.marginUnknown())}`,
       'none',
     ],
     [
-      'margin gone',
+      'a cluster without spare votes',
       () => summarize(fleets(['prod', marginGone], ['lab'])),
-      '$(warning) prod: can lose no more votes · 3 of 5 present',
+      `$(warning) ${headline(quorumAlarmMessages.noMargin(), { cluster: 'prod', impact: quorumAlarmMessages.votesPresent({ votes: 3, expected: 5 }) })}`,
       'warning',
     ],
     [
-      'a lost node',
+      'an offline node',
       () => summarize(lost),
-      '$(debug-disconnect) pve2 lost 42 s · 1 guest down: guest-102',
+      `$(debug-disconnect) ${offlineHeadline('pve2', 1, { age: '42s' })} (guest-102)`,
       'error',
     ],
     [
-      'a lost node a minute later',
+      'an offline node a minute later',
       () => summarize(lost, { atMs: 60_000 }),
-      '$(debug-disconnect) pve2 lost 1 min 42 s · 1 guest down: guest-102',
+      `$(debug-disconnect) ${offlineHeadline('pve2', 1, { age: '1m 42s' })} (guest-102)`,
       'error',
     ],
     [
@@ -118,29 +143,29 @@ describe('quorum in the status bar', () => {
           ...buildFleet(),
           resources: [101, 102].map((id) => buildResource(id, { state: 'error' })),
         }),
-      '$(error) guest-101, guest-102 in error · HA gave up',
+      `$(error) ${headline(guestAlarmMessages.inError(), { subject: 'guest-101, guest-102', impact: guestAlarmMessages.inErrorImpact() })}`,
       'error',
     ],
     [
       'no quorum',
       () => summarize(fleets(['prod', noQuorum], ['lab', marginGone], ['edge'])),
-      '$(error) prod: no quorum 2/5 · 3 guests at risk · 1 more alarm',
+      `$(error) ${facts(headline(quorumAlarmMessages.noQuorumWithVotes({ votes: quorumStateMessages.votesOfExpected({ votes: 2, expected: 5 }) }), { cluster: 'prod', impact: alarmMessages.guestsAtRisk({ count: 3 }) }), statusBarMessages.moreAlarms({ count: 1 }))}`,
       'error',
     ],
     [
-      'split view',
+      'a network partition',
       () => summarize(fleets(['prod', { quorum: { state: 'split' } }], ['lab'])),
-      '$(error) prod: network split',
+      `$(error) ${headline(quorumAlarmMessages.partitioned(), { cluster: 'prod' })}`,
       'error',
     ],
     [
-      'unknown',
+      'unknown quorum',
       () => summarize(fleets(['prod', { quorum: { state: 'unknown' } }], ['lab'])),
-      '$(question) prod: quorum unknown · state of 3 guests unknown',
+      `$(question) ${headline(connectivityAlarmMessages.quorumUnknown(), guestsUnknown)}`,
       'error',
     ],
     [
-      'unknown for long',
+      'how long quorum has been unknown',
       () =>
         summarize(
           buildFleet('prod', {
@@ -148,35 +173,35 @@ describe('quorum in the status bar', () => {
             sections: { status: { state: 'failed', error: buildError({ sinceMs: builtAtMs - 61_000 }) } },
           }),
         ),
-      '$(question) prod: quorum unknown 1 min 1 s · state of 3 guests unknown',
+      `$(question) ${headline(connectivityAlarmMessages.quorumUnknown(), { ...guestsUnknown, age: '1m 1s' })}`,
       'error',
     ],
     [
-      'stale',
+      'stale data',
       () => summarize(buildFleet(), { atMs: 134_000 }),
-      '$(history) prod: no data 2 min 14 s · state of 3 guests unknown',
+      `$(history) ${headline(connectivityAlarmMessages.noData(), { ...guestsUnknown, age: '2m 14s' })}`,
       'error',
     ],
     [
-      'a server without answer',
+      'an unreachable server',
       () => summarize(buildFleet(), { state: waiting(), atMs: 134_000 }),
-      '$(debug-disconnect) prod: no answer 2 min 14 s · state of 3 guests unknown',
+      `$(debug-disconnect) ${headline(connectivityAlarmMessages.unreachable(), { ...guestsUnknown, age: '2m 14s' })}`,
       'error',
     ],
     [
-      'a server that never answered',
+      'a server that has never responded',
       () => summarize(null, { state: waiting({ sinceMs: builtAtMs - 120_000 }) }),
-      '$(debug-disconnect) server: no answer 2 min · its clusters are not watched',
+      `$(debug-disconnect) ${headline(formatTimedText(defaultTimedText(failureStateMessages.unreachable()), '2m'), notMonitored)}`,
       'warning',
     ],
     [
-      'a refused key',
+      'a rejected key',
       () => summarize(null, { state: { kind: 'halted', error: buildError({ code: 'unauthorized' }) } }),
-      '$(key) server: key refused · its clusters are not watched',
+      `$(key) ${headline(failureStateMessages.keyRejected(), notMonitored)}`,
       'error',
     ],
     [
-      'a token that Proxmox refuses from now on, however fresh the data is',
+      'a rejected token even while the data is fresh',
       () =>
         summarize(
           buildFleet('prod', {
@@ -187,23 +212,23 @@ describe('quorum in the status bar', () => {
             },
           }),
         ),
-      '$(key) prod: key refused · state of 3 guests unknown',
+      `$(key) ${headline(failureStateMessages.keyRejected(), guestsUnknown)}`,
       'error',
     ],
     [
-      'a certificate that has expired',
+      'an expired certificate',
       () => summarize(fleets(['prod', { certificateEndMs: builtAtMs - 3_600_000 }])),
-      '$(shield) certificate of pve1 expired 1 h ago · clients refuse it',
+      `$(shield) ${headline(upkeepAlarmMessages.certificateExpired({ age: '1h' }), { subject: upkeepAlarmMessages.certificate({ node: 'pve1' }), impact: upkeepAlarmMessages.certificateRejected() })}`,
       'error',
     ],
     [
       'a lockout',
       () => summarize(null, { state: waiting({ code: 'lockedOut' }) }),
-      '$(lock) server: locked out 4 min 12 s · its clusters are not watched',
+      `$(lock) ${headline(failureStateMessages.withRetryTime({ state: failureStateMessages.lockedOut(), duration: '4m 12s' }), notMonitored)}`,
       'warning',
     ],
     [
-      'disarmed',
+      'disarmed HA',
       () =>
         summarize(
           buildFleet('prod', {
@@ -214,19 +239,19 @@ describe('quorum in the status bar', () => {
             }),
           }),
         ),
-      '$(unlock) prod: HA disarmed 12 min · no failover for 2 guests',
+      `$(unlock) ${headline(haAlarmMessages.disarmed(), { cluster: 'prod', age: '12m', impact: haAlarmMessages.noFailover({ count: 2 }) })}`,
       'warning',
     ],
     [
-      'first read',
+      'the initial load',
       () => summarize(null, { state: { kind: 'connecting', sinceMs: builtAtMs - 9_000 } }),
-      '$(loading~spin) Reading server…',
+      `$(loading~spin) ${statusBarMessages.loading({ name: 'server' })}`,
       'none',
     ],
     [
-      'first read that takes too long',
+      'an initial load that takes too long',
       () => summarize(null, { state: { kind: 'connecting', sinceMs: builtAtMs - 11_000 } }),
-      '$(debug-disconnect) server: no answer 11 s',
+      `$(debug-disconnect) ${headline(connectivityAlarmMessages.noResponse(), { cluster: 'server', age: '11s' })}`,
       'warning',
     ],
   ];
@@ -239,14 +264,14 @@ describe('quorum in the status bar', () => {
     });
   }
 
-  it('hides without connections and leads to adding one', async () => {
+  it('is hidden without connections and targets Add Connection', async () => {
     const { model } = openModel({});
     const summary = summarizeQuorum(model, builtAtMs);
     assert.equal(summary.visible, false);
     assert.equal(summary.target.command, 'proxbox.connection.add');
   });
 
-  it('leads to the cluster it shows, or to testing the connection', async () => {
+  it('opens the cluster that it shows, or tests the connection', async () => {
     assert.deepEqual((await summarize(fleets(['prod', noQuorum], ['lab']))).target, {
       command: 'proxbox.cluster.openHaStatus',
       argument: 'cluster:server.prod',
@@ -257,14 +282,16 @@ describe('quorum in the status bar', () => {
     });
   });
 
-  it('leads from its hover to what the loss of a node would mean', async () => {
+  it('links to What If in its tooltip', async () => {
     assert.match(
       (await summarize(fleets(['prod', noQuorum]))).tooltipMarkdown,
-      /\[What If\]\(command:proxbox\.cluster\.whatIf\?[^ )]*server\.prod/,
+      new RegExp(
+        `\\[${statusBarMessages.whatIf()}\\]\\(command:proxbox\\.cluster\\.whatIf\\?[^ )]*server\\.prod`,
+      ),
     );
   });
 
-  it('orders trouble: no quorum, split, out of sight, disarmed, margin', async () => {
+  it('prioritizes no quorum, partition, stale data, unknown quorum, disarmed HA, then margin', async () => {
     const all: [string, ClusterOverrides][] = [
       ['a-margin', marginGone],
       ['b-disarmed', { fencing: buildFencing({ state: 'disarmed' }) }],
@@ -283,33 +310,40 @@ describe('quorum in the status bar', () => {
     assert.deepEqual(seen, ['f-none', 'e-split', 'c-stale', 'd-unknown', 'b-disarmed', 'a-margin']);
   });
 
-  it('drops the background once acknowledged, until more guests suffer, and names who did it', async () => {
+  it('drops the background of an acknowledged alarm until more guests are affected', async () => {
     const bench = openModel({ server: lost });
     const summary = () => summarizeQuorum(bench.model, bench.clock.now());
     const first = summary();
     bench.model.alarms.acknowledgements.add(bench.model.alarms.all(), 'mira', bench.clock.now());
     assert.deepEqual(
       [first.background, summary().background, summary().text],
-      ['error', 'none', first.text.replace('$(debug-disconnect)', '$(bell-slash) acknowledged ·')],
+      ['error', 'none', first.text.replace('$(debug-disconnect)', acknowledgedPrefix)],
     );
-    assert.match(summary().tooltipMarkdown, /acknowledged by mira/);
+    assert.match(
+      summary().tooltipMarkdown,
+      messagePattern(statusBarMessages.acknowledgedBy, { user: 'mira' }),
+    );
     only(bench).change({ guests: [buildGuest(109, { node: 'pve2' })] });
     assert.deepEqual(
       [summary().background, summary().text],
-      ['error', '$(debug-disconnect) pve2 lost 42 s · 2 guests down: guest-102, guest-109'],
+      ['error', `$(debug-disconnect) ${offlineHeadline('pve2', 2, { age: '42s' })} (guest-102, guest-109)`],
     );
   });
 
-  it('counts what is acknowledged behind a lesser alarm that is not', () => {
+  it('counts acknowledged alarms after a less severe unacknowledged one', () => {
     const expiring = fleets(['lab', { certificateEndMs: builtAtMs + 3_600_000 }]);
     const { model, clock } = openModel({ server: lost, other: expiring });
     model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', clock.now());
     const { text, accessibleLabel } = summarizeQuorum(model, clock.now());
-    assert.match(text, /certificate .* · 1 acknowledged$/);
-    assert.match(accessibleLabel, / 1 acknowledged\.$/);
+    assert.match(text, messagePattern(upkeepAlarmMessages.certificateExpires));
+    assert.ok(text.endsWith(` · ${statusBarMessages.acknowledgedCount({ count: 1 })}`), text);
+    assert.ok(
+      accessibleLabel.endsWith(` ${statusBarMessages.accessibleAcknowledgedCount({ count: 1 })}`),
+      accessibleLabel,
+    );
   });
 
-  it('shows that an alarm is acknowledged, also one without a background or without a cluster', () => {
+  it('marks an acknowledged alarm even if it has no background or no cluster', () => {
     const expiring = fleets(['prod', { certificateEndMs: builtAtMs + 3_600_000 }]);
     for (const [records, background] of [
       [expiring, 'none'],
@@ -320,23 +354,24 @@ describe('quorum in the status bar', () => {
       const summary = () => summarizeQuorum(bench.model, bench.clock.now());
       assert.equal(summary().background, background);
       bench.model.alarms.acknowledgements.add(bench.model.alarms.all(), 'mira', bench.clock.now());
-      assert.match(`${summary().background} ${summary().text}`, /^none \$\(bell-slash\) acknowledged · \w/);
-      assert.match(summary().accessibleLabel, /^Proxbox: acknowledged, /);
+      assert.equal(summary().background, 'none');
+      assertStartsWith(summary().text, `${acknowledgedPrefix} `);
+      assert.match(summary().accessibleLabel, messagePattern(statusBarMessages.accessibleAcknowledgedAlarm));
     }
   });
 
-  it('reads the same to those who listen while only numbers tick', async () => {
+  it('keeps its accessible label while only the elapsed time changes', async () => {
     const [first, later] = [await summarize(lost), await summarize(lost, { atMs: 3_000 })];
     assert.notEqual(later.text, first.text);
     assert.equal(later.accessibleLabel, first.accessibleLabel);
   });
 
-  it('says when it wants to be drawn again', async () => {
+  it('reports when it must be updated', async () => {
     assert.equal((await summarize(buildFleet())).nextTickMs, null);
     assert.equal((await summarize(lost)).nextTickMs, 1_000);
   });
 
-  it('cannot be made to draw an icon or a link by a name', async () => {
+  it('escapes icons and links in names', async () => {
     const name = '$(zap) [x](command:rm) | y';
     const records = buildFleet('prod', { ...noQuorum, name });
     const summary = await summarize(joinFleets(records, buildFleet('lab')));
@@ -346,7 +381,7 @@ describe('quorum in the status bar', () => {
     assert.equal(row.replaceAll('\\|', '').split('|').length, 10);
   });
 
-  it('lists the worst twelve in its hover', async () => {
+  it('lists the twelve worst clusters in its tooltip', async () => {
     const many = fleets(
       ...Array.from({ length: 14 }, (_, n): [string, ClusterOverrides?] => [
         `c${n}`,
@@ -355,23 +390,33 @@ describe('quorum in the status bar', () => {
     );
     const { tooltipMarkdown } = await summarize(many);
     const rows = tooltipMarkdown.split('\n').filter((row) => row.startsWith('| c'));
-    assert.match(rows[0] ?? '', /^\| c13 \| \$\(error\)\u2060\sno\squorum \| 2\sof\s5, need\s3 \| \\-1 \|/);
+    const votes = quorumStateMessages.figuresWithNeeded({
+      votes: quorumStateMessages.figuresOfExpected({ votes: 2, expected: 5 }),
+      needed: 3,
+    });
+    assertStartsWith(
+      rows[0]?.replaceAll('\u00a0', ' '),
+      `| c13 | $(error)\u2060 ${quorumStateMessages.noQuorum()} | ${votes} | \\-1 |`,
+    );
     assert.equal(rows.length, 12);
-    assert.ok(tooltipMarkdown.includes('and 2 more, all well.'));
+    assertIncludes(tooltipMarkdown, statusBarMessages.moreHealthyClusters({ count: 2 }));
   });
 
-  it('leaves no cell of its hover empty, and cuts no short name in two', async () => {
+  it('leaves no tooltip cell empty and keeps short names on one line', async () => {
     const standalone = {
       mode: 'standalone',
       quorum: { state: 'standalone', votes: null, margin: null },
     } as const;
     const { tooltipMarkdown } = await summarize(fleets(['edge-01', standalone], ['lab']));
     const row = tooltipMarkdown.split('\n').find((line) => line.includes('edge')) ?? '';
-    assert.match(row, /^\| edge\\-\u206001 \| \$\(server\)\u2060\u00a0standalone \| – \| – \| – \|/);
+    assertStartsWith(
+      row,
+      `| edge\\-\u206001 | $(server)\u2060\u00a0${quorumStateMessages.standalone()} | – | – | – |`,
+    );
     assert.doesNotMatch(row, /\| *\|/);
   });
 
-  it('does not count what is still being read among those that are well', async () => {
+  it('does not count a loading cluster as healthy', async () => {
     const unread = { freshness: { lastSuccessMs: null } };
     const many = fleets(
       ...Array.from({ length: 13 }, (_, n): [string, ClusterOverrides?] => [
@@ -379,10 +424,13 @@ describe('quorum in the status bar', () => {
         n === 12 ? unread : noQuorum,
       ]),
     );
-    assert.match((await summarize(many)).tooltipMarkdown, /^and 1 more\.$/m);
+    assertIncludes(
+      (await summarize(many)).tooltipMarkdown,
+      `\n${statusBarMessages.moreClusters({ count: 1 })}\n`,
+    );
   });
 
-  it('counts how long a cluster was never read on its own clock, not on that of the server', async () => {
+  it("corrects for the server's clock offset in the duration of an outage", async () => {
     const error = buildError({ sinceMs: builtAtMs + 3_600_000 });
     const records = buildFleet('prod', { freshness: { lastSuccessMs: null, consecutiveFailures: 9, error } });
     const bench = openModel({ server: records });
@@ -390,23 +438,32 @@ describe('quorum in the status bar', () => {
     const summary = summarizeQuorum(bench.model, builtAtMs);
     assert.deepEqual(
       [summary.text, summary.background],
-      ['$(debug-disconnect) prod: no answer 2 min · state of 3 guests unknown', 'error'],
+      [
+        `$(debug-disconnect) ${headline(connectivityAlarmMessages.unreachable(), { ...guestsUnknown, age: '2m' })}`,
+        'error',
+      ],
     );
   });
 
-  it('does not call a cluster well while nobody tells how its HA resources or nodes are', async () => {
+  it('does not show a cluster as healthy while its HA status is incomplete', async () => {
     const unreported = { ...buildFleet('prod'), resources: [buildResource(101, { state: null })] };
-    assert.equal((await summarize(unreported)).text, '$(question) prod: HA partly unknown · 1 HA resource');
+    const incomplete = `$(question) ${headline(connectivityAlarmMessages.haIncomplete(), { cluster: 'prod' })}`;
+    assert.equal(
+      (await summarize(unreported)).text,
+      headline(incomplete, { impact: connectivityAlarmMessages.haResourcesUnknown({ count: 1 }) }),
+    );
     const failed = (sinceMs: number) =>
       buildFleet('prod', { sections: { haResources: { state: 'failed', error: buildError({ sinceMs }) } } });
-    assert.match((await summarize(failed(builtAtMs - 30_000))).text, /HA partly unknown$/);
-    assert.match((await summarize(failed(builtAtMs - 4_000))).text, /can lose 1$/);
+    assert.equal((await summarize(failed(builtAtMs - 30_000))).text, incomplete);
+    assert.equal((await summarize(failed(builtAtMs - 4_000))).text, `$(pass) ${quorateLabel()}`);
     const holes = buildFleet('prod', { sections: { haStatus: { droppedRows: 1 } } });
-    assert.match((await summarize(holes)).text, /HA partly unknown$/);
+    assert.equal((await summarize(holes)).text, incomplete);
   });
 
-  it('never says good over data of a cluster nobody has read', async () => {
+  it('does not show a cluster as healthy before it has been loaded', async () => {
     const unread = buildCluster('prod', { freshness: { lastSuccessMs: null } });
-    assert.doesNotMatch((await summarize({ clusters: [unread] })).text, /quorate|pass/);
+    const { text } = await summarize({ clusters: [unread] });
+    assert.doesNotMatch(text, messagePattern(quorumStateMessages.quorate));
+    assert.doesNotMatch(text, /\$\(pass\)/);
   });
 });

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
+import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { AddressSearch, addressIn } from '../../../../src/ui/search/addressSearch.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
+import { searchMessages } from '../../../../src/ui/search/searchMessages.ts';
 import { buildFleet, buildGuest, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { only, openModel } from '../support.ts';
 
 describe('searching by address', () => {
-  it('begins with what looks like one', () => {
+  it('recognizes partial IP and MAC addresses', () => {
     for (const [query, address] of [
       ['10.0.0.5', '10.0.0.5'],
       ['is:guest 10.', '10.'],
@@ -20,7 +22,7 @@ describe('searching by address', () => {
       assert.equal(addressIn(query)?.address ?? null, address, query);
   });
 
-  it('asks until all guests were read, finds them by it, and says how far that is', async () => {
+  it('repeats the query and reports progress until all guests are scanned', async () => {
     const fleet = { ...buildFleet('prod'), guests: [buildGuest(101, { name: 'db' }), buildGuest(102)] };
     const bench = openModel({ demo: fleet });
     let read = 1;
@@ -41,13 +43,15 @@ describe('searching by address', () => {
       );
     };
     assert.deepEqual(find('10.0.0.5 cluster:prod'), []);
-    assert.equal(search.hint, 'Looking for this address…');
+    assert.equal(search.hint, searchMessages.searchingAddress());
     await bench.clock.advance(300);
     assert.deepEqual(asked, [['/fleet/guests', { address: '10.0.0.5', cluster: 'prod' }]]);
-    assert.equal(search.hint, 'Addresses of 1 of 1,200 guests are known so far.');
+    assert.equal(search.hint, searchMessages.addressProgress({ scanned: 1, total: '1,200' }));
     read = 1_200;
     await bench.clock.advance(1_500);
-    assert.deepEqual(find('10.0.0.5 cluster:prod'), ['101 db | 10.0.0.5 · prod · pve1 · running']);
+    assert.deepEqual(find('10.0.0.5 cluster:prod'), [
+      `101 db | 10.0.0.5 · prod · pve1 · ${guestStateMessages.running()}`,
+    ]);
     assert.deepEqual([search.hint, renewals, asked.length], [null, 2, 2]);
     await bench.clock.advance(10_000);
     assert.equal(asked.length, 2);
@@ -55,7 +59,7 @@ describe('searching by address', () => {
     search.dispose();
   });
 
-  it('does without servers that cannot tell', async () => {
+  it('ignores servers that do not support it', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const search = new AddressSearch(bench.model, bench.clock, () => undefined);
     search.look('10.0.0.5');

@@ -5,12 +5,12 @@ import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { buildFleet, buildResource, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { only, openModel } from '../support.ts';
 
-describe('a search that is renewed', () => {
+describe('refreshed search results', () => {
   const open = () => openModel({ demo: buildFleet('prod') });
   const hits = (bench: ReturnType<typeof open>, query = 'is:ha') =>
     searchFleet(bench.model, query, builtAtMs).hits;
 
-  it('is drawn alike until a hit reads differently, comes or goes', () => {
+  it('compare equal until a hit changes, appears or disappears', () => {
     const bench = open();
     const before = hits(bench);
     assert.ok(before.length > 1);
@@ -23,7 +23,7 @@ describe('a search that is renewed', () => {
     assert.equal(sameHits(after, hits(bench)), false);
   });
 
-  it('keeps the active hit wherever it moves, also when its HA resource takes its place', () => {
+  it('keep the active hit when it moves or is replaced by its HA resource', () => {
     const bench = open();
     const before = hits(bench, 'is:ha guest');
     const active = before.at(-1)?.id ?? '';
@@ -39,7 +39,7 @@ describe('a search that is renewed', () => {
     );
   });
 
-  it('moves on to the next when the active hit is gone, else back, else nowhere', () => {
+  it('activate the next hit, or else the previous one, when the active hit disappears', () => {
     const [a, b, c] = hits(open(), 'is:node');
     assert.ok(a && b && c);
     assert.equal(activeAfter([a, b, c], b.id, [a, c]), c.id);
@@ -49,7 +49,7 @@ describe('a search that is renewed', () => {
     assert.equal(activeAfter([a, b], null, [b, a]), b.id);
   });
 
-  it('takes the first hit when Enter was faster than the list, and none for a hint', () => {
+  it('accept the first hit if nothing is selected, and none if the hint is selected', () => {
     const shown = hits(open());
     assert.equal(chosenHit(undefined, shown), shown[0]);
     assert.equal(chosenHit({ hit: shown[1] }, shown), shown[1]);

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
+import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
+import { storageLabel } from '../../../../src/domain/text/labels.ts';
 import { refusal } from '../../../../src/ui/operations/operateGate.ts';
 import { parseQuery, searchFleet } from '../../../../src/ui/search/search.ts';
+import { searchMessages } from '../../../../src/ui/search/searchMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildFleet,
   buildGuest,
@@ -11,6 +16,7 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 const prod = {
@@ -30,7 +36,7 @@ const { model } = openModel({ demo: joinFleets(prod, buildFleet('lab')) });
 const ids = (query: string): string[] => searchFleet(model, query, builtAtMs).hits.map(({ id }) => id);
 
 describe('search', () => {
-  it('takes a query apart', () => {
+  it('parses a query', () => {
     assert.deepEqual(parseQuery('db !state:error cluster:"my lab" "two words" vm:105'), [
       { key: null, value: 'db', negated: false },
       { key: 'state', value: 'error', negated: true },
@@ -51,7 +57,7 @@ describe('search', () => {
     assert.deepEqual(ids('is:guest vm:300'), ['guest:demo.prod/300']);
   });
 
-  it('lists a guest with HA once: as its resource where that is worse off', () => {
+  it('lists a guest with HA once, as its resource if that has the worse state', () => {
     assert.deepEqual(ids('vm:1010'), ['guest:demo.prod/1010']);
     assert.deepEqual(ids('cluster:prod web !old'), ['ha:demo.prod/vm:101']);
   });
@@ -68,7 +74,7 @@ describe('search', () => {
     );
   });
 
-  it('takes no template for a stopped guest', () => {
+  it('does not match templates as stopped guests', () => {
     const guests = [
       buildGuest(300, { status: 'stopped' }),
       buildGuest(900, { status: 'stopped', template: true }),
@@ -101,11 +107,15 @@ describe('search', () => {
       searchFleet(bench.model, query, builtAtMs).hits.map(
         ({ label, description }) => `${label} | ${description}`,
       );
-    assert.deepEqual(found('local-lvm'), ['local-lvm on pve1 | prod · storage · 97 % full']);
-    assert.deepEqual(found('is:storage !node:pve1'), ['ceph | prod · storage · 40 % used']);
+    assert.deepEqual(found('local-lvm'), [
+      `${storageLabel({ name: 'local-lvm', node: 'pve1' })} | prod · ${commonMessages.storage()} · ${storageStateMessages.full({ percent: '97%' })}`,
+    ]);
+    assert.deepEqual(found('is:storage !node:pve1'), [
+      `ceph | prod · ${commonMessages.storage()} · ${storageStateMessages.used({ percent: '40%' })}`,
+    ]);
   });
 
-  it('finds guests that should run and do not', () => {
+  it('finds guests that should be running but are not', () => {
     const guests = [
       buildGuest(300, { haManaged: 'notManaged', status: 'stopped' }),
       buildGuest(301, { haManaged: 'notManaged', status: 'stopped' }),
@@ -119,52 +129,54 @@ describe('search', () => {
     );
   });
 
-  it('negates', () => {
+  it('supports negated terms', () => {
     assert.deepEqual(ids('web cluster:prod !is:ha'), ['guest:demo.prod/300']);
     assert.ok(!ids('web !state:error').includes('ha:demo.prod/vm:101'));
   });
 
-  it('takes quotes as one phrase', () => {
+  it('treats quoted text as one phrase', () => {
     assert.deepEqual(ids('"web old"'), ['guest:demo.prod/300']);
     assert.deepEqual(ids('"old web"'), []);
   });
 
-  it('shows state, place and, for problems, what it means', () => {
+  it('shows the state and location, and an explanation for problems', () => {
     const [hit] = searchFleet(model, 'state:error is:ha', builtAtMs).hits;
     assert.deepEqual(
       [hit?.label, hit?.description, hit?.icon],
-      ['vm:101 web', 'prod · pve2 · error', 'error'],
+      ['vm:101 web', `prod · pve2 · ${haResourceStateMessages.error()}`, 'error'],
     );
-    assert.match(hit?.detail ?? '', /gave up/);
+    assert.match(hit?.detail ?? '', messagePattern(haResourceStateMessages.errorExplanation));
     assert.deepEqual(hit?.target, { kind: 'guest', guestId: 'guest:demo.prod/101' });
     assert.equal(searchFleet(model, 'db-01', builtAtMs).hits[0]?.detail, null);
   });
 
-  it('stops at 200 and asks to keep typing', () => {
+  it('limits the results to 200 and counts the rest', () => {
     const guests = Array.from({ length: 450 }, (_, n) => buildGuest(1_000 + n));
     const many = openModel({ demo: { ...buildFleet('prod'), guests } }).model;
     const result = searchFleet(many, 'guest-1', builtAtMs);
     assert.equal(result.hits.length, 200);
-    assert.match(result.hint ?? '', /more: keep typing$/);
+    assert.equal(result.hint, searchMessages.moreResults({ count: result.total - 200 }));
     assert.ok(result.total > 400);
   });
 
-  it('says that nothing was found instead of showing an empty list', () => {
+  it('shows a hint instead of an empty list', () => {
     const { model: calm } = openModel({ demo: buildFleet('prod') });
     assert.equal(
       searchFleet(calm, 'no such thing', builtAtMs).hint,
-      'Nothing matches. Filters: state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped',
+      searchMessages.noResults({
+        filters: 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped',
+      }),
     );
-    assert.equal(searchFleet(calm, '', builtAtMs).hint, 'No problems. Type to search.');
+    assert.equal(searchFleet(calm, '', builtAtMs).hint, searchMessages.noProblems());
     assert.equal(searchFleet(calm, 'prod', builtAtMs).hint, null);
   });
 
-  it('cannot be made to draw an icon by a name', () => {
+  it('escapes icon syntax in names', () => {
     const hostile = openModel({ demo: { ...buildFleet('prod'), nodes: [buildNode('$(zap)')] } }).model;
     assert.equal(searchFleet(hostile, 'zap', builtAtMs).hits[0]?.label, '\\$(zap)');
   });
 
-  it('lists last, with the reason, what cannot be chosen', () => {
+  it('lists disabled hits last, with the reason', () => {
     const all = ids('is:guest');
     const [first] = all;
     const whyOff = (id: string) => (id === first ? refusal('unfit', 'It is running.') : null);

@@ -1,5 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
+import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
+import { rollUpMessages } from '../../../../src/domain/states/rollUpMessages.ts';
+import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { editorCommandLink, markdownText } from '../../../../src/ui/text/markdown.ts';
 import {
   clusterSummary,
@@ -8,6 +15,7 @@ import {
   copyMarkdown,
   copyName,
 } from '../../../../src/ui/tree/copyText.ts';
+import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import {
   buildFleet,
   buildLostNode,
@@ -15,6 +23,8 @@ import {
   buildResource,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { assertIncludes, assertStartsWith, headline } from '../expectedTexts.ts';
 import { openModel } from '../support.ts';
 
 const { model } = openModel({
@@ -25,7 +35,7 @@ const { model } = openModel({
   },
 });
 
-describe('copies', () => {
+describe('the copy commands', () => {
   it('put no control characters on the clipboard', () => {
     const hostile = openModel({
       demo: {
@@ -38,7 +48,7 @@ describe('copies', () => {
     assert.match(name, /^db\ufffdrm/);
   });
 
-  it('give id and name of what a row shows', () => {
+  it("copy the id and name of a row's object", () => {
     assert.equal(copyId(model, 'attention:demo.prod/ha/vm:105'), 'prod/vm:105');
     assert.equal(copyId(model, 'cluster:demo.prod'), 'prod');
     assert.equal(copyName(model, 'ha:demo.prod/vm:105'), 'db_[x]');
@@ -46,33 +56,42 @@ describe('copies', () => {
     assert.equal(copyJson(model, 'connection:demo'), null);
   });
 
-  it('say state, meaning, next step and age of one object', () => {
+  it('copy the state, explanation, next step and update time of an object', () => {
     const text = copyMarkdown(model, 'ha:demo.prod/vm:105', builtAtMs) ?? '';
-    assert.match(text, /^\*\*vm:105 db\\_\\\[x\\\]\*\* \(prod\/pve2\): error\n/);
-    assert.match(text, /HA tried and gave up[\s\S]*Next: Fix the cause/);
-    assert.match(text, /Read at 2026-01-01T00:00:00\.000Z/);
+    assertStartsWith(text, `**vm:105 db\\_\\[x\\]** (prod/pve2): ${haResourceStateMessages.error()}\n`);
+    assertIncludes(
+      text,
+      `${haResourceStateMessages.errorExplanation()}\n${commonMessages.nextStep({ step: haResourceStateMessages.errorNextStep() })}`,
+    );
+    assert.match(
+      text,
+      messagePattern(treeTooltipMessages.updatedAtFromNode, {
+        time: messagePattern(treeTooltipMessages.utcAndLocalTime, { utc: '2026-01-01T00:00:00.000Z' }),
+      }),
+    );
   });
 
-  it('sum a cluster up', () => {
+  it('copy a cluster summary', () => {
     const text = clusterSummary(model, 'cluster:demo.prod', builtAtMs) ?? '';
+    const votes = quorumStateMessages.figuresOfExpected({ votes: 3, expected: 3 });
     for (const line of [
-      '- Votes: 3 of 3, need 2',
-      '- HA stack: armed',
-      '- Nodes: 2 · 1 lost',
-      '- pve2 lost 42 s',
-      '- prod/vm:105: error',
+      `- ${haStatusMessages.votes()}: ${quorumStateMessages.figuresWithNeeded({ votes, needed: 2 })}`,
+      `- ${haStatusMessages.haStack()}: ${haStackStateMessages.armed()}`,
+      `- ${commonMessages.nodes()}: 2 · 1 ${rollUpMessages.offline()}`,
+      `- ${headline(nodeAlarmMessages.offline(), { subject: 'pve2', age: '42s' })}`,
+      `- prod/vm:105: ${haResourceStateMessages.error()}`,
     ])
       assert.ok(text.includes(line), `${line} is missing in\n${text}`);
     assert.equal(copyMarkdown(model, 'cluster:demo.prod', builtAtMs), text);
   });
 
-  it('give the record as JSON', () => {
+  it('copy the record as JSON', () => {
     assert.equal(JSON.parse(copyJson(model, 'ha:demo.prod/vm:105') ?? '{}').sid, 'vm:105');
   });
 });
 
-describe('Markdown of hovers', () => {
-  it('lets nothing through that could become markup', () => {
+describe('Markdown in tooltips', () => {
+  it('escapes everything that could become markup', () => {
     const escaped = markdownText('# *a* _b_ `c` [d](e) <f> | ~g~ $(zap) http://h www.i j@k.l &amp; \\');
     const source = escaped.replaceAll(/&(#36|amp|lt|gt);/g, '').replaceAll('\\\\', '');
     assert.doesNotMatch(source, /(?<!\\)[#*_`[\]()|~]|[<>$&]|(?<!\\)[:.@](?=\S)/);

@@ -1,11 +1,39 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import { clockTextWithSeconds } from '../../../../src/base/clockText.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import type { StateView } from '../../../../src/contract/stateView.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
+import { failureStateMessages } from '../../../../src/domain/states/failureStateMessages.ts';
+import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
+import { freshnessStateMessages } from '../../../../src/domain/states/freshnessStateMessages.ts';
+import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
+import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
+import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
+import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
+import { rollUpMessages } from '../../../../src/domain/states/rollUpMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { stateView } from '../../../../src/domain/states/states.ts';
+import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
+import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
+import { storageLabel } from '../../../../src/domain/text/labels.ts';
+import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { markdownText } from '../../../../src/ui/text/markdown.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
+import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import type { FleetTree, TreeRow } from '../../../../src/ui/tree/treeRow.ts';
+import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import {
   buildCluster,
   buildError,
@@ -21,11 +49,23 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import {
+  assertIncludes,
+  assertStartsWith,
+  facts,
+  fencingIn,
+  headline,
+  offlineHeadline,
+  quorateLabel,
+  recoveryIn,
+  withVotes,
+} from '../expectedTexts.ts';
 import { type ModelBench, only, openModel } from '../support.ts';
 
 interface TreeBench extends ModelBench {
   readonly tree: FleetTree;
-  /** Ids announced since the last call. */
+  /** Returns the ids reported as changed since the last call. */
   readonly announced: () => (string | null)[];
 }
 
@@ -49,7 +89,7 @@ async function openTree(
   };
 }
 
-/** Asks for every row, as an editor with everything unfolded does. */
+/** Requests every row, as an editor does when the whole tree is expanded. */
 function unfold(tree: FleetTree, id: string | null = null): TreeRow[] {
   return tree.children(id).flatMap((child) => {
     const row = tree.row(child);
@@ -63,8 +103,18 @@ function unfold(tree: FleetTree, id: string | null = null): TreeRow[] {
 const lines = (rows: readonly TreeRow[]): string[] =>
   rows.map(({ label, description }) => (description === '' ? label : `${label} | ${description}`));
 
+const started = haResourceStateMessages.started();
+const lrmActive = haStackStateMessages.lrmActive();
+const checkPower = stateMessages.checkPowerAndNetwork();
+const oneHaResource = treeMessages.haResourceCount({ count: 1 });
+const requestedStarted = treeMessages.requestedState({ state: 'started' });
+const notHaManaged = guestStateMessages.notHaManaged();
+const guestsUnknown = connectivityAlarmMessages.guestsUnknown({ count: 3 });
+const wasQuorate = stateMessages.lastKnown({ state: withVotes(quorumStateMessages.quorate(), 3, 3) });
+const tolerance = (text: string): string => treeMessages.accessibleTolerance({ tolerance: text });
+
 describe('clusters tree', () => {
-  it('lists guests that should run under what needs attention, as long as they are off unasked', async () => {
+  it('lists unexpectedly stopped guests under Needs Attention', async () => {
     const off = { haManaged: 'notManaged', status: 'stopped' } as const;
     const guests = [201, 202, 203].map((vmid) => buildGuest(vmid, off));
     const cluster = { unaskedStops: [{ vmid: 201, sinceMs: builtAtMs }], missedStarts: [202] };
@@ -72,26 +122,31 @@ describe('clusters tree', () => {
     const listed = () =>
       lines(bench.tree.children('cat:demo.prod/attention').flatMap((id) => bench.tree.row(id) ?? []));
     assert.deepEqual(listed(), [
-      '201 guest-201 | start it, or acknowledge that it is to stay off',
-      '202 guest-202 | did not start with its node · pve1 · not HA-managed',
+      `201 guest-201 | ${guestStateMessages.stoppedUnexpectedlyNextStep()}`,
+      `202 guest-202 | ${facts(guestStateMessages.notStartedAtBoot(), 'pve1', notHaManaged)}`,
     ]);
     only(bench).change({ clusters: [buildCluster('prod', { missedStarts: [202] })] });
     await bench.clock.advance(300);
     assert.equal(listed().length, 1);
-    assert.match(lines([bench.tree.row('guest:demo.prod/201') ?? assert.fail()])[0] ?? '', /\| stopped ·/);
+    assertStartsWith(bench.tree.row('guest:demo.prod/201')?.description, `${guestStateMessages.stopped()} ·`);
   });
 
-  it('lists a node that is well itself with what its alarm says', async () => {
+  it('lists an otherwise healthy node under Needs Attention with its alarm', async () => {
     const cluster = { certificateEndMs: builtAtMs - 43_200_000, certificateNode: 'pve2' };
     const { tree } = await openTree({ demo: buildFleet('prod', cluster) });
     const row = tree.row('attention:demo.prod/node/pve2') ?? assert.fail();
     assert.equal(row.tone, 'fail');
-    assert.match(lines([row]).join(), /^pve2 \| renew it: /);
-    assert.match(row.accessibleLabel, /^pve2, certificate of pve2 expired 12 h ago, clients refuse it/);
-    assert.match(tree.row('node:demo.prod/pve2')?.description ?? '', /^active/);
+    assert.equal(row.label, 'pve2');
+    assert.match(row.description, messagePattern(upkeepAlarmMessages.certificateNextStep));
+    const alarm = headline(upkeepAlarmMessages.certificateExpired({ age: '12h' }), {
+      subject: upkeepAlarmMessages.certificate({ node: 'pve2' }),
+      impact: upkeepAlarmMessages.certificateRejected(),
+    });
+    assertStartsWith(row.accessibleLabel, `pve2, ${alarm}`);
+    assertStartsWith(tree.row('node:demo.prod/pve2')?.description, lrmActive);
   });
 
-  it('lists storages with what is free, and judges none by a node that is lost', async () => {
+  it('lists storages with their free space and ignores reports from offline nodes', async () => {
     const storages = [
       buildStorage('local-lvm', { usedRatio: 0.93 }),
       buildStorage('local-lvm', { node: 'pve3', silentNodes: ['pve3'], usedRatio: null }),
@@ -100,34 +155,40 @@ describe('clusters tree', () => {
     const bench = await openTree({ demo: { ...buildFleet('prod'), storages } });
     const rows = () =>
       lines(bench.tree.children('cat:demo.prod/storages').flatMap((id) => bench.tree.row(id) ?? []));
+    const localOn = (node: string): string => storageLabel({ name: 'local-lvm', node });
+    const free = (size: string): string => storageStateMessages.freeSpace({ free: size, total: '1 TiB' });
     assert.deepEqual(rows(), [
-      'local-lvm on pve1 | 93 % full · 72 GiB free of 1 TiB',
-      'local-lvm on pve3 | not available · of 1 TiB',
-      'nas | not available on pve2, pve3 · 614 GiB free of 1 TiB · shared',
+      `${localOn('pve1')} | ${facts(storageStateMessages.full({ percent: '93%' }), free('72 GiB'))}`,
+      `${localOn('pve3')} | ${facts(storageStateMessages.unavailable(), storageStateMessages.totalSpace({ total: '1 TiB' }))}`,
+      `nas | ${facts(storageStateMessages.unavailableOn({ nodes: 'pve2, pve3' }), free('614 GiB'), treeMessages.shared())}`,
     ]);
     assert.equal(bench.tree.row('attention:demo.prod/storage/local-lvm@pve1')?.tone, 'warn');
     only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
     await bench.clock.advance(300);
-    assert.match(rows()[2] ?? '', /^nas \| not available on pve2 ·/);
-    assert.match(bench.tree.tooltip('storage:demo.prod/local-lvm@pve3').markdown, /Its node is lost/);
+    assertStartsWith(rows()[2], `nas | ${storageStateMessages.unavailableOn({ nodes: 'pve2' })} ·`);
+    assertIncludes(
+      bench.tree.tooltip('storage:demo.prod/local-lvm@pve3').markdown,
+      markdownText(storageStateMessages.nodesOffline({ count: 1 })),
+    );
   });
 
-  it('shows a healthy cluster without trouble, colour or letters', async () => {
+  it('shows a healthy cluster without alarms, colors or badges', async () => {
     const { tree } = await openTree({ demo: buildFleet('prod') });
     const rows = unfold(tree);
+    const cpu = treeMessages.cpuUsage({ percent: '34%' });
     assert.deepEqual(lines(rows), [
-      'prod | quorate 3/3 · can lose 1',
-      'Nodes | 3',
-      'pve1 | master · active · 1 HA',
-      'pve2 | active · 1 HA · cpu 34 %',
-      'pve3 | active · cpu 34 %',
-      'HA Rules | 1',
-      'db-apart | keep apart · 2 resources',
-      'HA Resources | 2',
-      'vm:101 guest-101 | started · pve1',
-      'vm:102 guest-102 | started · pve2',
-      'Guests without HA | 1',
-      '103 guest-103 | running · pve1 · not HA-managed',
+      `prod | ${quorateLabel()}`,
+      `${treeMessages.nodes()} | 3`,
+      `pve1 | ${facts(treeMessages.master(), lrmActive, oneHaResource)}`,
+      `pve2 | ${facts(lrmActive, oneHaResource, cpu)}`,
+      `pve3 | ${facts(lrmActive, cpu)}`,
+      `${treeMessages.haRules()} | 1`,
+      `db-apart | ${facts(placementStateMessages.keepSeparate(), treeMessages.resourceCount({ count: 2 }))}`,
+      `${treeMessages.haResources()} | 2`,
+      `vm:101 guest-101 | ${facts(started, 'pve1')}`,
+      `vm:102 guest-102 | ${facts(started, 'pve2')}`,
+      `${treeMessages.guestsWithoutHa()} | 1`,
+      `103 guest-103 | ${facts(guestStateMessages.running(), 'pve1', notHaManaged)}`,
     ]);
     assert.deepEqual(
       rows.filter(({ edge }) => edge !== null),
@@ -138,7 +199,7 @@ describe('clusters tree', () => {
     assert.deepEqual(tree.badge, { count: 0, tooltip: '' });
   });
 
-  it('brings trouble to the top without moving anything else', async () => {
+  it('lists problems at the top without reordering other rows', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     const before = bench.tree.children('cat:demo.prod/resources');
     only(bench).change({
@@ -149,64 +210,82 @@ describe('clusters tree', () => {
     assert.deepEqual(bench.tree.children('cat:demo.prod/resources'), before);
     const rows = unfold(bench.tree);
     assert.deepEqual(lines(rows).slice(0, 4), [
-      'prod | pve2 lost <1 min · 1 guest down · quorate 3/3',
-      'Needs attention | 2',
-      'pve2 | check power and network',
-      'vm:102 guest-102 | error · pve2 · requested: started',
+      `prod | ${facts(offlineHeadline('pve2', 1, { age: '<1m' }), quorateLabel())}`,
+      `${treeMessages.needsAttention()} | 2`,
+      `pve2 | ${checkPower}`,
+      `vm:102 guest-102 | ${facts(haResourceStateMessages.error(), 'pve2', requestedStarted)}`,
     ]);
-    assert.match(
+    assertIncludes(
       bench.tree.tooltip('cluster:demo.prod').markdown,
-      /What HA does about 1 guest is being calculated/,
+      markdownText(recoveryMessages.calculating({ count: 1 })),
     );
     const link = rows.find(({ id }) => id === 'attention:demo.prod/ha/vm:102');
     assert.deepEqual([link?.edge, link?.icon], ['E', 'error']);
     assert.match(link?.contextValue ?? '', /^ha\+error\b/);
     assert.deepEqual(link?.open, { kind: 'guest', guestId: 'guest:demo.prod/102' });
-    assert.deepEqual(bench.tree.badge, { count: 1, tooltip: 'pve2 lost · 1 guest down · prod' });
+    assert.deepEqual(bench.tree.badge, {
+      count: 1,
+      tooltip: offlineHeadline('pve2', 1, { cluster: 'prod' }),
+    });
     only(bench).change({ rules: [buildRule('odd', { errors: { resources: ['too few'] } })] });
     await bench.clock.advance(300);
     assert.deepEqual(
       bench.tree.children('cat:demo.prod/attention').map((id) => id.slice('attention:demo.prod/'.length)),
       ['node/pve2', 'ha/vm:102', 'rule/odd'],
-      'what runs comes before what is configured',
+      'nodes and guests come before rules',
     );
   });
 
-  it('says beside quorum whether any one node may fail, and tells it to those who listen even when cut off', async () => {
+  it('shows failure tolerance after quorum, and always includes it in the accessible label', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     const id = 'cluster:demo.prod';
     const row = () => bench.tree.row(id);
-    const { pass, no } = {
-      pass: {
-        ...stateView('yes', 'ok', 'pass', 'All is well.'),
-        badge: 'survives any one node',
-        stranded: [],
-      },
-      no: {
-        ...stateView('no (pve3: 2 guests stuck)', 'warn', 'warning', 'No.'),
-        badge: '2 guests down if pve3 fails',
-        stranded: [],
-      },
-    };
+    const failure = failureToleranceMessages.notTolerated.message({
+      failures: failureToleranceMessages.noEligibleNode({ node: 'pve3', count: 2 }),
+    });
+    const withBadge = (state: StateView, badge: string) => ({
+      ...state,
+      badge,
+      shortBadge: badge,
+      stranded: [],
+    });
+    const pass = withBadge(
+      stateView(failureToleranceMessages.tolerated, 'ok', 'pass', ''),
+      failureToleranceMessages.toleratedBadge(),
+    );
+    const no = withBadge(
+      stateView(failure, 'warn', 'warning', ''),
+      failureToleranceMessages.guestsDownBadge({ count: 2, node: 'pve3' }),
+    );
     row();
     bench.model.setSurvival(id, pass);
     await bench.clock.advance(300);
-    assert.equal(row()?.description, 'quorate 3/3 · can lose 1 · survives any one node');
-    assert.match(row()?.accessibleLabel ?? '', /, survives any one node: yes/);
+    assert.equal(row()?.description, facts(quorateLabel(), pass.badge));
+    assertIncludes(row()?.accessibleLabel, tolerance(pass.label));
     bench.model.setSurvival(id, no);
     await bench.clock.advance(300);
-    assert.equal(row()?.description, 'quorate 3/3 · can lose 1 · 2 guests down if pve3 fails');
+    assert.equal(row()?.description, facts(quorateLabel(), no.badge));
     only(bench).change({ resources: [buildResource(102, { node: 'pve2', state: 'error' })] });
     await bench.clock.advance(300);
-    assert.equal(row()?.description, 'guest-102 in error <1 min · HA gave up · quorate 3/3');
-    assert.match(row()?.accessibleLabel ?? '', /survives any one node: no, pve3: 2 guests stuck/);
+    assert.equal(
+      row()?.description,
+      facts(
+        headline(guestAlarmMessages.inError(), {
+          subject: 'guest-102',
+          age: '<1m',
+          impact: guestAlarmMessages.inErrorImpact(),
+        }),
+        quorateLabel(),
+      ),
+    );
+    assertIncludes(row()?.accessibleLabel, tolerance(no.label));
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'unknown' } })] });
     await bench.clock.advance(300);
-    assert.match(row()?.accessibleLabel ?? '', /survives any one node: unknown/);
-    assert.doesNotMatch(row()?.description ?? '', /fails|survives/);
+    assertIncludes(row()?.accessibleLabel, tolerance(commonMessages.unknown()));
+    assert.ok([pass, no].every(({ badge }) => row()?.description.includes(badge) === false));
   });
 
-  it('walks a failover step by step', async () => {
+  it('shows each step of a failover', async () => {
     const bench = await openTree({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
@@ -214,14 +293,14 @@ describe('clusters tree', () => {
       },
     });
     const description = () => bench.tree.row('attention:demo.prod/node/pve2')?.description;
-    assert.equal(description(), 'fence in 1 min · check power and network');
+    assert.equal(description(), facts(fencingIn('1m'), checkPower));
     await bench.clock.advance(65_000);
-    assert.match(description() ?? '', /^fencing is due · earliest recovery in about 55 s/);
+    assertStartsWith(description(), facts(recoveryMessages.fencingDue(), recoveryIn('55s')));
     await bench.clock.advance(130_000);
-    assert.match(description() ?? '', /^fencing is due · recovery is due/);
+    assertStartsWith(description(), facts(recoveryMessages.fencingDue(), recoveryMessages.recoveryDue()));
   });
 
-  it('shows what an LRM reports without its time, and reads a long report once', async () => {
+  it('shows the LRM status without its timestamp, and parses a very long one quickly', async () => {
     const lrmOf = (rawStatus: string) => ({ lrm: buildLrm({ rawStatus }) });
     const nodes = [
       buildNode('pve1', lrmOf('pve1 (active, watchdog active, Fri Jan  2 10:00:00 2026)')),
@@ -231,10 +310,10 @@ describe('clusters tree', () => {
     unfold(tree);
     const hoverOf = (node: string) => JSON.stringify(tree.tooltip(`node:demo.prod/${node}`));
     assert.match(hoverOf('pve1'), /active, watchdog active(?!,)/);
-    assert.match(hoverOf('pve2'), /LRM/);
+    assert.match(hoverOf('pve2'), messagePattern(haTableMessages.lrm));
   });
 
-  it('says of a node that came back that the HA manager has not seen it yet, in every place', async () => {
+  it('shows a returning node as rejoining HA in every row and tooltip', async () => {
     const bench = await openTree({
       demo: {
         ...buildFleet('prod'),
@@ -245,51 +324,83 @@ describe('clusters tree', () => {
       },
     });
     const rows = unfold(bench.tree);
-    const words = 'online, the HA manager has not seen it yet';
+    const rejoining = nodeStateMessages.rejoining();
     const row = rows.find(({ id }) => id === 'node:demo.prod/pve2');
-    assert.equal(row?.description, `${words} · 1 HA`);
-    assert.equal(row?.accessibleLabel, `pve2, node, ${words}, 1 HA, check soon, cluster prod`);
+    assert.equal(row?.description, facts(rejoining, oneHaResource));
+    assert.equal(
+      row?.accessibleLabel,
+      [
+        'pve2',
+        commonMessages.node(),
+        rejoining,
+        oneHaResource,
+        commonMessages.toneWarning(),
+        treeMessages.accessibleCluster({ cluster: 'prod' }),
+      ].join(', '),
+    );
     assert.deepEqual([row?.tone, row?.edge, row?.contextValue], ['warn', 'W', 'node']);
     assert.equal(
       rows[0]?.description,
-      'pve2 online, the HA manager has not seen it yet · quorate 3/3 · can lose 1',
+      facts(headline(nodeAlarmMessages.rejoining(), { subject: 'pve2' }), quorateLabel()),
     );
-    assert.equal(bench.tree.row('cat:demo.prod/nodes')?.description, '2 · 1 not seen by HA yet');
-    assert.match(bench.tree.tooltip('node:demo.prod/pve2').markdown, /^\*\*pve2\*\*: online, the HA manager/);
-    // Its LRM writes the time in a zone of its own.
-    assert.match(bench.tree.tooltip('node:demo.prod/pve2').markdown, /LRM: active, watchdog active$/m);
+    assert.equal(bench.tree.row('cat:demo.prod/nodes')?.description, `2 · 1 ${rollUpMessages.rejoining()}`);
+    assertStartsWith(bench.tree.tooltip('node:demo.prod/pve2').markdown, `**pve2**: ${rejoining}`);
+    // The timestamp is omitted because it is in the node's time zone.
+    assertIncludes(
+      bench.tree.tooltip('node:demo.prod/pve2').markdown,
+      `- ${haTableMessages.lrm()}: active, watchdog active\n`,
+    );
     only(bench).change({ nodes: [buildNode('pve2')] });
     await bench.clock.advance(300);
     assert.equal(bench.tree.row('node:demo.prod/pve2')?.tone, 'calm');
   });
 
-  it('marks every row but those of nodes as memory without quorum, and calls none of them good', async () => {
+  it('marks all rows except nodes as stale without quorum', async () => {
     const { tree } = await openTree({
       demo: buildFleet('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } }),
     });
     const [cluster, ...rows] = unfold(tree).filter(({ id }) => !/^node:|\/nodes$/.test(id));
+    const noQuorum = quorumAlarmMessages.noQuorumWithVotes({
+      votes: quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
+    });
     assert.deepEqual(
       [cluster?.description, cluster?.edge],
-      ['no quorum 1/3 · 3 guests at risk · seen by pve1', 'E'],
+      [
+        facts(
+          headline(noQuorum, { impact: alarmMessages.guestsAtRisk({ count: 3 }) }),
+          treeMessages.reportedBy({ node: 'pve1' }),
+        ),
+        'E',
+      ],
     );
     assert.deepEqual([...new Set(rows.map(({ tone }) => tone))], ['unknown']);
-    assert.ok(rows.every(({ description }) => /last known|^was /.test(description)));
+    for (const { id, description } of rows)
+      assert.match(
+        description,
+        messagePattern(id.startsWith('cat:') ? treeMessages.lastKnown : stateMessages.lastKnown),
+      );
     assert.ok(rows.every(({ edge }) => edge === 'S'));
   });
 
-  it('keeps what was known of a cluster that stopped answering, and says how old it is', async () => {
+  it('keeps the rows of an unreachable cluster and shows their age', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     const before = unfold(bench.tree).map(({ id }) => id);
     await bench.clock.advance(134_000);
     const [cluster, ...rows] = unfold(bench.tree);
-    assert.equal(cluster?.description, 'no data 2 min · state of 3 guests unknown · was quorate 3/3');
+    assert.equal(
+      cluster?.description,
+      facts(headline(connectivityAlarmMessages.noData(), { age: '2m', impact: guestsUnknown }), wasQuorate),
+    );
     assert.equal(cluster?.edge, 'E');
     assert.deepEqual([cluster?.id, ...rows.map(({ id }) => id)], before);
-    assert.match(bench.tree.message, /^prod: No new data arrives\./);
-    assert.deepEqual(bench.tree.badge, { count: 1, tooltip: 'prod: no data · state of 3 guests unknown' });
+    assertStartsWith(bench.tree.message, `prod: ${connectivityAlarmMessages.noDataExplanation()}`);
+    assert.deepEqual(bench.tree.badge, {
+      count: 1,
+      tooltip: headline(connectivityAlarmMessages.noData(), { cluster: 'prod', impact: guestsUnknown }),
+    });
   });
 
-  it('says what a branch lacks and why', async () => {
+  it('explains why a branch is empty or incomplete', async () => {
     const error = buildError();
     const of = async (over: Parameters<typeof buildCluster>[1]) => {
       const { tree } = await openTree({
@@ -297,20 +408,27 @@ describe('clusters tree', () => {
       });
       return lines(unfold(tree));
     };
-    assert.ok((await of({})).includes('No HA resources. Guests are not restarted if a node dies.'));
-    assert.ok((await of({})).includes('No HA rules.'));
+    assert.ok((await of({})).includes(treeMessages.noHaResources()));
+    assert.ok((await of({})).includes(treeMessages.noHaRules()));
     const old = await of({
       placementModel: 'unknown',
       sections: { haRules: { state: 'notOffered' }, haResources: { state: 'never' } },
     });
-    assert.ok(old.includes('HA Rules: not offered by this server'));
-    assert.ok(old.includes('HA Resources: not reported'));
-    assert.ok(!old.includes('No HA resources. Guests are not restarted if a node dies.'));
+    assert.ok(old.includes(treeMessages.categoryNotSupported({ category: treeMessages.haRules() })));
+    assert.ok(old.includes(treeMessages.categoryNotReported({ category: treeMessages.haResources() })));
+    assert.ok(!old.includes(treeMessages.noHaResources()));
     const failed = await of({ sections: { status: { state: 'failed', error } } });
-    assert.ok(failed.some((line) => /^Nodes: no answer since \d\d:\d\d, showing last known$/.test(line)));
+    assert.ok(
+      failed.some((line) =>
+        messagePattern(treeMessages.categoryNoResponseSince, {
+          category: treeMessages.nodes(),
+          time: /\d\d:\d\d/,
+        }).test(line),
+      ),
+    );
   });
 
-  it('offers a retry where a read failed', async () => {
+  it('offers a retry after a failed read', async () => {
     const { tree } = await openTree({
       demo: buildFleet('prod', { sections: { status: { state: 'failed', error: buildError() } } }),
     });
@@ -332,20 +450,32 @@ describe('clusters tree', () => {
         ],
       },
     });
-    assert.deepEqual(lines(unfold(tree)), ['prod | reading', 'Reading nodes…']);
+    assert.deepEqual(lines(unfold(tree)), [
+      `prod | ${freshnessStateMessages.loading()}`,
+      treeMessages.loadingNodes(),
+    ]);
   });
 
-  it('does not call a cluster old that was never read', async () => {
+  it('does not mark a cluster as stale if it was never loaded', async () => {
     const freshness = { lastSuccessMs: null, consecutiveFailures: 1, error: buildError() };
     const { tree } = await openTree({
       demo: { clusters: [buildCluster('prod', { freshness, quorum: { state: 'unknown' } })] },
     });
     const row = tree.row('cluster:demo.prod');
-    assert.deepEqual([row?.description, row?.edge], ['no answer <1 min · quorum unknown', 'E']);
-    assert.doesNotMatch(row?.accessibleLabel ?? '', /old data/);
+    assert.deepEqual(
+      [row?.description, row?.edge],
+      [
+        facts(
+          headline(connectivityAlarmMessages.unreachable(), { age: '<1m' }),
+          quorumStateMessages.unknown(),
+        ),
+        'E',
+      ],
+    );
+    assert.doesNotMatch(row?.accessibleLabel ?? '', messagePattern(treeMessages.accessibleStale));
   });
 
-  it('shows groups, rules or both, as the cluster has them', async () => {
+  it("shows groups, rules or both, depending on the cluster's placement model", async () => {
     const categories = async (placementModel: 'groups' | 'rules' | 'both') => {
       const { tree } = await openTree({
         demo: { ...buildFleet('prod', { placementModel }), groups: [buildGroup()] },
@@ -380,7 +510,7 @@ describe('clusters tree', () => {
     );
   });
 
-  it('groups more than 200 guests by node, and says where the rest of a long branch is', async () => {
+  it('groups more than 200 guests by node and truncates long branches', async () => {
     const guests = Array.from({ length: 2_300 }, (_, n) =>
       buildGuest(1_000 + n, { node: n < 1_200 ? 'pve1' : 'pve2' }),
     );
@@ -389,16 +519,19 @@ describe('clusters tree', () => {
       'cat:demo.prod/guests/node/pve1',
       'cat:demo.prod/guests/node/pve2',
     ]);
-    assert.equal(tree.row('cat:demo.prod/guests/node/pve1')?.description, '1200 guests');
+    assert.equal(
+      tree.row('cat:demo.prod/guests/node/pve1')?.description,
+      commonMessages.guestCount({ count: 1_200 }),
+    );
     const onFirst = tree.children('cat:demo.prod/guests/node/pve1');
     assert.equal(onFirst.length, 1_001);
     const more = onFirst.at(-1) ?? '';
-    assert.equal(tree.row(more)?.label, '… 200 more: narrow the filter');
+    assert.equal(tree.row(more)?.label, treeMessages.moreRows({ count: 200 }));
     assert.equal(tree.parent(more), 'cat:demo.prod/guests/node/pve1');
     assert.equal(tree.parent('guest:demo.prod/1000'), 'cat:demo.prod/guests/node/pve1');
   });
 
-  it('tells namesakes of two connections apart, in labels and ids', async () => {
+  it('distinguishes clusters with the same name on two connections', async () => {
     const { tree } = await openTree({ left: buildFleet('prod'), right: buildFleet('prod') });
     assert.deepEqual(
       tree.children(null).map((id) => tree.row(id)?.label),
@@ -408,22 +541,31 @@ describe('clusters tree', () => {
     assert.equal(new Set(ids).size, ids.length);
   });
 
-  it('gives a failing connection a row of its own and never hides the others', async () => {
+  it('shows a failing connection as its own row next to the other clusters', async () => {
     const bench = await openTree({ prod: buildFleet('prod'), 'dr-site': null });
     bench.connections['dr-site']?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
     await bench.clock.advance(300);
     assert.deepEqual(bench.tree.children(null), ['cluster:prod.prod', 'connection:dr-site']);
     const row = bench.tree.row('connection:dr-site');
-    assert.deepEqual([row?.description, row?.edge, row?.icon], ['key refused · connection', 'E', 'key']);
+    assert.deepEqual(
+      [row?.description, row?.edge, row?.icon],
+      [facts(failureStateMessages.keyRejected(), treeMessages.connection()), 'E', 'key'],
+    );
     assert.match(row?.contextValue ?? '', /^connection\b.*\+key/);
     assert.deepEqual(bench.tree.badge, {
       count: 1,
-      tooltip: 'dr-site: key refused · its clusters are not watched',
+      tooltip: headline(failureStateMessages.keyRejected(), {
+        cluster: 'dr-site',
+        impact: connectivityAlarmMessages.clustersNotMonitored(),
+      }),
     });
-    assert.match(bench.tree.tooltip('connection:dr-site').markdown, /rejects this key/);
+    assertIncludes(
+      bench.tree.tooltip('connection:dr-site').markdown,
+      markdownText(connectionErrorMessages.keyRejected()),
+    );
   });
 
-  it('counts a lockout down for the eye only, because a label that changes is read out again', async () => {
+  it('omits the lockout countdown from the accessible label', async () => {
     const bench = await openTree({ 'dr-site': null });
     const retryAtMs = bench.clock.now() + 252_000;
     bench.connections['dr-site']?.setState({
@@ -433,9 +575,22 @@ describe('clusters tree', () => {
     });
     await bench.clock.advance(1_000);
     const row = bench.tree.row('connection:dr-site');
-    assert.match(row?.description ?? '', /^locked out 4 min \d+ s · connection$/);
-    assert.equal(row?.accessibleLabel, 'dr-site, locked out, connection, check soon');
-    assert.match(bench.tree.tooltip('connection:dr-site').markdown, /^Locked after too many wrong keys/m);
+    const lockedOut = failureStateMessages.lockedOut();
+    assert.equal(
+      row?.description,
+      facts(
+        failureStateMessages.withRetryTime({ state: lockedOut, duration: '4m 11s' }),
+        treeMessages.connection(),
+      ),
+    );
+    assert.equal(
+      row?.accessibleLabel,
+      ['dr-site', lockedOut, treeMessages.connection(), commonMessages.toneWarning()].join(', '),
+    );
+    assertIncludes(
+      bench.tree.tooltip('connection:dr-site').markdown,
+      `\n${markdownText(connectionErrorMessages.lockedOut())}`,
+    );
   });
 
   const refuseToken = async (bench: TreeBench): Promise<void> => {
@@ -448,24 +603,27 @@ describe('clusters tree', () => {
     await bench.clock.advance(300);
   };
 
-  it('offers no key of this console for a cluster whose token lies on a server', async () => {
+  it('does not offer to update a token that is stored on the server', async () => {
     const bench = await openTree({ prod: buildFleet('prod') });
     await refuseToken(bench);
     assert.equal(bench.tree.row('cluster:prod.prod')?.contextValue, 'cluster+stale');
   });
 
-  it('offers what helps on the row of a cluster that refuses to be read, and keeps its rows', async () => {
+  it('offers to update a rejected token and keeps the rows of the cluster', async () => {
     const bench = await openTree({ prod: buildFleet('prod') }, 'proxmox');
     const before = unfold(bench.tree).length;
     await refuseToken(bench);
     const row = bench.tree.row('cluster:prod.prod');
-    assert.match(row?.description ?? '', /^key refused · state of 3 guests unknown · was quorate 3\/3/);
+    assert.equal(
+      row?.description,
+      facts(headline(failureStateMessages.keyRejected(), { impact: guestsUnknown }), wasQuorate),
+    );
     assert.match(row?.contextValue ?? '', /^cluster\+stale\+key\b/);
     assert.equal(row?.edge, 'E');
     assert.equal(unfold(bench.tree).length, before);
   });
 
-  it('does not flash a row for a reconnect under 10 s', async () => {
+  it('shows no connection row for an outage shorter than 10s', async () => {
     const bench = await openTree({ prod: buildFleet('prod') });
     only(bench).setState({
       kind: 'waiting',
@@ -478,7 +636,7 @@ describe('clusters tree', () => {
     assert.deepEqual(bench.tree.children(null), ['cluster:prod.prod', 'connection:prod']);
   });
 
-  it('shows hostile names as text and nothing else', async () => {
+  it('escapes markup and control characters in names', async () => {
     const name = '**b** [x](command:rm) <img src=x> $(zap) | \u202e\u0007 https://evil.example';
     const bench = await openTree({
       demo: {
@@ -500,7 +658,7 @@ describe('clusters tree', () => {
     assert.match(bench.tree.tooltip('ha:demo.prod/vm:101').markdown, /&#36;\\\(zap\\\)/);
   });
 
-  it('says every row to those who listen', async () => {
+  it('gives every row an accessible label', async () => {
     const bench = await openTree({
       demo: {
         ...buildFleet('prod'),
@@ -511,11 +669,19 @@ describe('clusters tree', () => {
     assert.ok(rows.every(({ accessibleLabel }) => accessibleLabel !== ''));
     assert.equal(
       bench.tree.row('ha:demo.prod/vm:105')?.accessibleLabel,
-      'vm:105 db-01, HA resource, error, pve2, requested: started, act now, cluster prod',
+      [
+        'vm:105 db-01',
+        treeMessages.haResource(),
+        haResourceStateMessages.error(),
+        'pve2',
+        requestedStarted,
+        commonMessages.toneCritical(),
+        treeMessages.accessibleCluster({ cluster: 'prod' }),
+      ].join(', '),
     );
   });
 
-  it('explains a state in its hover, with next step, facts and where they come from', async () => {
+  it('shows the explanation, next step, details and data source in a tooltip', async () => {
     const { tree } = await openTree({
       demo: {
         ...buildFleet('prod'),
@@ -523,13 +689,18 @@ describe('clusters tree', () => {
       },
     });
     const { markdown } = tree.tooltip('ha:demo.prod/vm:105');
-    assert.match(markdown, /HA tried and gave up/);
-    assert.match(markdown, /\*\*Next:\*\* Fix the cause/);
-    assert.match(markdown, /- Max restart: 0\n- Max relocate: not reported/);
-    assert.match(markdown, /\*Read at [\d\\:]+ from pve1, connection demo/);
+    const time = clockTextWithSeconds(builtAtMs);
+    for (const part of [
+      markdownText(haResourceStateMessages.errorExplanation()),
+      `**${treeTooltipMessages.nextStep()}:** ${markdownText(haResourceStateMessages.errorNextStep())}`,
+      `- ${haTableMessages.maxRestart()}: 0\n- ${haTableMessages.maxRelocate()}: ${commonMessages.notReported()}`,
+      markdownText(treeTooltipMessages.updatedAtFromNode({ time, node: 'pve1' })),
+      markdownText(treeTooltipMessages.viaConnection({ connection: 'demo' })),
+    ])
+      assertIncludes(markdown, part);
   });
 
-  it('says of a group what was not reported, in row and hover', async () => {
+  it("marks a group's missing settings in its row and tooltip", async () => {
     const nodes = [
       { name: 'pve1', priority: 2 },
       { name: 'pve2', priority: null },
@@ -540,18 +711,24 @@ describe('clusters tree', () => {
         groups: [buildGroup('db', { nodes, restricted: null, nofailback: null })],
       },
     });
-    assert.match(
-      tree.row('group:demo.prod/db')?.description ?? '',
-      /^only or prefer \(not reported\) pve1 and pve2 \(priority not readable\) · failback not reported/,
+    const order = placementStateMessages.unknownPriority({
+      nodes: placementStateMessages.pair({ first: 'pve1', second: 'pve2' }),
+    });
+    assert.equal(
+      tree.row('group:demo.prod/db')?.description,
+      facts(placementStateMessages.onlyOrPreferNodes({ nodes: order }), treeMessages.failbackNotReported()),
     );
-    const { markdown } = tree.tooltip('group:demo.prod/db');
-    assert.match(
-      markdown,
-      /- Nodes: pve1\\:2, pve2\\:not readable\n- Restricted: not reported\n- Failback: not reported/,
+    assertIncludes(
+      tree.tooltip('group:demo.prod/db').markdown,
+      [
+        `- ${commonMessages.nodes()}: pve1\\:2, pve2\\:${treeTooltipMessages.invalidPriority()}`,
+        `- ${haTableMessages.restricted()}: ${commonMessages.notReported()}`,
+        `- ${haTableMessages.failback()}: ${commonMessages.notReported()}`,
+      ].join('\n'),
     );
   });
 
-  it('tags demo rows so that their plug can be pulled', async () => {
+  it('tags demo rows so that their menu offers the demo commands', async () => {
     const { tree } = await openTree(
       { demo: { ...buildFleet('prod'), nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)] } },
       'demo',
@@ -561,8 +738,8 @@ describe('clusters tree', () => {
   });
 });
 
-describe('refreshes of the tree', () => {
-  it('are nothing when nothing that is shown changed', async () => {
+describe('tree updates', () => {
+  it('are empty if nothing visible changed', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     unfold(bench.tree);
     only(bench).change({
@@ -573,7 +750,7 @@ describe('refreshes of the tree', () => {
     assert.deepEqual(bench.announced(), []);
   });
 
-  it('reach exactly the rows that read differently', async () => {
+  it('include exactly the rows that changed', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     unfold(bench.tree);
     only(bench).change({ resources: [buildResource(101, { state: 'migrate' })] });
@@ -581,7 +758,7 @@ describe('refreshes of the tree', () => {
     assert.deepEqual(bench.announced(), ['cat:demo.prod/resources', 'ha:demo.prod/vm:101']);
   });
 
-  it('reach the nodes a resource moved between, and its rule once that is broken', async () => {
+  it('include both nodes of a moved resource and its violated rule', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     unfold(bench.tree);
     only(bench).change({ resources: [buildResource(102, { node: 'pve1' })] });
@@ -596,7 +773,7 @@ describe('refreshes of the tree', () => {
     ]);
   });
 
-  it('reach the branch when a row comes or goes', async () => {
+  it('include the branch when a row is added or removed', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     unfold(bench.tree);
     only(bench).change({ guests: [buildGuest(104, { haManaged: 'notManaged' })] });
@@ -609,7 +786,7 @@ describe('refreshes of the tree', () => {
     assert.equal(bench.tree.row('guest:demo.prod/104'), undefined);
   });
 
-  it('leave rows alone that nobody has unfolded', async () => {
+  it('skip rows that were never expanded', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     for (const id of bench.tree.children(null)) bench.tree.row(id);
     only(bench).change({ guests: [buildGuest(103, { status: 'stopped' })] });
@@ -617,7 +794,7 @@ describe('refreshes of the tree', () => {
     assert.deepEqual(bench.announced(), []);
   });
 
-  it('reach the roots when a cluster comes or goes', async () => {
+  it('include the roots when a cluster is added', async () => {
     const bench = await openTree({ demo: buildFleet('prod') });
     unfold(bench.tree);
     only(bench).change(buildFleet('lab'));
@@ -625,7 +802,7 @@ describe('refreshes of the tree', () => {
     assert.ok(bench.announced().includes(null));
   });
 
-  it('tick every 5 s, and only rows whose words tick', async () => {
+  it('refresh only time-dependent rows every 5s', async () => {
     const bench = await openTree({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
@@ -639,15 +816,15 @@ describe('refreshes of the tree', () => {
   });
 
   const troubles: Record<string, Partial<FleetRecords>> = {
-    'a lost node': { nodes: [buildLostNode('pve2', builtAtMs)] },
+    'an offline node': { nodes: [buildLostNode('pve2', builtAtMs)] },
     'a resource in error': { resources: [buildResource(101, { state: 'error' })] },
-    'a cluster that does not answer': {
+    'an unreachable cluster': {
       clusters: [buildCluster('prod', { freshness: { consecutiveFailures: 3, error: buildError() } })],
     },
   };
   for (const [trouble, records] of Object.entries(troubles))
     for (const isAcknowledged of [false, true])
-      it(`draw rows that hold others once a minute at the most, so that menus keep their row, while ${trouble} ${isAcknowledged ? 'is acknowledged' : 'lasts'}`, async () => {
+      it(`redraw parent rows at most once a minute for ${trouble}${isAcknowledged ? ' (acknowledged)' : ''}`, async () => {
         const bench = await openTree({ demo: buildFleet('prod', { freshness: { intervalMs: 600_000 } }) });
         const { tree, model, clock } = bench;
         unfold(tree);
@@ -666,15 +843,15 @@ describe('refreshes of the tree', () => {
         assert.ok(holders.length <= 2, holders.join());
       });
 
-  it('count the hours of a loss that is more than a day old', async () => {
+  it('show the duration of an outage longer than a day in hours', async () => {
     const lostAtMs = builtAtMs - 25 * 3_600_000;
     const { tree } = await openTree({
       demo: { ...buildFleet('prod'), nodes: [buildLostNode('pve2', lostAtMs)] },
     });
-    assert.match(tree.row('cluster:demo.prod')?.description ?? '', /^pve2 lost 25 h · 1 guest down/);
+    assertStartsWith(tree.row('cluster:demo.prod')?.description, offlineHeadline('pve2', 1, { age: '25h' }));
   });
 
-  it('reach every shown row of a cluster that lost quorum, which comes first now', async () => {
+  it('include every visible row of a cluster that lost quorum, and move it to the top', async () => {
     const bench = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
     const shown = unfold(bench.tree).map(({ id }) => id);
     only(bench).change({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', margin: -1 } })] });
@@ -687,7 +864,7 @@ describe('refreshes of the tree', () => {
   });
 });
 
-describe('filter of the tree', () => {
+describe('the tree filter', () => {
   const fleet = (): FleetRecords => ({
     ...buildFleet('prod'),
     resources: [buildResource(101, { state: 'error' }), buildResource(102, { name: 'db-01' })],
@@ -700,7 +877,7 @@ describe('filter of the tree', () => {
     ],
   });
 
-  it('finds every word in names, numbers, nodes, tags and the cluster', async () => {
+  it('matches all terms against names, ids, nodes, tags and the cluster', async () => {
     const { tree } = await openTree({ demo: fleet() });
     const found = (text: string) => {
       tree.filter = { ...emptyFilter, text };
@@ -712,18 +889,21 @@ describe('filter of the tree', () => {
     assert.deepEqual(found('core prod'), ['ha:demo.prod/vm:102']);
     assert.deepEqual(found('9000'), ['guest:demo.prod/9000']);
     assert.deepEqual(found('nothing-like-it'), []);
-    assert.deepEqual(lines(unfold(tree)), ['Nothing matches. Clear Filter']);
+    assert.deepEqual(lines(unfold(tree)), [treeMessages.noMatches()]);
   });
 
-  it('tells itself above the tree', async () => {
+  it('is described above the tree', async () => {
     const { tree } = await openTree({ demo: fleet() });
     tree.filter = { ...emptyFilter, problemsOnly: true };
-    assert.match(tree.message, /^Filter: problems only, 1 of 9 rows shown\./);
+    assertStartsWith(
+      tree.message,
+      treeMessages.filterSummary({ filter: treeMessages.filterProblems(), shown: 1, total: 9 }),
+    );
     tree.filter = emptyFilter;
-    assert.doesNotMatch(tree.message, /Filter/);
+    assert.doesNotMatch(tree.message, messagePattern(treeMessages.filterSummary));
   });
 
-  it('narrows to problems, to HA, and leaves out templates', async () => {
+  it('can show only problems, show only HA guests, or hide templates', async () => {
     const { tree } = await openTree({ demo: fleet() });
     tree.guestGrouping = 'none';
     const guests = () => tree.children('cat:demo.prod/guests').map((id) => id.slice(-3));
@@ -735,7 +915,7 @@ describe('filter of the tree', () => {
     assert.deepEqual(guests(), ['101']);
   });
 
-  it('follows changes while it is set', async () => {
+  it('applies to later changes', async () => {
     const bench = await openTree({ demo: fleet() });
     bench.tree.filter = { ...emptyFilter, problemsOnly: true };
     unfold(bench.tree);
@@ -746,7 +926,7 @@ describe('filter of the tree', () => {
     assert.ok(bench.announced().includes('cluster:demo.prod'));
   });
 
-  it('announces what it takes away', async () => {
+  it('fires a change event for branches that lose rows', async () => {
     const bench = await openTree({ demo: fleet() });
     unfold(bench.tree);
     bench.announced();

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
+import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import {
   type GuestGrouping,
@@ -8,6 +10,7 @@ import {
   parseGuestGrouping,
 } from '../../../../src/ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
+import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import {
   buildCluster,
   buildFleet,
@@ -18,6 +21,11 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { only, openModel } from '../support.ts';
 
+const noPool = treeMessages.noPool();
+const notReported = stateMessages.notReported();
+const running = guestStateMessages.running();
+const stopped = guestStateMessages.stopped();
+
 const guests = (): Guest[] => [
   buildGuest(101, { node: 'pve1', pool: 'web' }),
   buildGuest(102, { node: 'pve2', pool: 'web/blue', status: 'stopped' }),
@@ -25,14 +33,17 @@ const guests = (): Guest[] => [
   buildGuest(104, { node: null, pool: 'more', status: null }),
 ];
 
-/** A tree over these guests, and what it announced since the last call. */
+/** Opens a tree with these guests and records its change events. */
 function openTree(list: readonly Guest[] = guests()) {
   const bench = openModel({ demo: { ...buildFleet('prod'), resources: [], guests: [...list] } });
   const tree = createFleetTree(bench.model, bench.clock);
   let ids: (string | null)[] = [];
   tree.onDidChange(({ rows }) => ids.push(...rows));
   const branch = 'cat:demo.prod/guests';
-  /** Shown groups with their guests, every row and parent looked at; the empty name holds guests without a group. */
+  /**
+   * Returns the visible groups with their guests, checking each row and its parent. The empty key holds ungrouped
+   * guests.
+   */
   const groups = (): Record<string, string[]> => {
     const found: Record<string, string[]> = {};
     for (const id of tree.children(branch)) {
@@ -59,16 +70,16 @@ function openTree(list: readonly Guest[] = guests()) {
   return { ...bench, tree, branch, groups, announced };
 }
 
-describe('guests of the tree in groups', () => {
+describe('guest groups in the tree', () => {
   const expected: Record<GuestGrouping, Record<string, string[]>> = {
     automatic: { '': ['101', '102', '103', '104'] },
-    node: { pve1: ['101', '103'], pve2: ['102'], 'node not reported': ['104'] },
-    state: { 'not reported': ['104'], running: ['101', '103'], stopped: ['102'] },
-    pool: { more: ['104'], web: ['101'], 'web/blue': ['102'], 'no pool': ['103'] },
+    node: { pve1: ['101', '103'], pve2: ['102'], [treeMessages.nodeNotReported()]: ['104'] },
+    state: { [notReported]: ['104'], [running]: ['101', '103'], [stopped]: ['102'] },
+    pool: { more: ['104'], web: ['101'], 'web/blue': ['102'], [noPool]: ['103'] },
     none: { '': ['101', '102', '103', '104'] },
   };
   for (const grouping of guestGroupings) {
-    it(`stand by ${grouping}`, () => {
+    it(`follow the "${grouping}" grouping`, () => {
       const { tree, groups } = openTree();
       tree.guestGrouping = grouping;
       assert.equal(tree.guestGrouping, grouping);
@@ -76,7 +87,7 @@ describe('guests of the tree in groups', () => {
     });
   }
 
-  it('follow every choice after any other, and only the branch of guests is announced', () => {
+  it('update only the Guests branch when the grouping changes', () => {
     const { tree, branch, groups, announced } = openTree();
     groups();
     for (const grouping of ['node', 'state', 'pool', 'none', 'state', 'node'] as const) {
@@ -88,7 +99,7 @@ describe('guests of the tree in groups', () => {
     assert.deepEqual(announced(), []);
   });
 
-  it('keep the ids of groups that go and come, and never two rows of one id', () => {
+  it('have stable ids that differ between groupings', () => {
     const { tree, branch } = openTree([
       buildGuest(101, { node: 'same', pool: 'same' }),
       buildGuest(102, { node: 'x', pool: 'y' }),
@@ -106,7 +117,7 @@ describe('guests of the tree in groups', () => {
     assert.deepEqual(tree.children(branch), byNode);
   });
 
-  it('cost a change of state only the groups it concerns', async () => {
+  it('update only the affected groups when a guest changes state', async () => {
     const bench = openTree([...guests(), buildGuest(105, { node: 'pve1' })]);
     bench.tree.guestGrouping = 'state';
     bench.groups();
@@ -114,10 +125,10 @@ describe('guests of the tree in groups', () => {
     only(bench).change({ guests: [buildGuest(105, { node: 'pve1', status: 'stopped' })] });
     await bench.clock.advance(300);
     assert.deepEqual(bench.announced(), [
-      'cat:demo.prod/guests/state/running',
-      'cat:demo.prod/guests/state/stopped',
+      `cat:demo.prod/guests/state/${running}`,
+      `cat:demo.prod/guests/state/${stopped}`,
     ]);
-    assert.deepEqual(bench.groups().stopped, ['102', '105']);
+    assert.deepEqual(bench.groups()[stopped], ['102', '105']);
     bench.tree.guestGrouping = 'pool';
     bench.groups();
     bench.announced();
@@ -126,52 +137,52 @@ describe('guests of the tree in groups', () => {
     assert.deepEqual(bench.announced(), ['guest:demo.prod/105']);
   });
 
-  it('follow a guest to another pool, and lose a group with its last guest', async () => {
+  it('follow a guest to another pool and disappear with their last guest', async () => {
     const bench = openTree();
     bench.tree.guestGrouping = 'pool';
     bench.groups();
     only(bench).change({ guests: [buildGuest(104, { node: null, pool: 'web', status: null })] });
     await bench.clock.advance(300);
-    assert.deepEqual(bench.groups(), { web: ['101', '104'], 'web/blue': ['102'], 'no pool': ['103'] });
+    assert.deepEqual(bench.groups(), { web: ['101', '104'], 'web/blue': ['102'], [noPool]: ['103'] });
     only(bench).change({}, ['guest:prod/102']);
     await bench.clock.advance(300);
-    assert.deepEqual(bench.groups(), { web: ['101', '104'], 'no pool': ['103'] });
+    assert.deepEqual(bench.groups(), { web: ['101', '104'], [noPool]: ['103'] });
   });
 
-  it('say of guests on a lost node what was last seen', async () => {
+  it('use the last seen state for guests on an offline node', async () => {
     const bench = openTree();
     bench.tree.guestGrouping = 'state';
     bench.groups();
     only(bench).change({ nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)] });
     await bench.clock.advance(300);
     assert.deepEqual(bench.groups(), {
-      'last seen stopped': ['102'],
-      'not reported': ['104'],
-      running: ['101', '103'],
+      [stateMessages.lastSeen({ state: stopped })]: ['102'],
+      [notReported]: ['104'],
+      [running]: ['101', '103'],
     });
   });
 
-  it('hold under the filter only what fits it', () => {
+  it('contain only guests that match the filter', () => {
     const { tree, groups } = openTree();
     tree.guestGrouping = 'pool';
     groups();
     tree.filter = { ...emptyFilter, text: 'pve1' };
-    assert.deepEqual(groups(), { web: ['101'], 'no pool': ['103'] });
+    assert.deepEqual(groups(), { web: ['101'], [noPool]: ['103'] });
     tree.filter = emptyFilter;
     assert.deepEqual(groups(), expected.pool);
   });
 
-  it('end a long group with the way to the rest', () => {
+  it('end with a "more" row when they are truncated', () => {
     const { tree } = openTree(
       Array.from({ length: 1_200 }, (_, n) => buildGuest(1_000 + n, { pool: 'a/more' })),
     );
     tree.guestGrouping = 'pool';
     const more = tree.children('cat:demo.prod/guests/pool/a/more').at(-1) ?? '';
-    assert.equal(tree.row(more)?.label, '… 200 more: narrow the filter');
+    assert.equal(tree.row(more)?.label, treeMessages.moreRows({ count: 200 }));
     assert.equal(tree.parent(more), 'cat:demo.prod/guests/pool/a/more');
   });
 
-  it('start over when a connection is removed and comes back with other guests', async () => {
+  it('are rebuilt when a cluster is removed and returns with other guests', async () => {
     const bench = openTree();
     bench.tree.guestGrouping = 'node';
     bench.groups();
@@ -182,7 +193,7 @@ describe('guests of the tree in groups', () => {
     assert.deepEqual(bench.groups(), { pve1: ['102'] });
   });
 
-  it('are remembered as one of the choices, whatever was stored', () => {
+  it('fall back to the default grouping if the stored value is invalid', () => {
     for (const grouping of guestGroupings) assert.equal(parseGuestGrouping(grouping), grouping);
     for (const nonsense of [undefined, null, 3, 'constructor', { node: true }])
       assert.equal(parseGuestGrouping(nonsense), 'automatic');

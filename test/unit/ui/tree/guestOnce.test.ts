@@ -1,15 +1,30 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
+import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
+import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { copyJson } from '../../../../src/ui/tree/copyText.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { type GuestGrouping, guestGroupings } from '../../../../src/ui/tree/guestGrouping.ts';
 import { emptyFilter } from '../../../../src/ui/tree/treeFilter.ts';
+import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import type { FleetTree } from '../../../../src/ui/tree/treeRow.ts';
+import { treeTooltipMessages } from '../../../../src/ui/tree/treeTooltipMessages.ts';
 import { buildFleet, buildGuest, buildResource } from '../../../support/fleetBuilders.ts';
 import { seeded } from '../../../support/randomGuests.ts';
+import { assertIncludes } from '../expectedTexts.ts';
 import { only, openModel } from '../support.ts';
 
 const withHa = 'ha:demo.prod/vm:101';
+const started = haResourceStateMessages.started();
+const ignored = haResourceStateMessages.ignored();
+const running = guestStateMessages.running();
+const ioError = guestStateMessages.ioError();
+const oneUnmanaged = treeMessages.unmanagedCount({ count: 1 });
+const oneTemplate = treeMessages.templateCount({ count: 1 });
+const moreRows = treeMessages.moreRows({ count: 200 });
 
 function openTree(records: Partial<FleetRecords> = {}, grouping: GuestGrouping = 'automatic') {
   const bench = openModel({ demo: { ...buildFleet('prod'), ...records } });
@@ -18,7 +33,7 @@ function openTree(records: Partial<FleetRecords> = {}, grouping: GuestGrouping =
   return { ...bench, tree };
 }
 
-/** The branches of resources and guests as they read, unfolded. */
+/** Returns the expanded HA Resources and Guests branches as indented lines. */
 function outline(tree: FleetTree, id = 'cluster:demo.prod', indent = ''): string[] {
   return tree
     .children(id)
@@ -31,31 +46,34 @@ function outline(tree: FleetTree, id = 'cluster:demo.prod', indent = ''): string
 }
 
 describe('a guest with HA in the tree', () => {
-  it('stands among the others, with its HA state and menu, once a grouping is chosen', () => {
+  it('is listed among the other guests, with its HA state and menu, when a grouping is selected', () => {
     const { tree } = openTree();
     const menu = tree.row(withHa)?.contextValue;
     outline(tree);
     tree.guestGrouping = 'node';
     assert.deepEqual(outline(tree), [
-      'Guests | 3 · 1 not in HA',
-      '  pve1 | 2 guests',
-      '    101 guest-101 | HA: started · pve1',
-      '    103 guest-103 | running · pve1 · not HA-managed',
-      '  pve2 | 1 guest',
-      '    102 guest-102 | HA: started · pve2',
+      `${treeMessages.guests()} | 3 · ${oneUnmanaged}`,
+      `  pve1 | ${commonMessages.guestCount({ count: 2 })}`,
+      `    101 guest-101 | ${treeMessages.haState({ state: started })} · pve1`,
+      `    103 guest-103 | ${running} · pve1 · ${guestStateMessages.notHaManaged()}`,
+      `  pve2 | ${commonMessages.guestCount({ count: 1 })}`,
+      `    102 guest-102 | ${treeMessages.haState({ state: started })} · pve2`,
     ]);
     assert.equal(tree.row(withHa)?.contextValue, menu);
   });
 
-  it('leaves the others, of which templates are counted apart', () => {
+  it('is not counted among the guests without HA, and neither are templates', () => {
     const template = buildGuest(900, { template: true, status: 'stopped', haManaged: 'notManaged' });
     const { tree } = openTree({ guests: [...buildFleet('prod').guests, template] });
-    assert.ok(outline(tree).includes('Guests without HA | 1 · 1 template'), outline(tree).join('\n'));
+    assert.ok(
+      outline(tree).includes(`${treeMessages.guestsWithoutHa()} | 1 · ${oneTemplate}`),
+      outline(tree).join('\n'),
+    );
     tree.guestGrouping = 'none';
-    assert.equal(outline(tree)[0], 'Guests | 3 · 1 not in HA · 1 template');
+    assert.equal(outline(tree)[0], `${treeMessages.guests()} | 3 · ${oneUnmanaged} · ${oneTemplate}`);
   });
 
-  it('is shown beyond the end of a long list when somebody asks for it, and the rest is one click away', () => {
+  it('can be revealed beyond the limit of a truncated branch', () => {
     const vmids = Array.from({ length: 1_200 }, (_, n) => 1_000 + n);
     const { tree } = openTree({
       guests: vmids.map((vmid) => buildGuest(vmid)),
@@ -63,7 +81,7 @@ describe('a guest with HA in the tree', () => {
     });
     const [branch, last] = ['cat:demo.prod/resources', 'ha:demo.prod/vm:2199'];
     const more = () => tree.row(tree.children(branch).at(-1) ?? '');
-    assert.equal(more()?.label, '… 200 more: narrow the filter');
+    assert.equal(more()?.label, moreRows);
     assert.deepEqual(more()?.open, { kind: 'command', command: 'proxbox.view.filter', argument: '' });
     assert.ok(!tree.children(branch).includes(last));
     const announced: (string | null)[] = [];
@@ -71,20 +89,27 @@ describe('a guest with HA in the tree', () => {
     tree.include(last);
     assert.deepEqual(announced, [branch]);
     assert.equal(tree.children(branch).indexOf(last), 999);
-    assert.equal(more()?.label, '… 200 more: narrow the filter');
+    assert.equal(more()?.label, moreRows);
     tree.filter = { ...emptyFilter, text: 'guest-2150' };
     assert.deepEqual(tree.children(branch), ['ha:demo.prod/vm:2150']);
   });
 
-  it('is found by the id of its guest, and tells of both in its hover and its details', () => {
+  it('is found by its guest id and shows both records in its tooltip and JSON', () => {
     const { tree, model } = openTree({ guests: [buildGuest(101, { pool: 'web' })] });
     assert.equal(tree.rowOf('guest:demo.prod/101'), withHa);
-    assert.match(tree.tooltip(withHa).markdown, /Request state: started.*Guest: running.*Memory.*Pool: web/s);
+    const { markdown } = tree.tooltip(withHa);
+    for (const line of [
+      `${haTableMessages.requestState()}: started`,
+      `${commonMessages.guest()}: ${running}`,
+      `${commonMessages.memory()}: `,
+      `${treeTooltipMessages.pool()}: web`,
+    ])
+      assertIncludes(markdown, `- ${line}`);
     const copied = JSON.parse(copyJson(model, withHa) ?? '');
     assert.deepEqual([copied.sid, copied.guest.pool], ['vm:101', 'web']);
   });
 
-  it('says what HA does not know of it', () => {
+  it("adds the guest's state if the HA state does not convey it", () => {
     const reads = (guest: object, resource: object = {}): string => {
       const { tree } = openTree({
         guests: [buildGuest(101, guest)],
@@ -93,40 +118,55 @@ describe('a guest with HA in the tree', () => {
       return `${tree.row(withHa)?.tone}: ${tree.row(withHa)?.description}`;
     };
     const asked = (state: string) => ({ state, requestState: state });
-    assert.equal(reads({ lock: 'backup' }), 'held: locked (backup) · started · pve1');
-    assert.equal(reads({ status: 'unknown' }), 'unknown: run state unknown · started · pve1');
-    assert.equal(reads({ status: 'io-error' }), 'fail: storage error · pve1');
-    assert.equal(reads({}, asked('ignored')), 'off: ignored by HA · running · pve1');
-    assert.equal(reads({ status: 'stopped' }, asked('disabled')), 'off: disabled · pve1');
-    assert.equal(reads({ lock: 'migrate' }, { state: 'migrate' }), 'busy: migrating from pve1');
+    assert.equal(
+      reads({ lock: 'backup' }),
+      `held: ${guestStateMessages.locked({ lock: 'backup' })} · ${started} · pve1`,
+    );
+    assert.equal(
+      reads({ status: 'unknown' }),
+      `unknown: ${guestStateMessages.unknown()} · ${started} · pve1`,
+    );
+    assert.equal(reads({ status: 'io-error' }), `fail: ${ioError} · pve1`);
+    assert.equal(reads({}, asked('ignored')), `off: ${ignored} · ${running} · pve1`);
+    assert.equal(
+      reads({ status: 'stopped' }, asked('disabled')),
+      `off: ${haResourceStateMessages.disabled()} · pve1`,
+    );
+    assert.equal(
+      reads({ lock: 'migrate' }, { state: 'migrate' }),
+      `busy: ${haResourceStateMessages.migratingFrom({ node: 'pve1' })}`,
+    );
   });
 
-  it('is a problem, in its branch and under the filter, when its guest is one that HA ignores', () => {
+  it("counts as a problem if HA ignores it and its guest's state is a problem", () => {
     const { tree } = openTree({
       guests: [buildGuest(101, { status: 'io-error' })],
       resources: [buildResource(101, { state: 'ignored', requestState: 'ignored' })],
     });
     tree.filter = { ...emptyFilter, problemsOnly: true };
     assert.deepEqual(outline(tree), [
-      'HA Resources | 1 · 1 storage error',
-      '  vm:101 guest-101 | storage error · ignored by HA · pve1',
+      `${treeMessages.haResources()} | 1 · 1 ${rollUpCategory({ shortLabel: ioError })}`,
+      `  vm:101 guest-101 | ${ioError} · ${ignored} · pve1`,
     ]);
     assert.deepEqual(tree.children('cat:demo.prod/attention'), ['attention:demo.prod/ha/vm:101']);
   });
 
-  it('leaves no empty list behind, and no guest under "without HA" of which that is not known', () => {
+  it('leaves no empty category, and guests with an unknown HA state are not listed as without HA', () => {
     const branches = (guests: FleetRecords['guests'], grouping?: GuestGrouping): string[] =>
       outline(openTree({ guests }, grouping).tree).filter((line) => !line.startsWith(' '));
-    assert.deepEqual(branches([buildGuest(101), buildGuest(102)]), ['HA Resources | 2']);
+    assert.deepEqual(branches([buildGuest(101), buildGuest(102)]), [`${treeMessages.haResources()} | 2`]);
     assert.deepEqual(branches([buildGuest(101), buildGuest(104, { haManaged: 'unknown' })]), [
-      'HA Resources | 2',
-      'Other Guests | 1 · 1 HA not reported',
+      `${treeMessages.haResources()} | 2`,
+      `${treeMessages.otherGuests()} | 1 · ${treeMessages.haUnknownCount({ count: 1 })}`,
     ]);
-    assert.deepEqual(branches([buildGuest(101)], 'none'), ['Other HA Resources | 1', 'Guests | 1']);
+    assert.deepEqual(branches([buildGuest(101)], 'none'), [
+      `${treeMessages.otherHaResources()} | 1`,
+      `${treeMessages.guests()} | 1`,
+    ]);
   });
 
   for (const grouping of guestGroupings)
-    it(`stands once by ${grouping}, whatever comes and goes`, async () => {
+    it(`is listed exactly once in the "${grouping}" grouping as records are added and removed`, async () => {
       const bench = openTree({}, grouping);
       const random = seeded(16);
       const oneOf = <T>(...choices: T[]): T => choices[Math.floor(random() * choices.length)] as T;
