@@ -120,9 +120,9 @@ const routes: readonly AdminRoute[] = [
       z.strictObject({
         action: z.literal('set'),
         id: z.string().regex(/^[^\s!=]+@[^\s!=@]+![^\s!=]+$/, 'must look like user@realm!name'),
-        /** Absent or null: full rights. */
+        /** Absent or null for all privileges. */
         permissions: z.array(permissionSchema).nullish(),
-        /** Kept where somebody goes on using the token; a new one when absent. */
+        /** Keeps an existing secret valid; a new one is generated when absent. */
         secret: z.string().min(1).optional(),
       }),
       z.strictObject({ action: z.literal('revoke'), id: z.string() }),
@@ -144,7 +144,7 @@ const routes: readonly AdminRoute[] = [
   ...scenarioRoutes,
 ];
 
-/** A summary of everything, for a person or a test that wants to look at the truth behind the answers. */
+/** Returns a summary of the actual simulated state, for debugging and tests. */
 function state({ world, clusters }: AdminServices): unknown {
   return {
     nowMs: world.nowMs,
@@ -186,7 +186,7 @@ function state({ world, clusters }: AdminServices): unknown {
   };
 }
 
-/** The listener through which a person or a test interferes with the simulation. Plain HTTP on the loopback address. */
+/** The admin API, which injects faults into the simulation. It serves plain HTTP on loopback. */
 export class AdminServer {
   readonly #services: AdminServices;
   readonly #server: Server;
@@ -244,7 +244,10 @@ export class AdminServer {
     const given = Buffer.from(request.headers.authorization ?? '');
     const expected = Buffer.from(`Bearer ${this.#services.token}`);
     if (given.length !== expected.length || !timingSafeEqual(given, expected)) {
-      throw new AdminError(401, 'The admin routes need their bearer token, which the ready line tells.');
+      throw new AdminError(
+        401,
+        'Admin routes require the bearer token that the simulator prints at startup.',
+      );
     }
     const path = new URL(request.url ?? '/', 'http://admin').pathname;
     const parts = path

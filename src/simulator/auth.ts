@@ -3,14 +3,14 @@ import { PveError } from './pveError.ts';
 
 const ticketLifetimeMs = 2 * 3_600_000;
 
-/** Who is calling and what that caller may see. */
+/** The authenticated caller and its privileges. */
 export interface Identity {
   readonly user: string;
-  /** Distinguishes answers that depend on privileges. */
+  /** Separates cached responses that depend on privileges. */
   readonly cacheKey: string;
-  /** True when the caller came with a ticket and therefore needs the CSRF header for writes. */
+  /** Whether the caller authenticated with a ticket, and so needs the CSRF header for writes. */
   readonly byTicket: boolean;
-  /** Paths on which the caller was given privileges. */
+  /** Paths on which the caller has privileges. */
   readonly grantedPaths: readonly string[];
   mayUse(path: string, privilege: string): boolean;
 }
@@ -23,9 +23,9 @@ export interface TokenPermission {
 
 interface Token {
   secret: string;
-  /** Null for full rights. */
+  /** Null for all privileges. */
   permissions: readonly TokenPermission[] | null;
-  /** Names these permissions: what others were answered is nothing for them. */
+  /** Changes with the permissions, which invalidates cached responses. */
   readonly version: number;
 }
 
@@ -35,7 +35,7 @@ interface Ticket {
   readonly issuedAtMs: number;
 }
 
-/** What `POST /access/ticket` answers. */
+/** The response of `POST /access/ticket`. */
 export interface TicketReply {
   readonly username: string;
   readonly ticket: string;
@@ -57,7 +57,7 @@ export class AccessControl {
     this.#clusterName = clusterName;
   }
 
-  /** Adds a token or gives it a new secret; answers the full text for the Authorization header. */
+  /** Adds a token or replaces its secret. Returns the value for the Authorization header. */
   setToken(
     id: string,
     permissions: readonly TokenPermission[] | null = null,
@@ -68,7 +68,7 @@ export class AccessControl {
     return `${id}=${secret}`;
   }
 
-  /** Takes a token's validity away; false when there is none of that name. */
+  /** Revokes a token. Returns false if it does not exist. */
   revokeToken(id: string): boolean {
     return this.#tokens.delete(id);
   }
@@ -81,7 +81,7 @@ export class AccessControl {
     this.#passwords.set(user, password);
   }
 
-  /** Ends every ticket now, as two hours of waiting would. */
+  /** Expires all tickets, as if two hours had passed. */
   expireTickets(): void {
     this.#tickets.clear();
   }
@@ -118,7 +118,7 @@ export class AccessControl {
     };
   }
 
-  /** Finds out who calls. Throws 401 with the reason phrase pveproxy uses: only a call without credentials has its own. */
+  /** Identifies the caller. Throws 401 with pveproxy's reason phrase, which is specific only for missing credentials. */
   authenticate(
     headers: Readonly<Record<string, string | string[] | undefined>>,
     method: string,
@@ -166,7 +166,7 @@ export class AccessControl {
   }
 }
 
-/** pveproxy tells nobody what was wrong with a token, user or ticket. */
+/** pveproxy never reveals what was wrong with a token, user or ticket. */
 function unauthorized(): PveError {
   return new PveError(401, 'Authentication failed!', { body: 'none' });
 }

@@ -17,7 +17,7 @@ export interface Certificate {
   readonly fingerprint: string;
 }
 
-/** What signs the certificates of a cluster's nodes: `/etc/pve/pve-root-ca.pem` and its key. */
+/** The CA that signs a cluster's node certificates: `/etc/pve/pve-root-ca.pem` and its key. */
 export interface Authority {
   /** PEM. */
   readonly cert: string;
@@ -31,7 +31,7 @@ const keyAlgorithm = { name: 'ECDSA', namedCurve: 'P-256' };
 const signingAlgorithm = { name: 'ECDSA', hash: 'SHA-256' };
 const dayMs = 24 * 3_600_000;
 
-/** Makes a cluster's own authority, named as Proxmox names it: `id` tells one cluster's from another's. */
+/** Creates a cluster CA with the subject that Proxmox uses. `id` distinguishes the CAs of different clusters. */
 export async function createAuthority(id: string): Promise<Authority> {
   const keys = await newKeys();
   const made = await X509CertificateGenerator.createSelfSigned({
@@ -48,9 +48,9 @@ export async function createAuthority(id: string): Promise<Authority> {
 }
 
 /**
- * Makes the certificate of a node, good for its name and every name or address it is reached by.
+ * Creates a node certificate that is valid for the node's name and all of its addresses.
  *
- * @param leftDays how long it is still good; negative for one that has run out, by less than a day.
+ * @param daysValid the remaining validity; between -1 and 0 for an expired certificate
  */
 export async function createNodeCertificate(
   authority: Authority,
@@ -89,7 +89,7 @@ function newKeys(): Promise<webcrypto.CryptoKeyPair> {
   return webcrypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
 }
 
-/** Dates follow the machine's clock even in a simulation on another one, because clients judge them by theirs. */
+/** Uses the system clock even if the simulation has its own, because clients validate against theirs. */
 function validity(leftDays = 3650): { readonly notBefore: Date; readonly notAfter: Date } {
   const nowMs = systemClock.now();
   return { notBefore: new Date(nowMs - dayMs), notAfter: new Date(nowMs + leftDays * dayMs) };

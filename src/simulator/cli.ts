@@ -1,17 +1,10 @@
-import { productVersion } from '../base/productVersion.ts';
-import { parseCliOptions, usage } from './cliOptions.ts';
+
+import { parseCliOptions } from './cliOptions.ts';
 import { startSimulator } from './simulator.ts';
 
 async function main(): Promise<void> {
   const options = parseCliOptions(process.argv.slice(2));
-  if (options.help) {
-    process.stdout.write(usage);
-    return;
-  }
-  if (options.version) {
-    process.stdout.write(`${productVersion}\n`);
-    return;
-  }
+  if (options === null) return;
   const simulator = await startSimulator(options.simulator);
   let isClosing = false;
   const close = (): void => {
@@ -33,7 +26,7 @@ async function main(): Promise<void> {
 
 main().catch((error: unknown) => {
   process.stderr.write(
-    `simulator: did not start. ${error instanceof Error ? error.message : String(error)}\n`,
+    `simulator: failed to start. ${error instanceof Error ? error.message : String(error)}\n`,
   );
   process.exitCode = 1;
 });

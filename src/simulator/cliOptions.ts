@@ -1,44 +1,23 @@
-import { parseArgs } from 'node:util';
+import { Command, CommanderError } from 'commander';
 import * as z from 'zod';
+import { productVersion } from '../base/productVersion.ts';
 import { scenarioIds } from './scenario/scenario.ts';
 import type { SimulatorOptions } from './simulator.ts';
+import { simulatorCliMessages } from './simulatorCliMessages.ts';
 import { releaseNames } from './world/release.ts';
 
-/** What the command line asks for. */
+/** The validated command-line options of the simulator. */
 export interface CliOptions {
   readonly simulator: SimulatorOptions;
-  /** End when standard input closes. */
+  /** Whether to exit when standard input closes. */
   readonly exitWithParent: boolean;
-  readonly help: boolean;
-  readonly version: boolean;
 }
-
-export const usage = `Plays Proxmox VE clusters for demo and tests. Prints one JSON line when ready.
-
-  --port N                   first cluster's port, the others follow (default: free ports)
-  --admin-port N             port of the admin listener
-  --clusters N|a,b           number or names of clusters
-  --nodes N --guests N --ha N  size per cluster; any of them makes a generated world
-  --releases 9.2,8.4         releases of a generated world's clusters, in turn
-  --listeners-per-cluster N  API listeners per cluster, each answering as another node (default 1)
-  --own-addresses            every node answers on a loopback address of its own (Linux)
-  --latency-ms N             delay of every answer
-  --unauthorized-delay-ms N  delay of answers with status 401 (default 3000, as a real node)
-  --seed N                   same seed, same world (default 1)
-  --speed X                  divides every delay of the world's behaviour (default 1)
-  --calm                     no guest moves by itself
-  --scenario NAME            plays ${scenarioIds.join(', ')}
-  --hostile-names            adds guests with names that break careless clients
-  --http                     plain HTTP instead of HTTPS
-  --exit-with-parent         end when standard input closes
-  --version                  prints the version
-`;
 
 const port = z.coerce.number().int().min(0).max(65_535);
 const count = z.coerce.number().int().min(0);
 const schema = z.strictObject({
-  port: port.optional(),
-  'admin-port': port.optional(),
+  port: port.exactOptional(),
+  adminPort: port.exactOptional(),
   clusters: z
     .union([
       z.string().regex(/^\d+$/).transform(Number).pipe(z.number().int().min(1).max(200)),
@@ -47,81 +26,73 @@ const schema = z.strictObject({
         .transform((text) => text.split(','))
         .pipe(z.array(z.string().regex(/^[A-Za-z][A-Za-z0-9-]*$/)).min(1)),
     ])
-    .optional(),
-  nodes: count.min(1).max(250).optional(),
-  guests: count.max(100_000).optional(),
-  ha: count.max(100_000).optional(),
+    .exactOptional(),
+  nodes: count.min(1).max(250).exactOptional(),
+  guests: count.max(100_000).exactOptional(),
+  ha: count.max(100_000).exactOptional(),
   releases: z
     .string()
     .transform((text) => text.split(','))
     .pipe(z.array(z.enum(releaseNames)).min(1))
-    .optional(),
-  'listeners-per-cluster': count.min(1).max(32).optional(),
-  'own-addresses': z.boolean().optional(),
-  'latency-ms': count.max(600_000).optional(),
-  'unauthorized-delay-ms': count.max(600_000).optional(),
-  seed: z.coerce.number().int().optional(),
-  speed: z.coerce.number().positive().max(1000).optional(),
-  calm: z.boolean().optional(),
-  scenario: z.enum(scenarioIds).optional(),
-  'hostile-names': z.boolean().optional(),
-  http: z.boolean().optional(),
-  'exit-with-parent': z.boolean().optional(),
-  help: z.boolean().optional(),
-  version: z.boolean().optional(),
+    .exactOptional(),
+  listenersPerCluster: count.min(1).max(32).exactOptional(),
+  ownAddresses: z.boolean().exactOptional(),
+  latencyMs: count.max(600_000).exactOptional(),
+  unauthorizedDelayMs: count.max(600_000).exactOptional(),
+  seed: z.coerce.number().int().exactOptional(),
+  speed: z.coerce.number().positive().max(1000).exactOptional(),
+  calm: z.boolean().exactOptional(),
+  scenario: z.enum(scenarioIds).exactOptional(),
+  hostileNames: z.boolean().exactOptional(),
+  http: z.boolean().exactOptional(),
+  exitWithParent: z.boolean().default(false),
 });
 
-/** Reads the command line. Throws an Error whose message says which option is wrong and why. */
-export function parseCliOptions(argv: readonly string[]): CliOptions {
-  const isFlag = new Set([
-    'calm',
-    'hostile-names',
-    'own-addresses',
-    'http',
-    'exit-with-parent',
-    'help',
-    'version',
-  ]);
-  const { values } = parseArgs({
-    args: [...argv],
-    options: Object.fromEntries(
-      Object.keys(schema.shape).map((name) => [
-        name,
-        { type: isFlag.has(name) ? 'boolean' : 'string' } as const,
-      ]),
-    ),
-    strict: true,
-    allowPositionals: false,
-  });
-  const parsed = schema.safeParse(values);
-  if (!parsed.success) {
-    const issue = parsed.error.issues[0];
-    throw new Error(`--${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not valid'}`);
+/** Parses the command line. Returns `null` if the help or the version was printed. Throws an error that names an invalid option. */
+export function parseCliOptions(argv: readonly string[]): CliOptions | null {
+  const command = createCommand();
+  try {
+    command.parse(argv, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    if (error.exitCode === 0) return null;
+    throw new Error(error.message.replace(/^error: /, '').replaceAll('\n', ' '));
   }
-  const given = parsed.data;
-  const simulator = {
-    port: given.port,
-    adminPort: given['admin-port'],
-    clusters: given.clusters,
-    nodes: given.nodes,
-    guests: given.guests,
-    ha: given.ha,
-    releases: given.releases,
-    listenersPerCluster: given['listeners-per-cluster'],
-    ownAddresses: given['own-addresses'],
-    latencyMs: given['latency-ms'],
-    unauthorizedDelayMs: given['unauthorized-delay-ms'],
-    seed: given.seed,
-    speed: given.speed,
-    calm: given.calm,
-    scenario: given.scenario,
-    hostileNames: given['hostile-names'],
-    http: given.http,
-  };
-  return {
-    simulator: Object.fromEntries(Object.entries(simulator).filter(([, value]) => value !== undefined)),
-    exitWithParent: given['exit-with-parent'] ?? false,
-    help: given.help ?? false,
-    version: given.version ?? false,
-  };
+  const parsed = schema.safeParse(command.opts());
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues;
+    const option = command.options.find((candidate) => candidate.attributeName() === issue?.path[0]);
+    throw new Error(`${option?.long}: ${issue?.message}`);
+  }
+  const { exitWithParent, ...simulator } = parsed.data;
+  return { simulator, exitWithParent };
+}
+
+function createCommand(): Command {
+  const help = simulatorCliMessages;
+  return new Command('proxbox-simulator')
+    .description(help.description())
+    .option('--port <N>', help.port())
+    .option('--admin-port <N>', help.adminPort())
+    .option('--clusters <N|NAMES>', help.clusters())
+    .option('--nodes <N>', help.nodes())
+    .option('--guests <N>', help.guests())
+    .option('--ha <N>', help.ha())
+    .option('--releases <LIST>', help.releases())
+    .option('--listeners-per-cluster <N>', help.listenersPerCluster())
+    .option('--own-addresses', help.ownAddresses())
+    .option('--latency-ms <N>', help.latencyMs())
+    .option('--unauthorized-delay-ms <N>', help.unauthorizedDelayMs())
+    .option('--seed <N>', help.seed())
+    .option('--speed <FACTOR>', help.speed())
+    .option('--calm', help.calm())
+    .option('--scenario <NAME>', help.scenario({ scenarios: scenarioIds.join(', ') }))
+    .option('--hostile-names', help.hostileNames())
+    .option('--http', help.http())
+    .option('--exit-with-parent', help.exitWithParent())
+    .version(productVersion, '--version', help.version())
+    .helpOption('--help', help.help())
+    .configureHelp({ helpWidth: 100 })
+    .configureOutput({ outputError: () => undefined })
+    .exitOverride();
 }

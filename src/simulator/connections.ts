@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Clock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 
-/** pveproxy closes a connection on which nothing happened for so long, and announces it nowhere. */
+/** pveproxy closes a connection without notice after it has been idle for this long. */
 export const realIdleMs = 5000;
 
 interface Connection {
@@ -11,8 +11,8 @@ interface Connection {
 }
 
 /**
- * The open connections of one listener. Below TLS a request's socket is another one than the wire's, so both are known by
- * the peer's address.
+ * Tracks the open connections of one listener. With TLS, a request's socket differs from the TCP socket, so both are
+ * keyed by the peer's address.
  */
 export class Connections {
   readonly #clock: Clock;
@@ -35,14 +35,14 @@ export class Connections {
     this.#rest(connection);
   }
 
-  /** A request came in: the connection stays open at least until its answer is out. */
+  /** Keeps the connection open until the current response has been sent. */
   work(socket: Socket): void {
     const connection = this.#byPeer.get(peerOf(socket));
     connection?.idle?.dispose();
     if (connection !== undefined) connection.idle = null;
   }
 
-  /** The answer is out. */
+  /** Starts the idle timer after a response. */
   rest(socket: Socket): void {
     const connection = this.#byPeer.get(peerOf(socket));
     if (connection !== undefined) this.#rest(connection);

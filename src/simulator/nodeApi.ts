@@ -20,38 +20,38 @@ const maxBodyBytes = 512 * 1024;
 const maxCacheEntries = 400;
 const parserPlace = '/usr/share/perl5/PVE/APIServer/AnyEvent.pm line 934.';
 
-/** What answering needs of a cluster. */
+/** The cluster services that a node's API needs. */
 export interface ApiServices {
   readonly cluster: LiveCluster;
   readonly access: AccessControl;
   readonly clock: Clock;
 }
 
-/** A call as it reached a node. */
+/** A call as a node received it. */
 export interface ApiCall {
   readonly request: IncomingMessage;
   readonly method: string;
   /** Below `/api2/json`; null for anything else. */
   readonly path: string | null;
   readonly target: URL;
-  /** The fault that hits it. */
+  /** The fault that applies to this call. */
   readonly fault: Fault | null;
 }
 
-/** What goes back over the wire. */
+/** An HTTP response, before it is sent. */
 export interface Answer {
   readonly status: number;
   readonly reason: string;
   readonly body: string;
-  /** Empty when none is named. */
+  /** Empty if the response has no content type. */
   readonly contentType: string;
-  /** How long the real one takes for it. */
+  /** The response time of a real node. */
   readonly delayMs: number;
-  /** Passed on from the API daemon or another node, whose own `Connection: close` stays in the answer. */
+  /** Whether it was proxied from pvedaemon or another node, whose `Connection: close` header stays in the response. */
   readonly isPassedOn: boolean;
 }
 
-/** Answers as one node: what pvedaemon is on a real one. */
+/** The API of one node: the equivalent of pvedaemon. */
 export class NodeApi {
   readonly node: NodeWorld;
   readonly #services: ApiServices;
@@ -62,7 +62,7 @@ export class NodeApi {
     this.#services = services;
   }
 
-  /** Answers a call; never rejects. */
+  /** Handles a call. Never rejects. */
   async answer(call: ApiCall): Promise<Answer> {
     const { request, method, path, target, fault } = call;
     if (fault?.kind === 'html')
@@ -126,7 +126,7 @@ export class NodeApi {
     return json(200, body, isPassedOn);
   }
 
-  /** Does a write and answers with its `data`. */
+  /** Performs a write and returns its `data`. */
   #write(identity: Identity, path: string, { method, target, request }: ApiCall, body: string): unknown {
     const match = matchWrite(method, path);
     if (match === null) {
@@ -148,7 +148,7 @@ export class NodeApi {
     return new ClusterView(this.#services.cluster.world, this.node, this.#services.clock.now());
   }
 
-  /** Calls for another node are passed on to it, which fails when it cannot be reached. */
+  /** Calls for another node are proxied to it, which fails if it is unreachable. */
   #viewFor(name: string | undefined): ClusterView {
     const view = this.#view();
     if (name === undefined || name === this.node.name || name === 'localhost') return view;
@@ -164,10 +164,7 @@ export class NodeApi {
     return view.from(node);
   }
 
-  /**
-   * What pveproxy answers for a node that it cannot reach: first it waits for a connection in vain, later the network
-   * itself says that nobody is there.
-   */
+  /** Returns pveproxy's error for an unreachable node: a connection timeout at first, and "no route to host" later. */
   #unreachable(node: NodeWorld, { cluster, nowMs }: ClusterView): PveError {
     const { connectTimeoutMs, noRouteMs } = cluster.timings;
     const lostAtMs = Math.min(node.lostAtMs ?? nowMs, this.node.lostAtMs ?? nowMs);
@@ -231,7 +228,7 @@ async function readBody(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** Parameters of a write: form encoded or JSON, as Proxmox takes both. Anything else is refused by pveproxy itself. */
+/** Parses the parameters of a write. Proxmox accepts form encoding and JSON; pveproxy rejects anything else. */
 function readFields(contentType: string | undefined, body: string): Record<string, string> {
   const type = contentType?.split(';')[0]?.trim() ?? '';
   if (!['', 'application/json', 'application/x-www-form-urlencoded'].includes(type))
@@ -250,6 +247,6 @@ function readFields(contentType: string | undefined, body: string): Record<strin
     }
   }
   const form = new URLSearchParams(body);
-  // A field that comes several times is a list, whose parts Proxmox joins so.
+  // A repeated field is a list, and Proxmox joins its items like this.
   return Object.fromEntries([...new Set(form.keys())].map((key) => [key, form.getAll(key).join('\0')]));
 }

@@ -1,6 +1,6 @@
 import { parameterError } from './pveError.ts';
 
-/** How one parameter must look. */
+/** The validation rule for one API parameter. */
 export interface Rule {
   readonly type: 'string' | 'integer' | 'number' | 'boolean';
   readonly minimum?: number;
@@ -9,17 +9,17 @@ export interface Rule {
   readonly minLength?: number;
   readonly pattern?: RegExp;
   readonly words?: readonly string[];
-  /** Tells what is wrong with a value of the parameter with this name, or null. */
+  /** Returns the error message for an invalid value, or null. */
   readonly format?: (value: string, name: string) => string | null;
   readonly required?: boolean;
 }
 
-/** Rules by parameter name; a name that ends in `[n]` stands for it with a number up to the given one. */
+/** Rules by parameter name. A name ending in `[n]` matches numbered parameters. */
 export type Rules = Readonly<Record<string, Rule>>;
 
 export type Params = Readonly<Record<string, string>>;
 
-/** How far counted parameters go. */
+/** The highest index of each numbered parameter. */
 const maxIndex: Readonly<Record<string, number>> = {
   ide: 3,
   sata: 5,
@@ -43,13 +43,13 @@ export const flag: Rule = { type: 'boolean' };
 export const words = (...list: readonly string[]): Rule => ({ type: 'string', words: list });
 export const required = (rule: Rule): Rule => ({ ...rule, required: true });
 
-/** A guest's number. */
+/** The rule for a VMID. */
 export const vmidRule: Rule = {
   ...integer(100, 999_999_999),
   format: (value) => (/^[1-9]\d{2,8}$/.test(value) ? null : 'value does not look like a valid VM ID'),
 };
 
-/** The rule for a name, counted names included. */
+/** Returns the rule for a parameter, including numbered ones. */
 export function ruleFor(rules: Rules, name: string): Rule | undefined {
   const exact = rules[name];
   if (exact !== undefined) return exact;
@@ -59,8 +59,8 @@ export function ruleFor(rules: Rules, name: string): Rule | undefined {
 }
 
 /**
- * Checks what a caller gave, as the schema check of Proxmox does, all mistakes at once. Answers with the values in the
- * form they are stored in: flags as 0 and 1.
+ * Validates parameters like Proxmox's schema check, reporting all errors at once. Returns the values in their stored
+ * form, with flags as 0 and 1.
  */
 export function checkParams(given: Params, rules: Rules): Record<string, string> {
   const errors: Record<string, string> = {};
@@ -84,7 +84,7 @@ export function checkParams(given: Params, rules: Rules): Record<string, string>
   return checked;
 }
 
-/** The same for a call that names a guest in its path: that number is checked with the others. */
+/** Validates the parameters together with the VMID from the path. */
 export function checkCall(vmid: string | undefined, given: Params, rules: Rules): Record<string, string> {
   if (vmid === undefined) return checkParams(given, rules);
   const { vmid: _, ...checked } = checkParams({ ...given, vmid }, { ...rules, vmid: vmidRule });
@@ -100,7 +100,7 @@ function typeError(type: string, value: string): string {
   return `type check ('${type}') failed - got '${value}'`;
 }
 
-/** What is wrong with a value, in the words of Proxmox; `null` when nothing is. */
+/** Returns Proxmox's error message for an invalid value, or `null`. */
 export function mistakeIn(value: string, rule: Rule, name: string): string | null {
   if (rule.type === 'boolean') return flagValue(value) === null ? typeError('boolean', value) : null;
   if (rule.type === 'integer' && !/^-?\d+$/.test(value)) return typeError('integer', value);

@@ -1,14 +1,17 @@
-/** `none`: pveproxy's reason phrase alone; `text`: the same words as plain text; `json`: the API daemon's answer. */
+/**
+ * The form of an error body. `none`: only the reason phrase; `text`: the same phrase as plain text; `json`:
+ * pvedaemon's response.
+ */
 export type ErrorBody = 'none' | 'text' | 'json';
 
-/** An answer other than success, with the status and the words Proxmox uses. */
+/** An error response, with the status and message that Proxmox uses. */
 export class PveError extends Error {
   override readonly name = 'PveError';
   readonly status: number;
-  /** Texts by parameter, for rejected parameters. */
+  /** Error messages by parameter name. */
   readonly errors: Readonly<Record<string, string>> | null;
   readonly body: ErrorBody;
-  /** How long the real one takes to find out. */
+  /** How long a real node takes to return this error. */
   readonly delayMs: number;
 
   constructor(
@@ -28,7 +31,7 @@ export class PveError extends Error {
   }
 }
 
-/** 400, as Proxmox words rejected parameters. */
+/** Returns Proxmox's 400 error for invalid parameters. */
 export function parameterError(errors: Readonly<Record<string, string>>): PveError {
   return new PveError(400, 'Parameter verification failed.\n', { errors });
 }

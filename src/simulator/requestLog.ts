@@ -1,10 +1,10 @@
-/** One request as it was answered; paths carry no secrets. */
+/** One logged request. Its path contains no secrets. */
 export interface RequestEntry {
   readonly atMs: number;
   readonly endpoint: number;
   readonly method: string;
   readonly path: string;
-  /** 0 when no answer was sent. */
+  /** 0 if no response was sent. */
   readonly status: number;
 }
 
@@ -22,7 +22,7 @@ export interface RequestCounts {
 
 const maxRecent = 100;
 
-/** Counts what was asked of one cluster. */
+/** Counts and logs the requests to one cluster. */
 export class RequestLog {
   #total = 0;
   #sinceReset = 0;
@@ -30,7 +30,7 @@ export class RequestLog {
   readonly #byEndpoint = new Map<number, number>();
   readonly #recent: RequestEntry[] = [];
 
-  /** Counts a request when it arrives, answered or not. */
+  /** Counts a request on arrival, whether or not it gets a response. */
   count(template: string, endpoint: number): void {
     this.#total += 1;
     this.#sinceReset += 1;

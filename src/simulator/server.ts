@@ -26,15 +26,15 @@ const defaultSlowMs = 5000;
 export interface ClusterServices extends ApiServices {
   readonly faults: FaultBoard;
   readonly requests: RequestLog;
-  /** Delay of every answer. */
+  /** The delay of every response. */
   readonly latencyMs: number;
-  /** Delay of answers with status 401. */
+  /** The delay of 401 responses. */
   readonly unauthorizedDelayMs: number;
-  /** How long a connection stays open on which nothing happens. */
+  /** How long an idle connection stays open. */
   readonly idleMs: number;
 }
 
-/** One node's API listener: what pveproxy is on a real node. */
+/** One node's HTTP listener: the equivalent of pveproxy. */
 export class NodeListener {
   readonly index: number;
   readonly node: NodeWorld;
@@ -84,14 +84,14 @@ export class NodeListener {
     return this.#certificate?.fingerprint ?? null;
   }
 
-  /** Begins to listen on a port (0 for a free one). The port stays the same ever after. */
+  /** Starts listening on a port (0 for any free one). The port stays the same when the listener reopens. */
   async start(port: number): Promise<void> {
     this.#port = port;
     this.#wanted = true;
     await this.#open();
   }
 
-  /** Opens or closes the listener as the node's power and the faults ask for. */
+  /** Opens or closes the listener according to the node's power and the active faults. */
   update(): Promise<void> {
     this.#consoles.step();
     const wanted = this.node.power === 'on' && !this.#services.faults.isDown(this.index);
@@ -208,7 +208,7 @@ export class NodeListener {
     });
   }
 
-  /** A websocket: a console of a guest or node. Faults are those of any other call. */
+  /** Handles a console WebSocket. Faults apply as to any other call. */
   #onUpgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
     const { faults, requests, clock } = this.#services;
     this.#connections.work(socket);
@@ -242,7 +242,7 @@ export class NodeListener {
     }
     response.setHeader('Content-Length', payload.length);
     response.writeHead(answer.status, answer.reason);
-    // What was passed on says "close", but pveproxy keeps the connection; Node would go by the word.
+    // A proxied response says "close", but pveproxy keeps the connection open. Node would close it.
     if (answer.isPassedOn && answer.status === 200) Object.assign(response, { _last: false });
     if (fault?.kind === 'halfBody') {
       response.write(payload.subarray(0, Math.floor(payload.length / 2)), () => request.socket.destroy());

@@ -23,7 +23,7 @@ const userName = 'root@pam';
 const loopback = '127.0.0.1';
 const realUnauthorizedDelayMs = 3000;
 
-/** How to play. Everything has a sensible value when absent. */
+/** Options for the simulator. All have defaults. */
 export interface SimulatorOptions {
   /** Port of the first cluster's first listener; the others follow, the admin listener after them. 0: free ports. */
   readonly port?: number;
@@ -32,38 +32,38 @@ export interface SimulatorOptions {
   /** Name or address to listen on and to be certified for, instead of 127.0.0.1. The admin listener stays on loopback. */
   readonly host?: string;
   /**
-   * Gives every node an address of its own on the loopback network, which it tells of itself and answers on: the nodes of a
-   * cluster listen on the same port, as real ones do. Needs Linux. Takes the place of `host`.
+   * Gives every node its own loopback address, which it reports and listens on, so that all nodes of a cluster use
+   * the same port. Requires Linux and overrides `host`.
    */
   readonly ownAddresses?: boolean;
-  /** How many clusters, or their names. With the default world: which part of it. */
+  /** The number of clusters, or their names. With the default clusters, selects among them. */
   readonly clusters?: number | readonly string[];
-  /** Nodes per cluster of a sized world. Any of the three sizes makes the world a sized one. */
+  /** Nodes per generated cluster. Setting any of the three sizes replaces the default clusters with generated ones. */
   readonly nodes?: number;
-  /** Guests per cluster of a sized world. */
+  /** Guests per generated cluster. */
   readonly guests?: number;
-  /** HA resources per cluster of a sized world. */
+  /** HA resources per generated cluster. */
   readonly ha?: number;
-  /** Releases of a sized world's clusters, in turn. */
+  /** Proxmox versions, assigned to the generated clusters in turn. */
   readonly releases?: readonly ReleaseName[];
   /** Clusters built from these descriptions instead. */
   readonly specs?: readonly ClusterSpec[];
-  /** Adds guests with names that break careless clients. */
+  /** Adds guests whose names test a client's escaping. */
   readonly hostileNames?: boolean;
-  /** Delay of every answer. */
+  /** The delay of every response. */
   readonly latencyMs?: number;
-  /** Delay of answers with status 401; 3000 when absent, as pveproxy has it. */
+  /** The delay of 401 responses. Defaults to 3000, like pveproxy. */
   readonly unauthorizedDelayMs?: number;
   readonly seed?: number;
-  /** Divides every delay of the world's behaviour: fencing after 60 s happens after 60 s / speed. */
+  /** Divides every simulated delay: fencing takes 60s / speed. */
   readonly speed?: number;
-  /** No guest moves by itself. */
+  /** Disables spontaneous migrations. */
   readonly calm?: boolean;
-  /** Played from the beginning on, on the largest cluster that has what it needs. */
+  /** A scenario to start immediately, on the largest suitable cluster. */
   readonly scenario?: ScenarioId;
   /** Plain HTTP instead of HTTPS. */
   readonly http?: boolean;
-  /** API listeners per cluster, each answering as another node: one, or all where nodes have addresses of their own. */
+  /** API listeners per cluster, each acting as a different node. Defaults to one, or to all nodes with `ownAddresses`. */
   readonly listenersPerCluster?: number;
   readonly clock?: Clock;
 }
@@ -99,19 +99,19 @@ export interface SimulatedCluster {
 export interface Simulator {
   readonly clusters: readonly SimulatedCluster[];
   readonly admin: { readonly url: string; readonly token: string };
-  /** The world itself, for tests that look behind the answers or command it without HTTP. */
+  /** The simulated state, for tests that inspect or change it without HTTP. */
   readonly world: World;
   /** Requests so far, by cluster name. */
   readonly requests: ReadonlyMap<string, RequestLog>;
-  /** Faults in force, by cluster name; call {@link updateListeners} after setting `down`. */
+  /** Active faults by cluster name. Call {@link updateListeners} after setting `down`. */
   readonly faults: ReadonlyMap<string, FaultBoard>;
-  /** Resolves once every listener is open or closed as power and faults ask for. */
+  /** Resolves once every listener is open or closed according to power and faults. */
   updateListeners(): Promise<void>;
-  /** Ends everything at once; open connections are cut. */
+  /** Stops the simulator immediately and drops open connections. */
   close(): Promise<void>;
 }
 
-/** Starts the look-alikes and resolves when all of them listen. */
+/** Starts the simulated clusters, and resolves when all of them are listening. */
 export async function startSimulator(options: SimulatorOptions = {}): Promise<Simulator> {
   const clock = options.clock ?? systemClock;
   const world = new World({
@@ -203,8 +203,8 @@ export async function startSimulator(options: SimulatorOptions = {}): Promise<Si
 }
 
 /**
- * Gives nodes certificates that the cluster's own authority signed. Nodes that nobody can reach only get the fingerprint
- * of one, because making them would take longest in a large fleet.
+ * Issues node certificates signed by the cluster's CA. Nodes without a listener get only a fingerprint, because key
+ * generation would dominate the startup of a large fleet.
  */
 async function certify(
   cluster: ClusterWorld,
@@ -226,7 +226,7 @@ async function certify(
   return new Map(await Promise.all(made));
 }
 
-/** First listeners of all clusters, then the admin listener, then further listeners. */
+/** Opens each cluster's first listener, then the admin listener, then the remaining ones. */
 async function listen(
   parts: readonly { readonly listeners: readonly NodeListener[] }[],
   admin: AdminServer,

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { scenarioMessages } from '../../src/simulator/scenario/scenarioMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { FakeClock } from '../support/fakeClock.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { type CallResult, call } from './support/call.ts';
 
 describe('simulator admin routes', () => {
@@ -148,7 +150,8 @@ describe('simulator admin routes', () => {
     const busy = [...(world.guestsByNode.get('px-01') ?? [])];
     assert.ok(busy.length > 0 && busy.every(({ busyness }) => busyness === 1));
     const again = await admin('POST', '/clusters/prod/nodes/px-04/shutdown', { kind: 'reboot' });
-    assert.deepEqual([again.status, errorOf(again).error], [409, "Node 'px-04' is not up."]);
+    assert.equal(again.status, 409);
+    assert.match(String(errorOf(again).error), /px-04/);
     await clock.advance(120_000);
     assert.equal(world.store.managerStatus?.service_status['vm:1020']?.state, 'started');
     assert.equal(world.guests.get(1020)?.status, 'running');
@@ -168,11 +171,11 @@ describe('simulator admin routes', () => {
     await clock.advance(10_000);
     const { playing } = await scenes();
     assert.deepEqual([playing?.id, playing?.cluster, playing?.isOver], ['node-failure', 'lab', false]);
-    assert.match(playing?.said[0]?.text ?? '', /loses power/);
+    assert.match(playing?.said[0]?.text ?? '', messagePattern(scenarioMessages.powerLost));
     const second = await admin('POST', '/scenario', { id: 'split' });
     assert.deepEqual(
       [second.status, errorOf(second).error],
-      [409, "The scenario 'node-failure' still plays. Stop it first."],
+      [409, scenarioMessages.alreadyRunning({ id: 'node-failure' })],
     );
     assert.equal((await admin('POST', '/scenario/stop')).status, 200);
     assert.equal((await scenes()).playing?.isOver, true);

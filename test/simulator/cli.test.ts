@@ -90,15 +90,15 @@ describe('simulator command', function () {
     });
     const [code] = (await once(child, 'close')) as [number];
     assert.equal(code, 1);
-    assert.match(text, /^simulator: did not start\. --port: .+\n$/);
+    assert.match(text, /^simulator: failed to start\. --port: .+\n$/);
     assert.throws(() => parseCliOptions(['--nope']), /--nope/);
     assert.throws(() => parseCliOptions(['--releases', '9.2,7.0']), /--releases/);
   });
 
   it('reads numbers and names of clusters', () => {
-    assert.equal(parseCliOptions(['--clusters', '7']).simulator.clusters, 7);
-    assert.deepEqual(parseCliOptions(['--clusters', 'lab,prod']).simulator.clusters, ['lab', 'prod']);
-    assert.deepEqual(parseCliOptions(['--own-addresses']).simulator, { ownAddresses: true });
-    assert.deepEqual(parseCliOptions([]).simulator, {});
+    assert.equal(parseCliOptions(['--clusters', '7'])?.simulator.clusters, 7);
+    assert.deepEqual(parseCliOptions(['--clusters', 'lab,prod'])?.simulator.clusters, ['lab', 'prod']);
+    assert.deepEqual(parseCliOptions(['--own-addresses'])?.simulator, { ownAddresses: true });
+    assert.deepEqual(parseCliOptions([])?.simulator, {});
   });
 });

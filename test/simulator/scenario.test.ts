@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import type { ScenarioId } from '../../src/simulator/scenario/scenario.ts';
+import { scenarioMessages } from '../../src/simulator/scenario/scenarioMessages.ts';
 import { ScenarioRunner } from '../../src/simulator/scenario/scenarioRunner.ts';
 import { scenarios } from '../../src/simulator/scenario/scenarios.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { WorldProbe } from './support/worldProbe.ts';
 
 describe('scripted scenarios', () => {
   let probe: WorldProbe;
   let runner: ScenarioRunner;
-  /** Every state of every service that was ever seen, in the order of its first sight. */
+  /** The distinct states of each HA resource, in the order in which they occurred. */
   let seen: Map<string, string[]>;
   const cluster = () => probe.world.cluster('prod').world;
   const services = () => cluster().store.managerStatus?.service_status ?? {};
@@ -40,10 +42,12 @@ describe('scripted scenarios', () => {
       assert.ok(['started', 'stopped'].includes(state), `${sid} ${state}`);
   };
 
-  it('a node fails: its services are fenced, recovered elsewhere, and the cluster comes to rest', async () => {
+  it('node failure: resources are fenced and recovered on other nodes, and the cluster settles', async () => {
     const said = await play('node-failure', 900);
     assert.equal(said.length, 5);
-    const node = /^(\S+) loses power/.exec(said[0] ?? '')?.[1] ?? '';
+    const node =
+      [...cluster().nodes.keys()].find((name) => said[0] === scenarioMessages.powerLost({ node: name })) ??
+      '';
     const lost = [...seen].filter(([, states]) => states.includes(`fence@${node}`));
     assert.ok(lost.length > 1);
     for (const [sid, states] of lost) {
@@ -58,11 +62,11 @@ describe('scripted scenarios', () => {
     isAtRest();
   });
 
-  it('the network splits: the majority takes the master over and recovers, and heals', async () => {
+  it('network partition: the majority elects a new master and recovers after reconnection', async () => {
     const said = await play('split', 1200);
-    assert.match(said[0] ?? '', /px-02 .*is cut/);
+    assert.match(said[0] ?? '', messagePattern(scenarioMessages.isolated, { nodes: /.*px-02.*/ }));
     assert.ok(
-      said.some((text) => /^px-0[345] is master now/.test(text)),
+      said.some((text) => messagePattern(scenarioMessages.newMaster, { node: /px-0[345]/ }).test(text)),
       said.join('\n'),
     );
     isAtRest();
@@ -75,11 +79,8 @@ describe('scripted scenarios', () => {
     const stuck = 'vm:1040';
     const sinceS = probe.clock.now() / 1000;
     const said = await play('rolling-reboot', 3600);
-    assert.equal(said.filter((text) => /is empty and reboots/.test(text)).length, 4);
-    assert.ok(
-      said.some((text) => /px-05 is left out: 1 HA guest has nowhere to go/.test(text)),
-      said.join('\n'),
-    );
+    assert.equal(said.filter((text) => messagePattern(scenarioMessages.rebooting).test(text)).length, 4);
+    assert.ok(said.includes(scenarioMessages.nodeSkipped({ node: 'px-05', count: 1 })), said.join('\n'));
     const restarts = [...cluster().nodes.keys()]
       .flatMap((node) => cluster().tasks.ofNode(node))
       .filter(({ type, starttime }) => starttime >= sinceS && /^qm(?:start|shutdown|stop)$/.test(type));
@@ -95,7 +96,7 @@ describe('scripted scenarios', () => {
     isAtRest();
   });
 
-  it('rules contradict: the API says so of both while it lasts, and nobody is moved by a rule that does not hold', async () => {
+  it('conflicting rules: the API reports errors for both, and no resource is moved', async () => {
     await probe.seconds(15);
     runner.start('rule-conflict');
     await probe.seconds(30);
@@ -111,7 +112,7 @@ describe('scripted scenarios', () => {
     assert.equal(spread?.errors, undefined);
   });
 
-  it('groups become rules: groups are served and their rules listed until then, and only the rules afterwards', async () => {
+  it('group migration: groups are served until they have been migrated to rules', async () => {
     await probe.seconds(15);
     runner.start('group-migration');
     await probe.seconds(1);
@@ -127,7 +128,7 @@ describe('scripted scenarios', () => {
     assert.equal(listed(), undefined);
   });
 
-  it('puts everything back when it is stopped anywhere', async () => {
+  it('undoes its changes when stopped early', async () => {
     for (const { id } of scenarios) {
       runner.start(id);
       await probe.seconds(75);
@@ -148,10 +149,16 @@ describe('scripted scenarios', () => {
     }
   });
 
-  it('plays one at a time, and only where there is what it needs', () => {
-    assert.throws(() => runner.start('split', 'edge'), /'edge' has what 'split' needs|edge/);
+  it('runs one scenario at a time, and only on a suitable cluster', () => {
+    assert.throws(
+      () => runner.start('split', 'edge'),
+      messagePattern(scenarioMessages.unsuitableCluster, { cluster: 'edge', id: 'split' }),
+    );
     runner.start('split');
     assert.equal(runner.state?.cluster, 'prod');
-    assert.throws(() => runner.start('node-failure'), /still plays/);
+    assert.throws(
+      () => runner.start(messagePattern(scenarioMessages.alreadyRunning, { id: 'split' })),
+      /still plays/,
+    );
   });
 });

@@ -7,7 +7,7 @@ import type { NodeListener } from '../server.ts';
 import { type WorldBehaviour, WorldCommandError } from '../world/behaviour.ts';
 import type { World } from '../world/world.ts';
 
-/** What the admin routes may touch of one cluster. */
+/** The parts of one cluster that admin routes can access. */
 export interface AdminCluster {
   readonly access: AccessControl;
   readonly faults: FaultBoard;
@@ -20,11 +20,11 @@ export interface AdminServices {
   readonly clusters: ReadonlyMap<string, AdminCluster>;
   readonly scenario: ScenarioRunner;
   readonly token: string;
-  /** Brings the listeners in line after a fault or a power change. */
+  /** Opens or closes listeners after a fault or a power change. */
   updateListeners(): Promise<void>;
 }
 
-/** A refusal of an admin call, with its status. */
+/** A rejected admin call, with its HTTP status. */
 export class AdminError extends Error {
   readonly status: number;
   readonly issues: readonly string[];
@@ -44,7 +44,7 @@ export interface AdminRoute {
   run(services: AdminServices, segments: Segments, body: unknown): unknown;
 }
 
-/** A route without a body. */
+/** Defines a route without a body. */
 export function route(
   method: 'GET' | 'POST',
   template: string,
@@ -53,7 +53,7 @@ export function route(
   return { method, segments: template.split('/').slice(1), run };
 }
 
-/** A route whose body is checked; mistakes are reported by field. */
+/** Defines a route with a validated body. Errors are reported per field. */
 export function post<S extends z.ZodType>(
   template: string,
   schema: S,
@@ -75,10 +75,10 @@ export function post<S extends z.ZodType>(
   };
 }
 
-/** The body of a route that takes none. */
+/** The schema for a route that takes no body. */
 export const nothing = z.union([z.undefined(), z.strictObject({})]);
 
-/** The cluster named in the path; 404 when there is none. */
+/** Returns the cluster named in the path, or throws 404. */
 export function needCluster({ clusters }: AdminServices, name: string): AdminCluster {
   const cluster = clusters.get(name);
   if (cluster === undefined) {
@@ -90,7 +90,7 @@ export function needCluster({ clusters }: AdminServices, name: string): AdminClu
   return cluster;
 }
 
-/** Runs a command on a cluster's behaviour; 409 with its reason when it cannot be followed. */
+/** Runs a command on a cluster. Throws 409 with the reason if the command is rejected. */
 export async function command(
   services: AdminServices,
   { name = '' }: Segments,

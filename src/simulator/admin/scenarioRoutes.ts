@@ -4,7 +4,7 @@ import { scenarios } from '../scenario/scenarios.ts';
 import { WorldCommandError } from '../world/behaviour.ts';
 import { AdminError, type AdminRoute, nothing, post, route } from './adminRoute.ts';
 
-/** Listing, playing and stopping of scenarios. */
+/** Admin routes that list, start and stop scenarios. */
 export const scenarioRoutes: readonly AdminRoute[] = [
   route('GET', '/scenario', ({ scenario, world }) => ({
     scenarios: scenarios.map(({ id, title, description, fits }) => ({

@@ -17,7 +17,7 @@ import {
 
 const dayMs = 86_400_000;
 
-/** Ways in which writes can go wrong: failing and slow tasks, full storages, backup retention, locked guests. */
+/** Admin routes that make writes fail: failing and slow tasks, full storages, backup retention and locked guests. */
 export const writeFaultRoutes: readonly AdminRoute[] = [
   post('/clusters/{name}/tasks/fault', taskFaultSchema, (services, at, fault) => {
     const { workers } = live(services, at);
@@ -31,9 +31,9 @@ export const writeFaultRoutes: readonly AdminRoute[] = [
   post(
     '/clusters/{name}/storages/{storage}/room',
     z.strictObject({
-      /** Room that is left. */
+      /** Remaining free space. */
       freeBytes: z.int().min(0),
-      /** Only this node's part of a local storage; every node's when absent. */
+      /** Limits the change to this node's local storage. Applies to every node when absent. */
       node: z.string().optional(),
     }),
     (services, at, { freeBytes, node }) => {

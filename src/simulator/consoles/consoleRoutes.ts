@@ -16,8 +16,8 @@ const shellRules: Rules = {
 };
 
 /**
- * Everything that opens a console. The node that was asked does so itself, also for another one: its process waits for the
- * websocket, and reaches the other node on its own.
+ * Routes that open a console. The node that receives the call handles it, even for another node: its process waits
+ * for the WebSocket and connects to the other node itself.
  */
 export const consoleRoutes: readonly WriteRoute[] = [
   ...forBothTypes((type) => {

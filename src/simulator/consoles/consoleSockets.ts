@@ -14,7 +14,7 @@ import { TermproxyReader } from './termproxy.ts';
 import { TextPicture } from './textPicture.ts';
 
 export interface ConsoleSocketsOptions {
-  /** The node that is asked. */
+  /** The node that receives the connection. */
   readonly node: NodeWorld;
   readonly cluster: LiveCluster;
   readonly access: AccessControl;
@@ -39,7 +39,7 @@ interface Session {
   readonly guest: GuestWorld | null;
 }
 
-/** The websockets of one node's consoles, as pveproxy opens them. */
+/** The console WebSockets of one node, as pveproxy opens them. */
 export class ConsoleSockets {
   readonly #options: ConsoleSocketsOptions;
   readonly #server = new WebSocketServer({
@@ -53,10 +53,10 @@ export class ConsoleSockets {
   }
 
   /**
-   * Answers a request to switch to a websocket.
+   * Handles a WebSocket upgrade request.
    *
-   * @param path below `/api2/json`.
-   * @returns the status that was answered; 0 when the connection was closed without one.
+   * @param path the path below `/api2/json`
+   * @returns the HTTP status, or 0 if the connection was closed without a response
    */
   open(request: IncomingMessage, socket: Duplex, head: Buffer, path: string, query: URLSearchParams): number {
     let ticket: ConsoleTicket | 'silent';
@@ -76,7 +76,7 @@ export class ConsoleSockets {
     return 101;
   }
 
-  /** Ends consoles of guests that no longer run. */
+  /** Closes the consoles of guests that are no longer running. */
   step(): void {
     for (const { guest, socket } of this.#sessions) if (guest?.startedAtMs === null) socket.close();
   }
@@ -116,7 +116,7 @@ export class ConsoleSockets {
     }
     const reader = ticket.kind === 'picture' ? this.#picture(session) : this.#terminal(session);
     socket.on('message', (data) => {
-      // Messages are Buffers unless other forms are asked for.
+      // Messages are Buffers unless another binary type is configured.
       if (!reader.read(data as Buffer)) socket.close();
     });
   }

@@ -1,27 +1,27 @@
 import { randomBytes } from 'node:crypto';
 import type { Task, TaskStore } from '../world/tasks.ts';
 
-/** How long the process behind a console waits for its one visitor. */
+/** How long a console process waits for its single client. */
 const waitsMs = 10_000;
-/** How long a ticket is taken at all. */
+/** How long a ticket is valid. */
 const ticketLifeMs = 40_000;
 const firstPort = 5900;
 
-/** What a console shows: bytes of a terminal, or the picture of a machine. */
+/** The console type: a terminal, or a VM's screen. */
 export type ConsoleKind = 'terminal' | 'picture';
 
-/** A console that was asked for, and waits for a websocket or has one. */
+/** A requested console that is waiting for a WebSocket or has one. */
 export interface ConsoleTicket {
   readonly kind: ConsoleKind;
   readonly port: number;
-  /** As the caller has to show it. */
+  /** The ticket that the client must present. */
   readonly ticket: string;
-  /** Of the picture's own login; empty for terminals. */
+  /** The VNC password; empty for terminals. */
   readonly password: string;
   readonly user: string;
-  /** Node that answered, where its process listens. */
+  /** The node on which the console process listens. */
   readonly host: string;
-  /** What it is a console of, as `/vms/105` or `/nodes/pve1`. */
+  /** The console's target, such as `/vms/105` or `/nodes/pve1`. */
   readonly path: string;
   readonly issuedAtMs: number;
   readonly task: Task;
@@ -66,8 +66,8 @@ export class ConsoleTickets {
   }
 
   /**
-   * The console that a websocket asks for. `refused` when the ticket is not good for it; `silent` when nobody listens there: too
-   * late, for the second time, or on another node than the one that answered.
+   * Claims the console for a WebSocket. Returns `refused` for an invalid ticket, and `silent` if no process is
+   * listening: after the timeout, on a second connection, or on the wrong node.
    */
   take(
     shown: Pick<ConsoleTicket, 'ticket' | 'port' | 'user' | 'path' | 'host'>,
@@ -84,14 +84,14 @@ export class ConsoleTickets {
     return found;
   }
 
-  /** Ends a console's task, once. */
+  /** Finishes a console's task, at most once. */
   end(ticket: ConsoleTicket, nowMs: number, status = 'OK'): void {
     if (ticket.state === 'over') return;
     ticket.state = 'over';
     this.#tasks.finish(ticket.task, nowMs, status);
   }
 
-  /** Ends what nobody came for. */
+  /** Finishes consoles to which no client connected in time. */
   step(nowMs: number): void {
     for (const ticket of this.#tickets) {
       const ageMs = nowMs - ticket.issuedAtMs;

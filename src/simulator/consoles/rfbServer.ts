@@ -7,18 +7,18 @@ export interface RfbServerOptions {
   readonly password: string;
   readonly picture: TextPicture;
   readonly input: Pick<TerminalInput, 'type'>;
-  /** Ctrl, Alt and Del are down together. */
+  /** Called when Ctrl+Alt+Del is pressed. */
   readonly onReset: () => void;
   readonly send: (bytes: Buffer) => void;
 }
 
-/** Where the colours stand in a dot of 32 bits. */
+/** The positions of the color channels in a 32-bit pixel. */
 interface DotForm {
   readonly isBigEndian: boolean;
   readonly shifts: readonly [red: number, green: number, blue: number];
 }
 
-/** Keys that are no characters, as X names them. */
+/** X11 keysyms of non-character keys. */
 const keys = { backspace: 0xff08, enter: 0xff0d, delete: 0xffff };
 const controls = [0xffe3, 0xffe4];
 const alts = [0xffe9, 0xffea];
@@ -27,10 +27,7 @@ const maxWaiting = 1024 * 1024;
 
 type Step = 'version' | 'security' | 'response' | 'init' | 'open';
 
-/**
- * The picture of a machine as QEMU shows it: RFB 3.8 (RFC 6143) with the password login, whole dots of 32 bits and no
- * compression.
- */
+/** A VNC server like QEMU's: RFB 3.8 (RFC 6143) with password authentication, 32-bit pixels and raw encoding. */
 export class RfbServer {
   readonly #options: RfbServerOptions;
   readonly #challenge = randomBytes(16);
@@ -38,7 +35,7 @@ export class RfbServer {
   #waiting = Buffer.alloc(0);
   #step: Step = 'version';
   #form: DotForm = { isBigEndian: false, shifts: [16, 8, 0] };
-  /** The visitor asked for what changes, and nothing has since. */
+  /** The client requested an incremental update, and nothing has changed since. */
   #isAwaited = false;
 
   constructor(options: RfbServerOptions) {
@@ -46,7 +43,7 @@ export class RfbServer {
     options.send(Buffer.from('RFB 003.008\n'));
   }
 
-  /** False when what came makes no sense or the password is wrong: the connection ends. */
+  /** Returns false for invalid input or a wrong password, which closes the connection. */
   read(bytes: Buffer): boolean {
     this.#waiting = Buffer.concat([this.#waiting, bytes]);
     for (;;) {
@@ -59,14 +56,14 @@ export class RfbServer {
     }
   }
 
-  /** Sends what changed, if the visitor waits for it. */
+  /** Sends the changed area if the client is waiting for an update. */
   refresh(): void {
     if (!this.#isAwaited) return;
     const area = this.#options.picture.takeChanges();
     if (area !== null) this.#sendArea(area);
   }
 
-  /** Bytes of the next message, 0 while that cannot be known; `null` for one that there is not. */
+  /** Returns the length of the next message: 0 if more bytes are needed, `null` for an unknown message type. */
   #lengthOfNext(): number | null {
     const steps = { version: 12, security: 1, response: 16, init: 1 } as const;
     if (this.#step !== 'open') return steps[this.#step];
@@ -96,7 +93,7 @@ export class RfbServer {
     switch (this.#step) {
       case 'version':
         this.#step = 'security';
-        // One way to log in: number 2, the password.
+        // Offers one security type: 2, VNC authentication.
         send(Buffer.from([1, 2]));
         return message.toString('latin1') === 'RFB 003.008\n';
       case 'security':
@@ -119,7 +116,7 @@ export class RfbServer {
         const head = Buffer.alloc(24);
         head.writeUInt16BE(picture.width, 0);
         head.writeUInt16BE(picture.height, 2);
-        // 32 bits a dot, 24 of them used, true colours of 8 bits.
+        // 32 bits per pixel, depth 24, true color with 8 bits per channel.
         head.set([32, 24, 0, 1, 0, 255, 0, 255, 0, 255, 16, 8, 0], 4);
         head.writeUInt32BE(title.length, 20);
         send(Buffer.concat([head, title]));
@@ -185,13 +182,13 @@ export class RfbServer {
   }
 }
 
-/** The challenge as somebody answers who has the password: DES, for which every byte of the key is turned around. */
+/** Returns the expected response to a challenge: DES with the bits of each key byte reversed. */
 function vncResponse(password: string, challenge: Buffer): Buffer {
   const key = Buffer.alloc(8);
   key.write(password, 'latin1');
   for (const [index, byte] of key.entries())
     key[index] = Number.parseInt(byte.toString(2).padStart(8, '0').split('').reverse().join(''), 2);
-  // Three times the same key is DES once, which OpenSSL no longer offers by itself.
+  // Triple DES with one repeated key equals single DES, which OpenSSL no longer provides.
   const cipher = createCipheriv('des-ede3-ecb', Buffer.concat([key, key, key]), null).setAutoPadding(false);
   return Buffer.concat([cipher.update(challenge), cipher.final()]);
 }

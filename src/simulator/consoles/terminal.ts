@@ -1,7 +1,7 @@
-/** What a terminal stands for. */
+/** The guest or node that a simulated terminal belongs to. */
 export interface TerminalPlace {
   readonly hostname: string;
-  /** Whether somebody has to log in first; root's own session on a node does not ask. */
+  /** Whether a login prompt is shown. A root session on a node has none. */
   readonly asksLogin: boolean;
   readonly upSinceMs: number;
   readonly now: () => number;
@@ -9,14 +9,14 @@ export interface TerminalPlace {
 
 type Mode = 'name' | 'password' | 'shell';
 
-/** What follows an escape for keys such as the arrows, which do nothing here. */
+/** Escape sequences of special keys such as the arrows, which are ignored. */
 const specialKey = /^(?:\[[\d;]*[A-Za-z~]|O.)/;
 
 const maxLineLength = 4_096;
 
 /**
- * A terminal with a small shell behind it: it echoes what is typed, knows some commands and lets anybody in. Nothing that is
- * typed does anything.
+ * A terminal with a minimal shell. It echoes input, supports a few commands and accepts any login. No command changes
+ * the simulation.
  */
 export class SimulatedTerminal {
   readonly #place: TerminalPlace;

@@ -6,8 +6,8 @@ export interface TerminalInput {
 }
 
 /**
- * Reads what a visitor sends to Proxmox's terminal process: first a line `user:ticket`, then `0:LENGTH:DATA` for what is typed,
- * `1:COLUMNS:ROWS:` for a new size and `2` to keep the connection alive. How it is cut into messages means nothing.
+ * Parses client input for Proxmox's termproxy: first a `user:ticket` line, then `0:LENGTH:DATA` for input,
+ * `1:COLUMNS:ROWS:` for a resize and `2` as a keepalive. WebSocket message boundaries are irrelevant.
  */
 export class TermproxyReader {
   #waiting = Buffer.alloc(0);
@@ -16,13 +16,16 @@ export class TermproxyReader {
   readonly #open: () => TerminalInput;
   #input: TerminalInput | null = null;
 
-  /** @param isVisitor judges the first line; @param open is called once, after a good one. */
+  /**
+   * @param isAuthorized validates the first line
+   * @param open is called once after successful authentication
+   */
   constructor(isVisitor: (line: string) => boolean, open: () => TerminalInput) {
     this.#isVisitor = isVisitor;
     this.#open = open;
   }
 
-  /** False when what came makes no sense, upon which the real process hangs up. */
+  /** Returns false for invalid input, on which the real process closes the connection. */
   read(bytes: Buffer): boolean {
     this.#waiting = Buffer.concat([this.#waiting, bytes]);
     if (!this.#isIn) {
@@ -47,7 +50,7 @@ export class TermproxyReader {
 
   #message(): 'taken' | 'incomplete' | 'wrong' {
     if (this.#waiting.length === 0) return 'incomplete';
-    // A header is short, and only what is typed may be longer.
+    // Headers are short; only input data can be longer.
     const head = this.#waiting.toString('latin1', 0, 24);
     if (head.startsWith('2')) {
       this.#take(1);

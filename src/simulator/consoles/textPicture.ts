@@ -1,4 +1,4 @@
-/** Five rows of three dots each, from the top; a digit has its dots as bits, the left one first. */
+/** A 3×5 pixel font. Each digit is one row from the top, with the leftmost pixel as its highest bit. */
 const glyphs: Readonly<Record<string, string>> = {
   ...{ 0: '75557', 1: '26227', 2: '71747', 3: '71717', 4: '55711', 5: '74717', 6: '74757', 7: '71111' },
   ...{ 8: '75757', 9: '75717', A: '25755', B: '65656', C: '34443', D: '65556', E: '74647', F: '74644' },
@@ -17,25 +17,25 @@ const cellHeight = 6 * dot;
 const columns = 53;
 const rows = 22;
 
-/** Colours as red, green, blue. */
+/** RGB colors. */
 const paper = 0x101820;
 const ink = 0xd0d8e0;
 
-/** What of the picture has changed, in dots. */
+/** A changed region of the screen, in pixels. */
 export interface Area {
   readonly top: number;
   readonly height: number;
 }
 
-/** The picture of a machine in text mode: lines that scroll, drawn in large dots. */
+/** A text-mode VM screen: scrolling lines drawn in a large pixel font. */
 export class TextPicture {
   readonly width = columns * cellWidth + 4;
   readonly height = rows * cellHeight + 4;
   #lines: string[] = [''];
-  /** Rows of text that were changed since {@link takeChanges}. */
+  /** The text rows that changed since {@link takeChanges}. */
   #changed: { first: number; last: number } | null = { first: 0, last: rows - 1 };
 
-  /** Takes what a program writes; of control characters it knows return, line feed and backspace. */
+  /** Writes program output. Carriage return, line feed and backspace are the only supported control characters. */
   write(text: string): void {
     for (const character of text) {
       const last = this.#lines.length - 1;
@@ -55,7 +55,7 @@ export class TextPicture {
     this.#changed = { first: 0, last: rows - 1 };
   }
 
-  /** What changed since the last call; `null` for nothing. */
+  /** Returns the area that changed since the last call, or `null`. */
   takeChanges(): Area | null {
     const changed = this.#changed;
     this.#changed = null;
@@ -67,7 +67,7 @@ export class TextPicture {
     };
   }
 
-  /** Colour of every dot of an area, row by row. */
+  /** Returns the color of every pixel in an area, row by row. */
   dots({ top, height }: Area): Uint32Array {
     const dots = new Uint32Array(this.width * height).fill(paper);
     for (let y = 0; y < height; y += 1) {

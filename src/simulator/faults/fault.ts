@@ -1,8 +1,9 @@
 import * as z from 'zod';
 
 /**
- * Ways a cluster can misbehave. `down` closes the listener, `refuse` accepts and resets, `hang` accepts and never
- * answers, `slow` answers late, `lostReply` does a write and then cuts the connection; the others answer wrongly.
+ * The faults that can be injected into a cluster's API. `down` closes the listener, `refuse` accepts and resets,
+ * `hang` never responds, `slow` responds late, and `lostReply` performs a write and then drops the connection. The
+ * others return invalid responses.
  */
 export const faultKinds = [
   'none',
@@ -21,15 +22,15 @@ export const faultKinds = [
 
 export const faultSchema = z.strictObject({
   kind: z.enum(faultKinds),
-  /** Only paths below `/api2/json` that begin like this. */
+  /** Limits the fault to paths below `/api2/json` with this prefix. */
   path: z.string().startsWith('/').optional(),
-  /** Delay before the answer; for `slow` the delay itself (default 5000). */
+  /** Delay before the response. For `slow`, the default is 5000. */
   delayMs: z.int().min(0).max(600_000).optional(),
-  /** Only this endpoint of the cluster; all when absent. */
+  /** Limits the fault to this endpoint of the cluster. */
   endpoint: z.int().min(0).optional(),
 });
 
-/** A fault in force. */
+/** An active fault. */
 export type Fault = z.infer<typeof faultSchema>;
 export type FaultKind = Fault['kind'];
 
@@ -45,19 +46,19 @@ export class FaultBoard {
     } else this.#byEndpoint.set(fault.endpoint, fault);
   }
 
-  /** The fault an endpoint has, whatever the path. */
+  /** Returns an endpoint's fault, regardless of its path. */
   of(endpoint: number): Fault {
     return this.#byEndpoint.get(endpoint) ?? this.#forAll;
   }
 
-  /** The fault that hits a request, if any. */
+  /** Returns the fault that applies to a request, if any. */
   hitting(endpoint: number, path: string): Fault | null {
     const fault = this.of(endpoint);
     if (fault.kind === 'none' || (fault.path !== undefined && !path.startsWith(fault.path))) return null;
     return fault;
   }
 
-  /** True when the endpoint's listener must not even accept. */
+  /** Whether the endpoint's listener must be closed. */
   isDown(endpoint: number): boolean {
     const fault = this.of(endpoint);
     return fault.kind === 'down' && fault.path === undefined;

@@ -1,11 +1,11 @@
-/** Cuts a JSON text so that it no longer parses, at full transport length. */
+/** Truncates a JSON body so that it is invalid although the HTTP response is complete. */
 export function brokenJson(body: string): string {
   return `${body.slice(0, Math.max(1, Math.floor(body.length * 0.6)))},,}`;
 }
 
 /**
- * Turns every value of the answer into one of another type: numbers into words, texts into numbers or lists, lists into
- * objects. The envelope stays, so that a client must look at the values.
+ * Replaces every value with one of another type: numbers with strings, strings with numbers or arrays, and arrays
+ * with objects. The envelope is kept, so a client must validate the values.
  */
 export function wrongTypes(data: unknown): unknown {
   if (Array.isArray(data)) {
@@ -27,6 +27,6 @@ function spoilValue(value: unknown): unknown {
   return Array.isArray(value) ? { length: value.length } : [];
 }
 
-/** The login page some proxies put in front of an API. */
+/** A login page, as some proxies return in place of an API response. */
 export const htmlPage =
   '<!DOCTYPE html><html><head><title>Gateway login</title></head><body><form method="post"><input name="user"></form></body></html>';

@@ -1,53 +1,53 @@
 import * as z from 'zod';
 
-/** What happens to writes and to the tasks that they or the HA stack start. */
+/** The faults that can be injected into writes, and into the tasks that writes or HA start. */
 const taskFaultKinds = [
-  /** It ends with an error halfway and cleans up. */
+  /** The task fails halfway and cleans up. */
   'fail',
-  /** Somebody stops it halfway. */
+  /** The task is stopped halfway. */
   'stop',
-  /** Its worker dies halfway: nothing is cleaned up, and its log has no end. */
+  /** The worker dies halfway, without cleanup or a final log line. */
   'die',
-  /** It takes longer. */
+  /** The task takes longer. */
   'slow',
-  /** It ends with a warning. */
+  /** The task ends with a warning. */
   'warn',
-  /** The call is answered with an error although its task goes on, which its node lists only once it has ended. */
+  /** The call fails although its task runs. The node lists the task only after it has ended. */
   'unlisted',
-  /** The call is refused before anything is done. */
+  /** The call is rejected before anything is changed. */
   'refuse',
-  /** One setting of a changed configuration is refused, and the others are taken; a destroy breaks off between the disks. */
+  /** One setting of a configuration change is rejected and the others are applied. A destroy stops between two disks. */
   'partly',
 ] as const;
 
-/** A fault of writes. */
+/** A fault that affects writes. */
 export const taskFaultSchema = z.strictObject({
   kind: z.enum(taskFaultKinds),
   /** Only tasks of this type, such as `qmclone`. */
   type: z.string().min(1).optional(),
   /** Only tasks for this guest. */
   vmid: z.int().min(100).optional(),
-  /** What a failing task ends with, what the other one warns of, or why something is refused. */
+  /** The text of the error, warning or rejection. */
   error: z.string().min(1).max(500).optional(),
-  /** Status of the answer to a call that is refused; 500 when absent. */
+  /** The HTTP status of a rejected call. Defaults to 500. */
   status: z.int().min(400).max(599).optional(),
-  /** Setting that is refused, or that names the volume; the last one when absent. */
+  /** The setting to reject, or the one that names the volume. Defaults to the last one. */
   key: z.string().min(1).optional(),
   /** How many times longer a slow task takes. */
   factor: z.number().min(1).max(10_000).optional(),
-  /** How many tasks it hits; all from now on when absent. */
+  /** The number of tasks to affect. Unlimited when absent. */
   times: z.int().min(1).optional(),
 });
 
 export type TaskFault = z.infer<typeof taskFaultSchema>;
 
-/** Share of a task's time after which a fault ends it. */
+/** The fraction of a task's duration after which a fault ends it. */
 export const failsAtShare = 0.5;
 
 /**
- * What a task ends with that a fault ended.
+ * Returns the exit status of a task that a fault ended.
  *
- * @param interrupted what one ends with that somebody stopped
+ * @param interrupted the status of a task that was stopped
  */
 export function badEnd({ kind, error }: TaskFault, interrupted: string): string {
   if (error !== undefined) return error;
@@ -57,10 +57,10 @@ export function badEnd({ kind, error }: TaskFault, interrupted: string): string 
 
 const badEnds: ReadonlySet<TaskFault['kind']> = new Set(['fail', 'stop', 'die']);
 
-/** What a node says that could not note the task it has started. */
+/** The error of a node that could not record a task that it started. */
 export const notNoted = "can't lock file '/var/log/pve/tasks/.active.lock' - got timeout";
 
-/** The faults of one cluster's tasks, the newest first. */
+/** The task faults of one cluster, newest first. */
 export class TaskFaults {
   #faults: { readonly fault: TaskFault; left: number }[] = [];
 
@@ -73,7 +73,8 @@ export class TaskFaults {
   }
 
   /**
-   * The fault that hits a task which starts now, by the guests that it is about; it counts as used. `badEnd`: any that ends it.
+   * Returns and consumes the fault that applies to a task starting now, matched by its guests. `badEnd` matches any
+   * fault that ends the task.
    */
   take(
     kinds: TaskFault['kind'] | 'badEnd',

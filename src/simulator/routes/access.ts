@@ -1,6 +1,6 @@
 import { get, type Route, reply } from './route.ts';
 
-/** Every privilege there is; `VM.Monitor` became the ones for the guest agent with release 9. */
+/** All privileges. Proxmox VE 9 replaced `VM.Monitor` with the guest agent privileges. */
 const privileges =
   'Datastore.Allocate Datastore.AllocateSpace Datastore.AllocateTemplate Datastore.Audit Group.Allocate Mapping.Audit Mapping.Modify Mapping.Use Permissions.Modify Pool.Allocate Pool.Audit Realm.Allocate Realm.AllocateUser SDN.Allocate SDN.Audit SDN.Use Sys.AccessNetwork Sys.Audit Sys.Console Sys.Incoming Sys.Modify Sys.PowerMgmt Sys.Syslog User.Modify VM.Allocate VM.Audit VM.Backup VM.Clone VM.Config.CDROM VM.Config.CPU VM.Config.Cloudinit VM.Config.Disk VM.Config.HWType VM.Config.Memory VM.Config.Network VM.Config.Options VM.Console VM.Migrate VM.PowerMgmt VM.Replicate VM.Snapshot VM.Snapshot.Rollback'.split(
     ' ',
@@ -8,10 +8,10 @@ const privileges =
 const agentPrivileges = ['Audit', 'FileRead', 'FileSystemMgmt', 'FileWrite', 'Unrestricted'].map(
   (name) => `VM.GuestAgent.${name}`,
 );
-/** Paths that are always answered, beside those on which the caller was given something. */
+/** Paths that are always listed, in addition to those on which the caller has privileges. */
 const usualPaths = ['/', '/access', '/access/groups', '/nodes', '/pool', '/sdn', '/storage', '/vms'];
 
-/** What the caller may do: privileges by path. The ticket call itself needs no caller and lives in the listener. */
+/** Routes that list the caller's privileges by path. The unauthenticated ticket call is handled in `nodeApi.ts`. */
 export const accessRoutes: readonly Route[] = [
   get('/access/permissions', null, ({ view, query, mayUse, grantedPaths }) => {
     const only = query.get('path');

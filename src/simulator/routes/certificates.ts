@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { get, pathNode, type Route, reply } from './route.ts';
 
-/** `/nodes/{node}/certificates/info`: the cluster's authority and the certificate that the node shows. */
+/** `/nodes/{node}/certificates/info`: the cluster's CA and the node's certificate. */
 export const certificateRoutes: readonly Route[] = [
   get('/nodes/{node}/certificates', null, () => reply(['acme', 'custom', 'info'].map((name) => ({ name })))),
   get('/nodes/{node}/certificates/info', null, (context) =>
@@ -34,7 +34,7 @@ function certificateRow(filename: string, pem: string): Record<string, unknown> 
   };
 }
 
-/** `/OU=PVE Cluster Node/O=…`, the form of OpenSSL that Proxmox passes on. */
+/** Formats a name as `/OU=PVE Cluster Node/O=…`, the OpenSSL form that Proxmox returns. */
 function oneLine(name: string): string {
   return `/${name.replaceAll('\n', '/')}`;
 }

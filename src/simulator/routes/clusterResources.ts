@@ -36,13 +36,13 @@ export const clusterResourceRoutes: readonly Route[] = [
 
 function visibleGuests(context: RouteContext): GuestWorld[] {
   const { view } = context;
-  // A node that is cut off does not know guests that were made meanwhile.
+  // An isolated node does not know about guests that were created since the partition.
   const all = [...view.cluster.guests.values()].filter(({ vmid }) => view.store.guestNodes.has(vmid));
   if (context.mayUse('/vms', 'VM.Audit')) return all;
   return all.filter((guest) => context.mayUse(`/vms/${guest.vmid}`, 'VM.Audit'));
 }
 
-/** A guest as lists of the whole cluster know it. */
+/** Returns a guest's row for cluster-wide lists. */
 export function guestRow(view: ClusterView, guest: GuestWorld): GuestRow {
   const row: GuestRow = {
     id: `${guest.type}/${guest.vmid}`,
@@ -121,7 +121,7 @@ function storageRows({ view, mayUse }: RouteContext): Row[] {
   return rows;
 }
 
-/** Used part of a storage as one node sees it. */
+/** Returns the used space of a storage as one node sees it. */
 export function usedBytes(storage: StorageWorld, node: string): number {
   return storage.usedBytes.get(storage.shared ? '' : node) ?? 0;
 }

@@ -1,4 +1,4 @@
-/** What only root may read, so that pveproxy passes it on to pvedaemon (API schema: `protected`). */
+/** Paths that need root, which pveproxy therefore forwards to pvedaemon (`protected` in the API schema). */
 const daemonPaths = new Set([
   '/cluster/config/qdevice',
   '/cluster/status',
@@ -25,7 +25,7 @@ const daemonPaths = new Set([
   '/nodes/{node}/tasks/{upid}/status',
 ]);
 
-/** Whether the answer to a read comes from pvedaemon, through pveproxy. */
+/** Whether pveproxy forwards a read to pvedaemon. */
 export function isDaemonPath(template: string): boolean {
   return daemonPaths.has(template);
 }

@@ -3,7 +3,7 @@ import { get, pathGuest, type Route, type RouteContext, reply } from './route.ts
 
 const digest = createHash('sha1').update('').digest('hex');
 
-/** Firewall of the cluster, its nodes and guests: nobody has configured one. */
+/** Firewall routes of the cluster, its nodes and its guests. No firewall is configured. */
 export const firewallRoutes: readonly Route[] = [
   ...firewallOf('/cluster/firewall', ['/', 'Sys.Audit'], ['aliases', 'groups', 'ipset', 'rules']),
   ...firewallOf('/nodes/{node}/firewall', ['/nodes/{node}', 'Sys.Audit'], ['rules']),

@@ -13,7 +13,7 @@ import { guestUptime } from './stats.ts';
 
 type Row = Record<string, unknown>;
 
-/** Lists, configuration, status and series of guests, once for VMs and once for containers. */
+/** Routes for guest lists, configuration, status and metrics, for both VMs and containers. */
 export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap((type) => {
   const typed = (handle: (context: RouteContext) => unknown) => (context: RouteContext) =>
     reply(handle({ ...context, parameters: { ...context.parameters, type } }));
@@ -101,7 +101,7 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
   ];
 });
 
-/** Whether a guest can be snapshot, cloned or copied, and for machines on which nodes its disks are. */
+/** Reports whether a guest supports snapshots, clones or copies, and for VMs, which nodes have its disks. */
 function featureOf({ query, view }: RouteContext, guest: GuestWorld): Row {
   const { cluster } = view;
   const can = query.get('feature') === 'snapshot' ? canSnapshot(cluster, guest) : true;
@@ -128,7 +128,7 @@ function guestList(context: RouteContext, type: GuestType): Row[] {
   return context.random.shuffle(rows);
 }
 
-/** What lists and the current status share. */
+/** Returns the fields that guest lists and the current status share. */
 function guestSummary(guest: GuestWorld, view: ClusterView): Row {
   const runs = guest.startedAtMs !== null;
   const row: Row = {
@@ -213,7 +213,7 @@ function guestStatus(guest: GuestWorld, view: ClusterView): Row {
   return row;
 }
 
-/** Every key with its value now and, where they differ, after the next start. */
+/** Returns every key with its current value and, if it differs, its pending value. */
 function pendingRows(guest: GuestWorld): Row[] {
   const { digest, ...current } = configRow(guest, true);
   const rows: Row[] = Object.entries(current).map(([key, value]) => {

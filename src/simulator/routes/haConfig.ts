@@ -67,12 +67,12 @@ export const haConfigRoutes: readonly Route[] = [
   }),
 ];
 
-/** Release 9 serves groups only until its manager has made rules of them. */
+/** Proxmox VE 9 serves groups only until the HA manager has migrated them to rules. */
 function areGroupsGone({ cluster, store }: ClusterView): boolean {
   return cluster.release.haRules && store.groups.size === 0;
 }
 
-/** A release without rules does not know the path at all. */
+/** Versions without HA rules do not have the route at all. */
 function needRules(view: ClusterView, path: string): void {
   if (!view.cluster.release.haRules) throw new PveError(501, `Method 'GET ${path}' not implemented`);
 }
@@ -103,7 +103,7 @@ function ruleRows(view: ClusterView): { rule: HaRule; row: Row }[] {
   });
 }
 
-/** Until groups have become rules, the rules that they will be are listed with the others. */
+/** Until groups are migrated, their future rules are listed with the others. */
 function rulesOfGroups({ store }: ClusterView): HaRule[] {
   return [...store.groups.values()].flatMap(({ group, nodes, restricted, comment }): HaRule[] => {
     const resources = [...store.resources.values()]
@@ -123,7 +123,7 @@ function rulesOfGroups({ store }: ClusterView): HaRule[] {
   });
 }
 
-/** `pve1:2,pve2`: priority 0 is not written. */
+/** Formats nodes as `pve1:2,pve2`, omitting priority 0. */
 function nodesText(nodes: readonly (readonly [name: string, priority: number])[]): string {
   return nodes.map(([name, priority]) => (priority === 0 ? name : `${name}:${priority}`)).join(',');
 }

@@ -28,7 +28,7 @@ export const haStatusRoutes: readonly Route[] = [
 
 type Row = Record<string, unknown>;
 
-/** Rows in the order of the real code: quorum, master, fencing, nodes, known services, services not yet seen. */
+/** Returns rows in Proxmox's order: quorum, master, fencing, nodes, known services, new services. */
 function currentRows(view: ClusterView): Row[] {
   const { managerStatus: manager, lrmStatus, resources } = view.store;
   const answering = view.node.name;
@@ -115,7 +115,7 @@ function managerStatus(view: ClusterView): Row {
   const { managerStatus: manager, lrmStatus } = view.store;
   const answer: Row = {
     manager_status: manager ?? { node_status: {} },
-    // Perl's truth as text: a one or nothing.
+    // A Perl boolean as a string: "1" or empty.
     quorum: { node: view.node.name, quorate: view.quorate ? '1' : '' },
   };
   if (manager !== null) {

@@ -14,7 +14,7 @@ export function localTimeText(seconds: number, utcOffsetMinutes: number): string
   return `${weekday} ${month} ${String(Number(day)).padStart(2, ' ')} ${time} ${year}`;
 }
 
-/** How a status file's age reads: older than half a minute is dead, ahead of the clock is drift. */
+/** Classifies a status file by its age: dead after 30s, or clock drift if it is in the future. */
 function ageWord(
   view: ClusterView,
   seconds: number,
@@ -72,7 +72,7 @@ function watchdogWord(lrm: LrmStatus, age: string): string {
   return 'watchdog standby';
 }
 
-/** State of a service as people see it; the first match wins. `exists` tells whether the guest is there. */
+/** Returns a service's displayed state; the first match wins. `exists` is whether the guest exists. */
 export function verboseState(
   manager: ManagerStatus | null,
   record: ServiceRecord | undefined,
@@ -97,7 +97,7 @@ export function verboseState(
   return record.state;
 }
 
-/** Wanted state with its default and without the old alias. */
+/** Returns the requested state, applying its default and resolving the legacy alias. */
 export function requestStateOf(resource: HaResource): string {
   const state = resource.state ?? 'started';
   return state === 'enabled' ? 'started' : state;

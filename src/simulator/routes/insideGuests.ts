@@ -5,7 +5,7 @@ import { get, pathGuest, type Route, reply } from './route.ts';
 
 type Row = Record<string, unknown>;
 
-/** What the guest agent of a machine and the host of a container tell of the inside. */
+/** Routes for data from inside guests, reported by a VM's guest agent or a container's host. */
 export const insideGuestRoutes: readonly Route[] = [
   get('/nodes/{node}/qemu/{vmid}/agent/{command}', null, (context) => {
     const { view, parameters, mayUse } = context;
@@ -67,7 +67,10 @@ const agentAnswers: Readonly<Record<string, (guest: GuestWorld, cluster: string)
   ],
 };
 
-/** Network cards as the guest sees them. Its address has the cluster in the second number and the VMID in the others. */
+/**
+ * Returns the guest's network interfaces. The second octet of an address encodes the cluster, and the last two the
+ * VMID.
+ */
 function cardsOf(
   { vmid, config }: GuestWorld,
   cluster: string,

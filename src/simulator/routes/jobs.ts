@@ -3,7 +3,7 @@ import { get, pathNode, type Route, type RouteContext, reply } from './route.ts'
 
 const dayMs = 24 * 3_600_000;
 
-/** Jobs that Proxmox runs by itself: backups and replications. */
+/** Routes for scheduled backup and replication jobs. */
 export const jobRoutes: readonly Route[] = [
   get('/cluster/replication', null, (context) =>
     reply(context.view.cluster.replications.filter((job) => maySee(context, job)).map(jobRow)),

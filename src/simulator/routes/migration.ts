@@ -9,8 +9,8 @@ import { get, pathGuest, type Route, type RouteContext, reply } from './route.ts
 type Row = Record<string, unknown>;
 
 /**
- * `GET …/migrate`: what is known to speak against moving a guest. No promise: a node that is off or that a rule forbids is
- * allowed here, and local disks, images and devices are only named.
+ * `GET …/migrate`: the known blockers for migrating a guest. As in Proxmox, offline nodes and nodes that a rule
+ * forbids are listed as allowed, and local disks, images and devices are only reported.
  */
 export const migrationRoutes: readonly Route[] = (['qemu', 'lxc'] as const).map((type) =>
   get(`/nodes/{node}/${type}/{vmid}/migrate`, ['/vms/{vmid}', 'VM.Migrate'], (context) => {

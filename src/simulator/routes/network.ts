@@ -3,7 +3,7 @@ import { get, pathNode, type Route, type RouteContext, reply } from './route.ts'
 
 type Row = Record<string, unknown>;
 
-/** `/nodes/{node}/network`: one card, the bridges on it that the node's guests are plugged into, and its own VLANs. */
+/** `/nodes/{node}/network`: one NIC, the bridges that the node's guests use, and the node's own VLANs. */
 export const networkRoutes: readonly Route[] = [
   get('/nodes/{node}/network', null, (context) => {
     const wanted = context.query.get('type');
@@ -12,7 +12,7 @@ export const networkRoutes: readonly Route[] = [
     if (wanted === 'eth') return reply([card]);
     if (wanted === 'bridge') return reply(bridgesOf(context));
     const isAnyBridge = wanted === 'any_bridge' || wanted === 'any_local_bridge' || wanted === 'include_sdn';
-    // Only bridges that the caller may plug guests into or look at.
+    // Only bridges that the caller may use or audit.
     const usable = bridgesOf(context).filter(({ iface }) =>
       ['SDN.Audit', 'SDN.Use'].some((privilege) =>
         context.mayUse(`/sdn/zones/localnetwork/${String(iface)}`, privilege),

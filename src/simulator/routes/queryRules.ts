@@ -6,7 +6,7 @@ const series: Rules = {
   cf: words('AVERAGE', 'MAX'),
 };
 
-/** What each path takes in its query (API schema); a path that is not named takes nothing. */
+/** The query parameters of each path, from the API schema. Unlisted paths take none. */
 const byTemplate: Readonly<Record<string, Rules>> = {
   '/access/permissions': { path: text(), userid: text() },
   '/cluster/config/join': { node: text() },
@@ -64,7 +64,7 @@ const byTemplate: Readonly<Record<string, Rules>> = {
   '/nodes/{node}/guest/rrddata': series,
 };
 
-/** Rules for the query of a path, given as its template. */
+/** Returns the query rules for a path template. */
 export function queryRules(template: string): Rules {
   const ofGuest = template.replace(/\/(?:qemu|lxc)\/\{vmid\}\//, '/guest/');
   return byTemplate[ofGuest] ?? none;

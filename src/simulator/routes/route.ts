@@ -4,22 +4,22 @@ import type { GuestType } from '../world/guestType.ts';
 import type { GuestWorld, NodeWorld } from '../world/model.ts';
 import type { Random } from '../world/random.ts';
 
-/** What a handler may use to make its answer. */
+/** The context that a route handler receives. */
 export interface RouteContext {
   readonly view: ClusterView;
   readonly parameters: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
-  /** Order of lists that Proxmox leaves to chance. */
+  /** Shuffles lists whose order Proxmox does not define. */
   readonly random: Random;
-  /** Who calls: a user, or a token with its name. */
+  /** The caller: a user, or a full token ID. */
   readonly user: string;
-  /** Paths on which the caller was given privileges. */
+  /** Paths on which the caller has privileges. */
   readonly grantedPaths: readonly string[];
   /** Whether the caller has a privilege on a path. */
   mayUse(path: string, privilege: string): boolean;
 }
 
-/** Data of an answer, with what travels beside `data`. */
+/** The `data` of a response, with its sibling fields. */
 export interface RouteReply {
   readonly data: unknown;
   /** Number of rows there would be without a limit. */
@@ -49,14 +49,14 @@ export function reply(data: unknown): RouteReply {
   return { data };
 }
 
-/** The node named in the path; the caller has checked that it exists. */
+/** Returns the node named in the path. The caller has checked that it exists. */
 export function pathNode({ view, parameters }: RouteContext): NodeWorld {
   const node = view.cluster.nodes.get(parameters.node ?? '');
   if (node === undefined) throw new PveError(500, `hostname lookup '${parameters.node}' failed\n`);
   return node;
 }
 
-/** The guest named in the path, which must lie on the node named in the path. */
+/** Returns the guest named in the path, which must be on the node named in the path. */
 export function pathGuest(context: RouteContext): GuestWorld {
   const { view, parameters } = context;
   const type: GuestType = parameters.type === 'lxc' ? 'lxc' : 'qemu';
@@ -72,7 +72,7 @@ export function pathGuest(context: RouteContext): GuestWorld {
   return guest;
 }
 
-/** Reads a whole number from the query, as the schema check of Proxmox does. */
+/** Reads an integer from the query, validating it as Proxmox does. */
 export function integerParameter(
   query: URLSearchParams,
   name: string,
@@ -88,7 +88,7 @@ export function integerParameter(
   return value;
 }
 
-/** Reads one of the allowed words from the query. */
+/** Reads an enum value from the query. */
 export function enumParameter<T extends string>(
   query: URLSearchParams,
   name: string,

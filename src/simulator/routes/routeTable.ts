@@ -17,7 +17,7 @@ import { serviceRoutes } from './services.ts';
 import { storageRoutes } from './storageContent.ts';
 import { taskRoutes } from './tasks.ts';
 
-/** Every path that is read. Writes have a table of their own. */
+/** All read routes. Writes have their own table. */
 const routes: readonly Route[] = [
   ...accessRoutes,
   ...clusterStatusRoutes,
@@ -49,7 +49,7 @@ interface Shaped {
   readonly template: string;
 }
 
-/** Routes by method and length, so that a call is compared with few of them. */
+/** Routes indexed by method and segment count, for fast matching. */
 export type PreparedRoutes<R> = ReadonlyMap<
   string,
   readonly { readonly route: R; readonly segments: readonly string[] }[]
@@ -85,7 +85,7 @@ export function matchIn<R>(prepared: PreparedRoutes<R>, method: string, path: st
   return null;
 }
 
-/** A volume's name has slashes of its own, and ends its path: `…/content/nas:backup/vzdump-…` is one part there. */
+/** Joins the final segments into one volume ID, which can contain slashes: `…/content/nas:backup/vzdump-…`. */
 function wholeVolume(parts: string[]): string[] {
   const isVolume = parts[0] === 'nodes' && parts[2] === 'storage' && parts[4] === 'content';
   return isVolume && parts.length > 6 ? [...parts.slice(0, 5), parts.slice(5).join('/')] : parts;

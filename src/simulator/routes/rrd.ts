@@ -15,8 +15,8 @@ const archives: Readonly<
 };
 
 /**
- * Series of a guest. The points come from the same function as the present values. Points from before the guest was
- * made, and all but sizes while it did not run, carry nothing but their time.
+ * Returns a guest's RRD series, computed by the same function as its current values. Points from before the guest
+ * existed have only a time, and points while it was stopped have only sizes.
  */
 export function guestSeries(
   guest: GuestWorld,
@@ -26,7 +26,7 @@ export function guestSeries(
   return timesOf(timeframe, view).map((time) => pointAt(guest, time, view));
 }
 
-/** Series of a node, around its present values. Points from before it booted carry nothing but their time. */
+/** Returns a node's RRD series around its current values. Points from before its boot have only a time. */
 export function nodeSeries(
   node: NodeWorld,
   timeframe: Timeframe,
@@ -59,7 +59,7 @@ export function nodeSeries(
   });
 }
 
-/** Series of a storage, which has grown by a tenth of what it holds over the timeframe. */
+/** Returns a storage's RRD series, in which usage grew by a tenth over the timeframe. */
 export function storageSeries(
   used: number,
   total: number,
@@ -74,7 +74,7 @@ export function storageSeries(
   }));
 }
 
-/** The moments for which the archive of a timeframe has a point, seconds since the epoch, oldest first. */
+/** Returns the sample times of a timeframe in epoch seconds, oldest first. */
 function timesOf(timeframe: Timeframe, view: ClusterView): number[] {
   const [seconds, points] = archives[view.cluster.release.memhost ? 'new' : 'old'][timeframe];
   const last = Math.floor(view.nowMs / 1000 / seconds) * seconds;

@@ -16,7 +16,7 @@ const running = [
   'sshd',
 ];
 
-/** `/nodes/{node}/services`: what runs on a healthy node. Corosync waits for a cluster. */
+/** `/nodes/{node}/services`: the services of a healthy node. Corosync is inactive on a standalone node. */
 export const serviceRoutes: readonly Route[] = [
   get('/nodes/{node}/services', ['/nodes/{node}', 'Sys.Audit'], ({ view }) =>
     reply(

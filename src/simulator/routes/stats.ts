@@ -8,14 +8,17 @@ export function nodeUptime(view: ClusterView, node: NodeWorld): number {
   return Math.max(0, Math.floor((view.nowMs - node.bootedAtMs) / 1000));
 }
 
-/** Seconds a guest has been running; stands still once its node was lost. */
+/** Returns a guest's uptime in seconds. It stops increasing when the guest's node goes offline. */
 export function guestUptime(view: ClusterView, guest: GuestWorld): number {
   if (guest.startedAtMs === null) return 0;
   const until = view.cluster.nodes.get(view.nodeOf(guest))?.lostAtMs ?? view.nowMs;
   return Math.max(0, Math.floor((until - guest.startedAtMs) / 1000));
 }
 
-/** What the cluster knows of a node: everything while online, sizes for some minutes, then only that it is offline. */
+/**
+ * Returns a node's statistics: all of them while it is online, only sizes for a few minutes after that, and then
+ * none.
+ */
 export function nodeStats(view: ClusterView, node: NodeWorld, mayAudit: boolean): Row {
   const isOnline = view.isOnline(node);
   const row: Row = {
@@ -37,7 +40,7 @@ export function nodeStats(view: ClusterView, node: NodeWorld, mayAudit: boolean)
   return row;
 }
 
-/** Whether the statistics of a guest's node are still known here. */
+/** Whether this node still has the statistics of a guest's node. */
 export function hasStatsOfGuest(view: ClusterView, guest: GuestWorld): boolean {
   const node = view.cluster.nodes.get(view.nodeOf(guest));
   return node !== undefined && view.hasStatsOf(node);

@@ -7,7 +7,7 @@ import { storageSeries, timeframes } from './rrd.ts';
 
 type Row = Record<string, unknown>;
 
-/** Storages of a node: the list, one's state, and what lies on it. */
+/** Routes for a node's storages: list, status and content. */
 export const storageRoutes: readonly Route[] = [
   get('/nodes/{node}/storage', null, (context) => {
     const node = pathNode(context).name;
@@ -66,7 +66,7 @@ function maySee({ mayUse }: RouteContext, { storage }: StorageWorld): boolean {
   );
 }
 
-/** Disks of guests are shown to those only who may change the storage, and backups to those who may restore them. */
+/** Guest disks are visible only to callers who may modify the storage, and backups to those who may restore them. */
 function maySeeVolume({ mayUse }: RouteContext, { storage, content, vmid }: Volume): boolean {
   const place = `/storage/${storage}`;
   if (mayUse(place, 'Datastore.Allocate')) return true;

@@ -11,7 +11,7 @@ import {
 } from './route.ts';
 
 const tasksPerNode = 25;
-/** Priorities of syslog. */
+/** Syslog priorities. */
 const [errorPriority, infoPriority] = [3, 6];
 
 /** Task lists, task states and task logs. */
@@ -92,13 +92,13 @@ export const taskRoutes: readonly Route[] = [
   }),
 ];
 
-/** A task as lists tell it: a token's name stands apart from its user. */
+/** Returns a task's list row, with the token name separated from the user. */
 function taskRow({ log: _log, warnings: _warnings, ...task }: Task): Record<string, unknown> {
   const [user, tokenid] = task.user.split('!');
   return { ...task, user, ...(tokenid === undefined ? {} : { tokenid }) };
 }
 
-/** What the cluster's log says of a task: its node writes there before it notes the task in its list. */
+/** Returns a task's cluster log rows. A node writes these before it adds the task to its list. */
 function logRows({ upid, node, pid, user, starttime, endtime, status = '' }: Task) {
   const row = { node, pid, user, tag: 'pvedaemon' };
   const begun = { ...row, time: starttime, pri: infoPriority, msg: `starting task ${upid}` };
@@ -108,12 +108,12 @@ function logRows({ upid, node, pid, user, starttime, endtime, status = '' }: Tas
   return [begun, { ...row, time: endtime, pri, msg: `end task ${upid} ${status}` }];
 }
 
-/** A running task in its node's list, where the name of a token stays with its user. */
+/** Returns the row of a running task, where the user still includes the token name. */
 function activeRow({ log: _log, warnings: _warnings, ...task }: Task): Record<string, unknown> {
   return { ...task, status: 'RUNNING', saved: '0' };
 }
 
-/** Whether the caller may know of a task: its own, or any with Sys.Audit. */
+/** Whether the caller may see a task: its own, or any with Sys.Audit. */
 function maySee({ user, mayUse }: RouteContext, task: Task, path: string): boolean {
   return task.user === user || task.user.startsWith(`${user}!`) || mayUse(path, 'Sys.Audit');
 }

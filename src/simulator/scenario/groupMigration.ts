@@ -1,15 +1,15 @@
 import { nodesWithPriority } from '../../ha/rules/sections.ts';
 import type { HaResource } from '../world/model.ts';
 import { type Scenario, seconds, until } from './scenario.ts';
+import { scenarioMessages } from './scenarioMessages.ts';
 
 const group = 'scenario-group';
 
-/** Right after an upgrade to release 9 there still are groups; the manager turns them into rules. */
+/** Scenario: after an upgrade to Proxmox VE 9, the HA manager migrates groups to rules. */
 export const groupMigration: Scenario = {
   id: 'group-migration',
-  title: 'Groups Become Rules',
-  description:
-    'Groups as an upgrade to Proxmox VE 9 leaves them: within a minute the manager turns them into rules.',
+  title: scenarioMessages.groupMigrationTitle(),
+  description: scenarioMessages.groupMigrationDescription(),
   fits: (cluster) => cluster.release.haRules && cluster.nodes.size >= 3 && free(cluster.store).length > 0,
   *play({ cluster, say }) {
     const { store } = cluster;
@@ -18,15 +18,13 @@ export const groupMigration: Scenario = {
       [...cluster.nodes.keys()].map((node, index) => (index === 0 ? `${node}:2` : node)).join(','),
     );
     try {
-      say(
-        `${members.map(({ sid }) => sid).join(' and ')} belong to the HA group "${group}", as before an upgrade.`,
-      );
+      say(scenarioMessages.groupCreated({ resources: members.map(({ sid }) => sid).join(' and '), group }));
       store.groups.set(group, { group, nodes, comment: 'left by an upgrade' });
       for (const resource of members) resource.group = group;
       yield until(() => store.groups.size === 0, 180);
-      say(`The manager has made the rule "ha-group-${group}" of it; groups are gone.`);
+      say(scenarioMessages.groupMigrated({ group }));
       yield seconds(120);
-      say('The rule is removed.');
+      say(scenarioMessages.migratedRuleRemoved());
     } finally {
       store.groups.delete(group);
       store.rules.delete(`ha-group-${group}`);
@@ -35,7 +33,7 @@ export const groupMigration: Scenario = {
   },
 };
 
-/** Resources that no rule names. */
+/** Returns the resources that are in no rule. */
 function free({
   resources,
   rules,

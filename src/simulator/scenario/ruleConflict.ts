@@ -1,21 +1,21 @@
 import type { HaRule } from '../world/model.ts';
 import { type Scenario, seconds } from './scenario.ts';
+import { scenarioMessages } from './scenarioMessages.ts';
 
 const name = 'scenario-keep-together';
 
-/** A rule contradicts another: Proxmox ignores both, and nothing keeps the services apart any more. */
+/** Scenario: two rules conflict, so Proxmox ignores both and no longer keeps the resources apart. */
 export const ruleConflict: Scenario = {
   id: 'rule-conflict',
-  title: 'Rules Contradict Each Other',
-  description:
-    'A rule is added that keeps together what another keeps apart. Proxmox ignores both until one of them goes.',
+  title: scenarioMessages.ruleConflictTitle(),
+  description: scenarioMessages.ruleConflictDescription(),
   fits: (cluster) => cluster.release.haRules && keptApart(cluster.store.rules) !== null,
   *play({ cluster, say }) {
     const apart = keptApart(cluster.store.rules);
     if (apart === null) return;
     const resources = apart.resources.slice(0, 2);
     try {
-      say(`${resources.join(' and ')}, kept apart by "${apart.rule}", are to be kept together as well.`);
+      say(scenarioMessages.conflictAdded({ resources: resources.join(' and '), rule: apart.rule }));
       cluster.store.rules.set(name, {
         type: 'resource-affinity',
         rule: name,
@@ -24,7 +24,7 @@ export const ruleConflict: Scenario = {
         comment: 'contradicts another rule on purpose',
       });
       yield seconds(240);
-      say(`The contradicting rule is removed; "${apart.rule}" holds again.`);
+      say(scenarioMessages.conflictRemoved({ rule: apart.rule }));
     } finally {
       cluster.store.rules.delete(name);
     }

@@ -1,33 +1,33 @@
 import type { WorldBehaviour } from '../world/behaviour.ts';
 import type { ClusterWorld } from '../world/model.ts';
 
-/** What a scenario waits for before it goes on; seconds of the world's own time. */
+/** A condition that a scenario waits for. Times are in simulated seconds. */
 export type Wait =
   | { readonly kind: 'time'; readonly seconds: number }
   | {
       readonly kind: 'until';
-      /** Looked at in every step of the world. */
+      /** Checked in every simulation step. */
       readonly isSo: () => boolean;
-      /** Goes on after this long at the latest. */
+      /** The scenario continues after this time even if the condition is false. */
       readonly atMostSeconds: number;
     };
 
-/** Where a scenario plays: it acts on the cluster and says what happens. */
+/** The context in which a scenario acts on a cluster and reports its progress. */
 export interface Stage {
   readonly cluster: ClusterWorld;
-  /** Tells the watcher what happens now. */
+  /** Reports the current step to the user. */
   say(text: string): void;
   do(act: (behaviour: WorldBehaviour, nowMs: number) => void): void;
 }
 
-/** A situation that an operator should have seen once before it is real. */
+/** A scripted incident that can be run on a simulated cluster. */
 export interface Scenario {
   readonly id: ScenarioId;
   readonly title: string;
   readonly description: string;
   /** Whether the cluster has what the scenario needs. */
   fits(cluster: ClusterWorld): boolean;
-  /** The course of events. What it changed is put back in its `finally`, so that it can be stopped anywhere. */
+  /** The scenario's steps. It undoes its changes in `finally`, so it can be stopped at any point. */
   play(stage: Stage): Generator<Wait, void, void>;
 }
 
@@ -40,17 +40,17 @@ export const scenarioIds = [
 ] as const;
 export type ScenarioId = (typeof scenarioIds)[number];
 
-/** Waits for some seconds. */
+/** Waits for a number of seconds. */
 export function seconds(count: number): Wait {
   return { kind: 'time', seconds: count };
 }
 
-/** Waits until something is so, at most for some seconds. */
+/** Waits for a condition, with a timeout. */
 export function until(isSo: () => boolean, atMostSeconds: number): Wait {
   return { kind: 'until', isSo, atMostSeconds };
 }
 
-/** Nodes that run HA services now, the busiest first. */
+/** Returns the nodes that are running HA resources, busiest first. */
 export function busyNodes({ nodes, store }: ClusterWorld): string[] {
   const counts = new Map([...nodes.keys()].map((name) => [name, 0]));
   for (const { node, state } of Object.values(store.managerStatus?.service_status ?? {}))
@@ -61,7 +61,7 @@ export function busyNodes({ nodes, store }: ClusterWorld): string[] {
     .map(([name]) => name);
 }
 
-/** Whether the manager sees every node online and no service is anywhere between two states. */
+/** Whether the HA manager sees every node online and no resource is in transition. */
 export function isQuiet({ nodes, store, quorate }: ClusterWorld): boolean {
   const manager = store.managerStatus;
   if (manager === null || !quorate) return false;

@@ -2,13 +2,14 @@ import { WorldCommandError } from '../world/behaviour.ts';
 import type { ClusterWorld } from '../world/model.ts';
 import type { World } from '../world/world.ts';
 import type { ScenarioId, Wait } from './scenario.ts';
+import { scenarioMessages } from './scenarioMessages.ts';
 import { scenarios } from './scenarios.ts';
 
-/** What plays, or played last. */
+/** The state of the current or most recent scenario. */
 export interface ScenarioState {
   readonly id: ScenarioId;
   readonly cluster: string;
-  /** What was said so far, the newest last. */
+  /** The progress messages so far, newest last. */
   readonly said: readonly { readonly atMs: number; readonly text: string }[];
   readonly isOver: boolean;
 }
@@ -23,7 +24,7 @@ interface Playing {
   isOver: boolean;
 }
 
-/** Plays one scenario at a time on a world, step by step with it. */
+/** Runs one scenario at a time, in step with the simulation. */
 export class ScenarioRunner {
   readonly #world: World;
   #playing: Playing | null = null;
@@ -40,19 +41,21 @@ export class ScenarioRunner {
   }
 
   /**
-   * Begins a scenario on a cluster, or on the first one that has what it needs.
+   * Starts a scenario on the named cluster, or on the first suitable one.
    *
-   * @throws WorldCommandError when another one plays or no cluster fits.
+   * @throws WorldCommandError if another scenario is running or no cluster is suitable
    */
   start(id: ScenarioId, clusterName?: string): void {
     if (this.#playing?.isOver === false)
-      throw new WorldCommandError(`The scenario '${this.#playing.id}' still plays. Stop it first.`);
+      throw new WorldCommandError(scenarioMessages.alreadyRunning({ id: this.#playing.id }));
     const scenario = scenarios.find((known) => known.id === id);
-    if (scenario === undefined) throw new WorldCommandError(`There is no scenario '${id}'.`);
+    if (scenario === undefined) throw new WorldCommandError(scenarioMessages.unknownScenario({ id }));
     const cluster = this.#clusters(clusterName).find((known) => scenario.fits(known));
     if (cluster === undefined)
       throw new WorldCommandError(
-        `${clusterName === undefined ? 'No cluster here' : `'${clusterName}'`} has what '${id}' needs.`,
+        clusterName === undefined
+          ? scenarioMessages.noSuitableCluster({ id })
+          : scenarioMessages.unsuitableCluster({ cluster: clusterName, id }),
       );
     const said: Playing['said'] = [];
     const course = scenario.play({
@@ -72,7 +75,7 @@ export class ScenarioRunner {
     this.step();
   }
 
-  /** Ends what plays; it puts back what it changed. */
+  /** Stops the running scenario, which undoes its changes. */
   stop(): void {
     const playing = this.#playing;
     if (playing === null || playing.isOver) return;
@@ -85,10 +88,10 @@ export class ScenarioRunner {
     }
   }
 
-  /** Goes on as far as the world has come. */
+  /** Advances the scenario to the current simulated time. */
   step(): void {
     const playing = this.#playing;
-    // What a scenario does tells the world's listener, which comes back here.
+    // A scenario's actions trigger the change listener, which calls this method again.
     if (playing === null || playing.isOver || this.#isStepping) return;
     this.#isStepping = true;
     try {
@@ -109,7 +112,7 @@ export class ScenarioRunner {
     return wait.kind === 'time' ? passedS >= wait.seconds : wait.isSo() || passedS >= wait.atMostSeconds;
   }
 
-  /** Larger clusters first: they show more. */
+  /** Larger clusters come first, because they show more. */
   #clusters(name: string | undefined): ClusterWorld[] {
     return [...this.#world.clusters.values()]
       .map(({ world }) => world)

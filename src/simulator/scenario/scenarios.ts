@@ -5,7 +5,7 @@ import { ruleConflict } from './ruleConflict.ts';
 import type { Scenario } from './scenario.ts';
 import { split } from './split.ts';
 
-/** Every scenario, in the order in which an operator should see them. */
+/** All scenarios, in the order in which they are offered. */
 export const scenarios: readonly Scenario[] = [
   nodeFailure,
   split,

@@ -1,11 +1,11 @@
 import { isQuiet, type Scenario, seconds, until } from './scenario.ts';
+import { scenarioMessages } from './scenarioMessages.ts';
 
-/** The network between the nodes is cut: a minority without quorum, a majority that goes on. */
+/** Scenario: a network partition leaves a minority without quorum while the majority continues. */
 export const split: Scenario = {
   id: 'split',
-  title: 'The Network Splits',
-  description:
-    'A minority with the master is cut off: its nodes lose quorum and are reset, the majority takes over after two minutes.',
+  title: scenarioMessages.splitTitle(),
+  description: scenarioMessages.splitDescription(),
   fits: (cluster) => cluster.nodes.size >= 3 && !cluster.standalone,
   *play({ cluster, say, do: act }) {
     const master = cluster.store.managerStatus?.master_node ?? '';
@@ -14,18 +14,23 @@ export const split: Scenario = {
       .filter((name) => names.includes(name))
       .slice(0, Math.ceil(names.length / 2) - 1);
     try {
-      say(`The network of ${minority.join(' and ')} is cut.`);
+      say(scenarioMessages.isolated({ nodes: minority.join(' and ') }));
       for (const node of minority) act((behaviour, nowMs) => behaviour.setNodeIsolated(node, true, nowMs));
       yield until(() => minority.some((node) => cluster.nodes.get(node)?.power === 'booting'), 120);
-      say(`Without quorum, nodes that hold HA services reset themselves.`);
+      say(scenarioMessages.selfFencing());
       yield until(() => !minority.includes(cluster.store.managerStatus?.master_node ?? ''), 180);
-      say(`${cluster.store.managerStatus?.master_node ?? 'Another node'} is master now.`);
+      const newMaster = cluster.store.managerStatus?.master_node;
+      say(
+        newMaster === undefined
+          ? scenarioMessages.newUnnamedMaster()
+          : scenarioMessages.newMaster({ node: newMaster }),
+      );
       yield seconds(180);
-      say(`The network is whole again.`);
+      say(scenarioMessages.reconnected());
     } finally {
       for (const node of minority) act((behaviour, nowMs) => behaviour.setNodeIsolated(node, false, nowMs));
     }
     yield until(() => isQuiet(cluster), 300);
-    say('All nodes see each other, and the cluster is at rest.');
+    say(scenarioMessages.settled());
   },
 };

@@ -14,7 +14,7 @@ export interface NewBackup {
   readonly isProtected: boolean;
 }
 
-/** Stores a backup under the name its kind of storage gives it. Throws `StorageError` when there is no room. */
+/** Stores a backup under the name that its storage type uses. Throws `StorageError` if the storage is full. */
 export function storeBackup({ volumes }: ClusterWorld, backup: NewBackup): Volume {
   const { guest, node, storage, startedMs, sizeBytes, notes, isProtected } = backup;
   const world = volumes.storage(storage);

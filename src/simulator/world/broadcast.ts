@@ -1,7 +1,7 @@
 import type { GuestBroadcast, GuestWorld } from './model.ts';
 import type { Release } from './release.ts';
 
-/** What a guest's node tells the others of it now. */
+/** Returns the guest status that its node currently broadcasts to the cluster. */
 export function broadcastOf(guest: GuestWorld, release: Release, nowMs: number): GuestBroadcast {
   const broadcast = {
     status: guest.status,
@@ -22,7 +22,7 @@ export function broadcastOf(guest: GuestWorld, release: Release, nowMs: number):
   return release.memhost ? { ...broadcast, memhost: hostMemory(guest) } : broadcast;
 }
 
-/** Memory a guest takes on its host. */
+/** Returns the memory that a guest uses on its host. */
 export function hostMemory(guest: GuestWorld): number {
   return guest.startedAtMs === null ? 0 : Math.floor(guest.usedMemoryBytes * 1.04) + 180_000_000;
 }

@@ -29,7 +29,7 @@ export interface NodeSpec {
   readonly memoryGib?: number;
   readonly cpuModel?: string;
   readonly votes?: number;
-  /** Can be woken over the network. */
+  /** Supports Wake-on-LAN. */
   readonly wakeOnLan?: boolean;
 }
 
@@ -43,7 +43,7 @@ export interface ClusterSpec {
   readonly scheduler?: ClusterWorld['scheduler'];
   readonly tagColors?: ClusterWorld['tagColors'];
   readonly nodeVlans?: ClusterWorld['nodeVlans'];
-  /** Name of the node that is master at the beginning; the first one when absent. */
+  /** The initial HA master. Defaults to the first node. */
   readonly master?: string;
   readonly nodes: readonly NodeSpec[];
   readonly guests: readonly GuestSpec[];
@@ -143,7 +143,7 @@ function buildNode(
   };
 }
 
-/** Puts the HA stack into the state it reaches after some quiet minutes. */
+/** Puts the HA stack into its steady state. */
 function settleHa(cluster: ClusterWorld, master: string, random: Random, nowMs: number): void {
   const { store } = cluster;
   if (store.resources.size === 0) return;
@@ -180,7 +180,7 @@ function settleHa(cluster: ClusterWorld, master: string, random: Random, nowMs: 
   }
 }
 
-/** What a shop did in the last day: backups, updates, a start. */
+/** Adds a typical day of past tasks: backups, updates and a guest start. */
 function addPastTasks(cluster: ClusterWorld, random: Random, nowMs: number): void {
   for (const node of cluster.nodes.values()) {
     const guests = [...(cluster.guestsByNode.get(node.name) ?? [])]

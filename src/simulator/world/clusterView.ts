@@ -2,12 +2,12 @@ import type { ServiceRecord } from '../../ha/haRecords.ts';
 import type { ClusterStore, ClusterWorld, GuestWorld, NodeWorld } from './model.ts';
 
 /**
- * The cluster as one node sees it. Members of the main partition share one picture; a node that was cut off keeps what
- * it last saw of the cluster file system and only hears itself.
+ * The cluster as one node sees it. Members of the main partition share one state. An isolated node keeps its last
+ * copy of the cluster file system and sees only itself.
  */
 export class ClusterView {
   readonly cluster: ClusterWorld;
-  /** The node that answers. */
+  /** The node whose view this is. */
   readonly node: NodeWorld;
   readonly nowMs: number;
 
@@ -29,22 +29,22 @@ export class ClusterView {
     return this.node.frozen ?? this.cluster.store;
   }
 
-  /** Membership as this node has it. */
+  /** Whether this node sees the other as a member. */
   isOnline(node: NodeWorld): boolean {
     return node === this.node || (this.#inMain && node.member);
   }
 
-  /** The same cluster seen by another node, which must be reachable. */
+  /** Returns the view of another node, which must be reachable. */
   from(node: NodeWorld): ClusterView {
     return new ClusterView(this.cluster, node, this.nowMs);
   }
 
-  /** The same at another moment. */
+  /** Returns this view at another time. */
   at(nowMs: number): ClusterView {
     return new ClusterView(this.cluster, this.node, nowMs);
   }
 
-  /** True while the statistics `node` broadcast last are still kept here. */
+  /** Whether this node still has the statistics that `node` last broadcast. */
   hasStatsOf(node: NodeWorld): boolean {
     if (this.isOnline(node)) return true;
     const contactLostAt = Math.min(

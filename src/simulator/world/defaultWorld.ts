@@ -4,7 +4,7 @@ import { hostileGuests } from './defaultWorld/hostile.ts';
 import { labSpec } from './defaultWorld/lab.ts';
 import { prodSpec } from './defaultWorld/prod.ts';
 
-/** The three clusters of the demo: an older lab with HA groups, production with HA rules, a lone machine at the edge. */
+/** Returns the three demo clusters: an older lab with HA groups, production with HA rules, and a standalone edge node. */
 export function defaultClusterSpecs(hostileNames: boolean): ClusterSpec[] {
   const specs = [labSpec(), prodSpec(), edgeSpec()];
   return hostileNames

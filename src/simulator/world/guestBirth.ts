@@ -5,7 +5,7 @@ import type { ClusterWorld, GuestWorld } from './model.ts';
 import { moveGuest } from './model.ts';
 import { hashText, type Random } from './random.ts';
 
-/** A guest that comes into being through the API. */
+/** A guest that is being created through the API. */
 export interface NewGuest {
   readonly vmid: number;
   readonly type: GuestType;
@@ -15,7 +15,7 @@ export interface NewGuest {
   readonly nowMs: number;
 }
 
-/** Puts an empty, locked configuration in its place; what it holds follows when its task has made it. */
+/** Adds a guest with an empty, locked configuration, which its creation task fills in later. */
 export function addGuest(
   cluster: ClusterWorld,
   { vmid, type, node, lock, pool, nowMs }: NewGuest,
@@ -59,7 +59,7 @@ export function addGuest(
   return guest;
 }
 
-/** Gives a guest a whole configuration. */
+/** Replaces a guest's whole configuration. */
 export function setConfig(
   cluster: ClusterWorld,
   guest: GuestWorld,
@@ -73,7 +73,7 @@ export function setConfig(
   refreshFacts(guest, cluster.nodes.get(node)?.cores ?? 1);
 }
 
-/** Keys that are kept apart from the others. */
+/** Configuration keys that are stored separately from the others. */
 export const flagKeys: ReadonlySet<string> = new Set(['lock', 'template']);
 
 /** Sets one of {@link flagKeys}; false for any other key. */
@@ -84,7 +84,7 @@ export function setFlagKey(guest: GuestWorld, key: string, value: string | null)
   return true;
 }
 
-/** Takes a guest's configuration away. Its volumes are another matter. */
+/** Removes a guest's configuration, but not its volumes. */
 export function removeGuest(cluster: ClusterWorld, guest: GuestWorld): void {
   const node = cluster.store.guestNodes.get(guest.vmid);
   if (node !== undefined) cluster.guestsByNode.get(node)?.delete(guest);
@@ -92,7 +92,7 @@ export function removeGuest(cluster: ClusterWorld, guest: GuestWorld): void {
   cluster.guests.delete(guest.vmid);
 }
 
-/** A MAC address with the prefix Proxmox gives new cards. */
+/** Returns a random MAC address with Proxmox's prefix. */
 export function newMac(random: Random): string {
   return `BC:24:11:${random
     .hex(6)
@@ -104,7 +104,7 @@ export function newUuid(random: Random): string {
   return uuidFrom(random.hex(32));
 }
 
-/** A name-based identifier: the same label always gives the same one. */
+/** Returns a UUID that is derived from the VMID and a label. */
 export function uuidOf(vmid: number, label: string): string {
   return uuidFrom(createHash('sha1').update(`${label}/${vmid}`).digest('hex'));
 }

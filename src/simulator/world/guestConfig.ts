@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { isDiskKey, keepUnused, mainDisk, volumeOf } from './guestDisks.ts';
 import type { GuestWorld } from './model.ts';
 
-/** Keys whose values Proxmox gives as numbers; all others are texts, a VM's memory among them. */
+/** Keys that Proxmox returns as numbers. All others are strings, including a VM's memory. */
 const numericKeys = {
   qemu: new Set(
     'acpi autostart balloon ciupgrade cores cpuunits freeze keephugepages kvm localtime migrate_speed numa onboot protection reboot shares smp sockets tablet tdf vcpus'.split(
@@ -13,9 +13,9 @@ const numericKeys = {
 } as const;
 
 /**
- * Brings what lists show in line with the configuration.
+ * Updates the fields that guest lists derive from the configuration.
  *
- * @param nodeCores what a container without a limit uses; what it used before when absent
+ * @param nodeCores the cores of a container without a limit; defaults to its previous value
  */
 export function refreshFacts(guest: GuestWorld, nodeCores: number = guest.cores): void {
   const { config, type } = guest;
@@ -34,12 +34,12 @@ export function refreshFacts(guest: GuestWorld, nodeCores: number = guest.cores)
   guest.diskBytes = mainDisk(type, config)?.sizeBytes ?? 0;
 }
 
-/** The name of a guest that was given none. */
+/** Returns the name of a guest that has none configured. */
 function defaultName({ type, vmid }: Pick<GuestWorld, 'type' | 'vmid'>): string {
   return `${type === 'qemu' ? 'VM' : 'CT'} ${vmid}`;
 }
 
-/** SHA-1 over everything in the configuration file, what waits for a restart included. */
+/** Returns the SHA-1 of the configuration file, including pending changes. */
 export function digestOfGuest({ config, pending, lock, template }: GuestWorld): string {
   return createHash('sha1')
     .update(JSON.stringify([[...config], [...pending], lock, template]))
@@ -47,9 +47,9 @@ export function digestOfGuest({ config, pending, lock, template }: GuestWorld): 
 }
 
 /**
- * The configuration as the API gives it.
+ * Returns the configuration as the API reports it.
  *
- * @param isCurrent what is in force now; otherwise what will be after the next start
+ * @param isCurrent whether to omit pending changes
  */
 export function configRow(guest: GuestWorld, isCurrent: boolean): Record<string, string | number> {
   const row: Record<string, string | number> = {};
@@ -67,12 +67,12 @@ export function configRow(guest: GuestWorld, isCurrent: boolean): Record<string,
   return row;
 }
 
-/** One value in the type the API gives it. */
+/** Converts a configuration value to the type that the API returns. */
 export function configValue({ type }: Pick<GuestWorld, 'type'>, key: string, value: string): string | number {
   return numericKeys[type].has(key) && /^-?\d+$/.test(value) ? Number(value) : value;
 }
 
-/** Makes what waited for a restart hold. */
+/** Applies the pending changes. */
 export function applyPending(guest: GuestWorld): void {
   if (guest.pending.size === 0) return;
   for (const [key, value] of guest.pending) {

@@ -14,14 +14,14 @@ const diskKeys = {
   lxc: /^(?:rootfs|mp\d+)$/,
 } as const;
 
-/** Name of the part of a disk's text that has no name. */
+/** The name of the unnamed first option of a disk. */
 export const diskDefaultKey = { qemu: 'file', lxc: 'volume' } as const;
 
 export function isDiskKey(type: GuestType, key: string): boolean {
   return diskKeys[type].test(key);
 }
 
-/** Options of a disk's text, its volume under the name its kind gives it. */
+/** Parses a disk's options. The volume is stored under the guest type's default key. */
 export function parseDisk(type: GuestType, text: string): Options {
   return parseOptions(text, diskDefaultKey[type]);
 }
@@ -30,12 +30,12 @@ export function isCdrom(options: Options): boolean {
   return options.get('media') === 'cdrom';
 }
 
-/** Whether a volume is the drive that hands cloud-init its data. */
+/** Whether a volume is the cloud-init drive. */
 export function isCloudInit(volid: string): boolean {
   return /-cloudinit(?:\.\w+)?$/.test(volid);
 }
 
-/** Volumes a guest owns through its configuration: disks and mount points, not CD images, not unused ones. */
+/** Returns a guest's disks and mount points, without CD images and unused volumes. */
 export function disksOf(type: GuestType, config: ReadonlyMap<string, string>): GuestDisk[] {
   const disks: GuestDisk[] = [];
   for (const [key, text] of config) {
@@ -48,20 +48,20 @@ export function disksOf(type: GuestType, config: ReadonlyMap<string, string>): G
   return disks;
 }
 
-/** Volumes that were taken out of use but not removed. */
+/** Returns the volumes that were detached but not deleted. */
 export function unusedOf(config: ReadonlyMap<string, string>): [key: string, volid: string][] {
   return [...config].flatMap(([key, text]): [string, string][] =>
     /^unused\d+$/.test(key) ? [[key, text.split(',')[0] ?? '']] : [],
   );
 }
 
-/** `storage:8` asks for a new volume of 8 GiB. */
+/** Parses an allocation request: `storage:8` means a new 8 GiB volume. */
 export function wantedVolume(volid: string): { readonly storage: string; readonly gib: number } | null {
   const match = /^([A-Za-z][A-Za-z0-9._-]*):(\d+(?:\.\d+)?)$/.exec(volid);
   return match === null ? null : { storage: match[1] ?? '', gib: Number(match[2]) };
 }
 
-/** The disk a guest starts from: what lists show as its size. */
+/** Returns the boot disk, whose size guest lists report. */
 export function mainDisk(type: GuestType, config: ReadonlyMap<string, string>): GuestDisk | undefined {
   const disks = disksOf(type, config);
   if (type === 'lxc') return disks.find(({ key }) => key === 'rootfs');
@@ -70,15 +70,15 @@ export function mainDisk(type: GuestType, config: ReadonlyMap<string, string>): 
   return first ?? disks.find(({ key }) => /^(?:scsi|virtio|sata|ide)/.test(key));
 }
 
-/** The volume a disk's text names. */
+/** Returns the volume ID in a disk's options. */
 export function volumeOf(type: GuestType, value: string): string {
   return parseDisk(type, value).get(diskDefaultKey[type]) ?? '';
 }
 
 /**
- * A disk that leaves its place is kept as unused, so that nothing is lost by a change. CD images just go.
+ * Keeps a detached disk as an unused volume, so that no change loses data. CD images are just removed.
  *
- * @returns the key it is kept under
+ * @returns the `unusedN` key
  */
 export function keepUnused(type: GuestType, config: Map<string, string>, value: string): string | null {
   const volid = volumeOf(type, value);

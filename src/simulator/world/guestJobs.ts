@@ -8,7 +8,7 @@ import { logStamp, runTime, type Task } from './tasks.ts';
 
 type JobKind = 'start' | 'stop' | 'migrate' | 'relocate';
 
-/** Told how a job ended and when. */
+/** Called with a job's result when it ends. */
 export type EndOfJob = (ok: boolean, nowMs: number) => void;
 
 /** Work in progress on one guest. */
@@ -21,12 +21,12 @@ interface GuestJob {
   /** A relocation stops first, then moves. */
   stopsAtMs: number | null;
   readonly task: Task;
-  /** What it ends with halfway, for a fault that somebody asked for. */
+  /** The error of an injected fault that ends the job halfway. */
   readonly fault: string | null;
   readonly onEnd: EndOfJob | null;
 }
 
-/** Runs starts, stops and moves of guests: each takes its time, has a task and ends well or not. */
+/** Runs guest starts, stops and moves. Each takes time, has a task, and can fail. */
 export class GuestJobs {
   readonly #cluster: ClusterWorld;
   readonly #random: Random;
@@ -106,7 +106,7 @@ export class GuestJobs {
     });
   }
 
-  /** Ends the work behind a task before its time; false when it is not done here. */
+  /** Cancels the job of a task. Returns false if the task is not one of these jobs. */
   cancel(upid: string, nowMs: number): boolean {
     const job = [...this.#jobs.values()].find(({ task }) => task.upid === upid);
     if (job === undefined) return false;
@@ -124,7 +124,7 @@ export class GuestJobs {
     }
   }
 
-  /** A node died: what it was doing is lost. */
+  /** Aborts the jobs of a node that has failed. */
   dropNode(node: string, nowMs: number): void {
     for (const job of [...this.#jobs.values()]) {
       if (job.node !== node) continue;
@@ -167,7 +167,7 @@ export class GuestJobs {
     job.onEnd?.(false, nowMs);
   }
 
-  /** Ends a move: the configuration changes node, which needs quorum and a living target. */
+  /** Completes a move by transferring the configuration, which needs quorum and an online target. */
   #arrive(job: GuestJob, nowMs: number): boolean {
     const target = this.#cluster.nodes.get(job.target ?? '');
     if (target === undefined || !target.member || !this.#cluster.quorate) return false;
@@ -181,7 +181,7 @@ export class GuestJobs {
   }
 }
 
-/** A machine that moved while it ran has a new process, by which its uptime is counted. */
+/** Resets the uptime of a live-migrated VM, which has a new process. */
 export function renewProcess(guest: GuestWorld, nowMs: number, random: Random): void {
   guest.startedAtMs = nowMs;
   guest.pid = random.between(1500, 3_900_000);
@@ -192,7 +192,7 @@ export function failedStart({ type, vmid }: GuestWorld): string {
   return type === 'lxc' ? `startup for container '${vmid}' failed` : 'start failed: QEMU exited with code 1';
 }
 
-/** Brings a guest up at once. */
+/** Starts a guest immediately. */
 export function startGuest(guest: GuestWorld, nowMs: number, random: Random): void {
   if (guest.template || guest.startedAtMs !== null) return;
   applyPending(guest);
@@ -202,7 +202,7 @@ export function startGuest(guest: GuestWorld, nowMs: number, random: Random): vo
   refreshGuest(guest, nowMs, 0);
 }
 
-/** Takes a guest down at once. */
+/** Stops a guest immediately. */
 export function stopGuest(guest: GuestWorld): void {
   guest.status = 'stopped';
   guest.startedAtMs = null;
@@ -210,7 +210,7 @@ export function stopGuest(guest: GuestWorld): void {
   clearGuestLoad(guest);
 }
 
-/** What the task of a job ends with that somebody stopped. */
+/** Returns the task status of a job that was canceled. */
 function interruptedJob(kind: JobKind): string {
   if (kind === 'migrate') return 'migration problems';
   return kind === 'relocate' ? 'migration aborted' : 'received interrupt';

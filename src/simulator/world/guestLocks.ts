@@ -1,4 +1,4 @@
-/** Why a guest can be locked, in the words of its configuration. */
+/** The values of a guest's `lock` setting. */
 export const guestLocks = [
   'backup',
   'clone',

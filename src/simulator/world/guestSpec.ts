@@ -12,7 +12,7 @@ import { fileName, formatOf, type Volume } from './volumes.ts';
 const gib = 1024 ** 3;
 const hourMs = 3_600_000;
 
-/** Description of one guest to build; what is absent gets a sensible value. */
+/** The description of a simulated guest. Omitted fields get defaults. */
 export interface GuestSpec {
   readonly vmid: number;
   readonly type?: GuestType;
@@ -54,7 +54,7 @@ export interface GuestSpec {
   readonly ha?: Omit<HaResource, 'sid'>;
 }
 
-/** Builds a guest as it looks after a while, with its configuration and its volumes. */
+/** Builds a guest that has existed for a while, with its configuration and volumes. */
 export function buildGuest(
   spec: GuestSpec,
   cluster: ClusterWorld,
@@ -125,7 +125,7 @@ export function buildGuest(
   return guest;
 }
 
-/** A volume that was made some time ago; half of it is written. */
+/** Adds an existing volume that is half full. */
 function addVolume(
   cluster: ClusterWorld,
   guest: GuestWorld,
@@ -154,7 +154,7 @@ function addVolume(
   return volume;
 }
 
-/** What the dialogs of Proxmox leave behind for a guest like this. */
+/** Returns the configuration that Proxmox's creation wizard would write. */
 function usualConfig(
   cluster: ClusterWorld,
   guest: GuestWorld,

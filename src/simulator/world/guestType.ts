@@ -1,2 +1,2 @@
-/** VM or container, in the words of Proxmox's paths. */
+/** VM or container, as named in Proxmox's API paths. */
 export type GuestType = 'qemu' | 'lxc';

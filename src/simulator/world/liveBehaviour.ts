@@ -26,14 +26,14 @@ export interface LiveBehaviourOptions {
   readonly random: Random;
   /** Faults that hit the tasks of guests. */
   readonly faults: TaskFaults;
-  /** Moves a guest by itself every few minutes. */
+  /** Migrates a random guest every few minutes. */
   readonly spontaneousMoves: boolean;
   /** Divides every delay. */
   readonly speed: number;
   readonly nowMs: number;
 }
 
-/** Creates the behaviour: loads wander, guests move now and then, and the HA stack runs on the HA engine. */
+/** Creates the behavior of a live cluster: varying load, occasional migrations, and a running HA stack. */
 export function createLiveBehaviour(options: LiveBehaviourOptions): WorldBehaviour {
   return new LiveBehaviour(options);
 }
@@ -102,7 +102,9 @@ class LiveBehaviour implements WorldBehaviour {
   setNodeMaintenance(name: string, enabled: boolean): void {
     const node = this.#node(name);
     if (this.#cluster.store.managerStatus === null)
-      throw new WorldCommandError('HA was never used here, so there is no maintenance mode.');
+      throw new WorldCommandError(
+        'Maintenance mode is unavailable because HA has never been active in this cluster.',
+      );
     this.#needQuorum();
     this.#ha.queue.push(`${enabled ? 'enable' : 'disable'}-node-maintenance ${node.name}`);
     this.#cluster.revision += 1;
@@ -122,7 +124,7 @@ class LiveBehaviour implements WorldBehaviour {
     this.#node(target);
     this.#needQuorum();
     const source = this.#cluster.store.guestNodes.get(vmid);
-    if (source === target) throw new WorldCommandError(`Guest ${vmid} already is on '${target}'.`);
+    if (source === target) throw new WorldCommandError(`Guest ${vmid} is already on '${target}'.`);
     if (guest.lock !== null) throw new WorldCommandError(`Guest ${vmid} is locked (${guest.lock}).`);
     const sid = sidOf(guest);
     const resource = this.#cluster.store.resources.get(sid);
@@ -162,7 +164,7 @@ class LiveBehaviour implements WorldBehaviour {
   setHaResource(sid: string, change: { state?: RequestState; crmState?: ServiceState }): void {
     const resource = this.#cluster.store.resources.get(sid);
     if (resource === undefined)
-      throw new WorldCommandError(`'${sid}' is not HA managed in ${this.#cluster.name}.`);
+      throw new WorldCommandError(`'${sid}' is not managed by HA in ${this.#cluster.name}.`);
     this.#needQuorum();
     if (change.state !== undefined) resource.state = change.state;
     if (change.crmState !== undefined) this.#forceState(sid, change.crmState);
@@ -186,7 +188,7 @@ class LiveBehaviour implements WorldBehaviour {
 
   shutDownNode(name: string, kind: ShutdownKind, nowMs: number): void {
     const node = this.#node(name);
-    if (node.power !== 'on') throw new WorldCommandError(`Node '${name}' is not up.`);
+    if (node.power !== 'on') throw new WorldCommandError(`Node '${name}' is not running.`);
     for (const guest of this.#guestsOn(node))
       if (guest.startedAtMs !== null && !this.#isHandledByHa(guest)) this.#jobs.stop(guest, nowMs);
     this.#ha.shutDown(node, kind);
@@ -197,7 +199,7 @@ class LiveBehaviour implements WorldBehaviour {
     const { store } = this.#cluster;
     const record = store.managerStatus?.service_status[sid];
     if (store.managerStatus === null || record === undefined)
-      throw new WorldCommandError(`The manager does not know '${sid}' yet.`);
+      throw new WorldCommandError(`The HA manager has not processed '${sid}' yet.`);
     const forced = {
       state,
       uid: newUid(this.#random),
@@ -235,7 +237,7 @@ class LiveBehaviour implements WorldBehaviour {
     this.#killGuests(node, nowMs);
   }
 
-  /** Power goes and comes back at once. */
+  /** Power-cycles a node. */
   #reset(node: NodeWorld, nowMs: number): void {
     if (node.power !== 'on') return;
     this.#killGuests(node, nowMs);
@@ -248,10 +250,7 @@ class LiveBehaviour implements WorldBehaviour {
     node.readyAtMs = nowMs + this.#cluster.timings.bootMs;
   }
 
-  /**
-   * The machines are gone, but what others know of them stays: only whether they run is reset when the node is
-   * back. Recovery on another node does the same for the guests it takes.
-   */
+  /** Kills the node's guests. Other nodes keep their last status until the node returns or HA recovers them. */
   #killGuests(node: NodeWorld, nowMs: number): void {
     this.#jobs.dropNode(node.name, nowMs);
     this.#ha.onNodeLost(node);
@@ -260,7 +259,7 @@ class LiveBehaviour implements WorldBehaviour {
   #finishBoot(node: NodeWorld, nowMs: number): void {
     if (node.power !== 'booting' || nowMs < node.readyAtMs) return;
     node.power = 'on';
-    // Until now the others know it as it was before.
+    // Other nodes have seen the previous boot time until now.
     node.bootedAtMs = node.readyAtMs - this.#cluster.timings.bootMs;
     node.nextStatsAtMs = nowMs;
     for (const guest of this.#guestsOn(node)) stopGuest(guest);

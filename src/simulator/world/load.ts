@@ -4,7 +4,7 @@ import { wander } from './random.ts';
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
-/** What a running guest uses at a moment; pure, so that series and present values agree. */
+/** A running guest's resource usage. It is a pure function of time, so series and current values agree. */
 export interface GuestLoad {
   /** Share of its cores, 0..1. */
   readonly cpu: number;
@@ -34,7 +34,7 @@ export function guestLoadAt(guest: GuestWorld, timeMs: number): GuestLoad {
   };
 }
 
-/** Recomputes a running guest's values and moves its counters on by `elapsedMs`. */
+/** Recomputes a running guest's usage and advances its counters by `elapsedMs`. */
 export function refreshGuest(guest: GuestWorld, nowMs: number, elapsedMs: number): void {
   if (guest.startedAtMs === null) {
     clearGuestLoad(guest);
@@ -50,7 +50,7 @@ export function refreshGuest(guest: GuestWorld, nowMs: number, elapsedMs: number
   guest.diskWriteBytes += Math.floor(load.diskWriteBytesPerSecond * seconds);
 }
 
-/** What a guest that does not run shows. */
+/** Resets the usage of a stopped guest. */
 export function clearGuestLoad(guest: GuestWorld): void {
   guest.cpu = 0;
   guest.usedMemoryBytes = 0;
@@ -75,7 +75,7 @@ export function refreshNode(node: NodeWorld, guests: Iterable<GuestWorld>, nowMs
   );
 }
 
-/** A fraction in as many digits as Perl prints. */
+/** Rounds a fraction to the digits that Perl prints. */
 function printed(value: number): number {
   return Number(value.toPrecision(15));
 }

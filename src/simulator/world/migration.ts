@@ -4,21 +4,21 @@ import { parseOptions } from './propertyString.ts';
 import { isOnNode } from './storageWorld.ts';
 import { storageOf } from './volumes.ts';
 
-/** Something a guest has on a storage that only its own node reaches. */
+/** A guest's volume on a storage that only its own node can access. */
 export interface LocalVolume {
   /** Key of the configuration that names it. */
   readonly key: string;
   readonly volid: string;
   readonly sizeBytes: number;
-  /** What it takes of its storage. */
+  /** The space that it occupies. */
   readonly takenBytes: number;
   readonly format: string;
-  /** An image in the CD drive, which does not go with the guest. */
+  /** An ISO image in the CD drive, which is not migrated. */
   readonly isImage: boolean;
   readonly isUnused: boolean;
 }
 
-/** Disks, images and unused volumes of a guest that lie on storages of its node alone. */
+/** Returns a guest's disks, images and unused volumes on local storages. */
 export function localVolumes(cluster: ClusterWorld, guest: GuestWorld): LocalVolume[] {
   const node = cluster.store.guestNodes.get(guest.vmid) ?? '';
   const attached = [...guest.config].flatMap(([key, value]) =>
@@ -44,7 +44,7 @@ export function localVolumes(cluster: ClusterWorld, guest: GuestWorld): LocalVol
   });
 }
 
-/** Storages that a guest's disks and images lie on and that a node does not have. */
+/** Returns the storages that a guest uses and a node lacks. */
 export function missingStorages(cluster: ClusterWorld, guest: GuestWorld, node: string): string[] {
   const names = [...guest.config].flatMap(([key, value]) =>
     isDiskKey(guest.type, key) ? [storageOf(volumeOf(guest.type, value))] : [],

@@ -5,17 +5,17 @@ import type { StorageWorld } from './storageWorld.ts';
 import type { TaskStore } from './tasks.ts';
 import type { VolumeStore } from './volumes.ts';
 
-/** Wanted state of an HA resource. */
+/** The requested states of an HA resource. */
 export const requestStates = ['started', 'stopped', 'disabled', 'ignored', 'enabled'] as const;
 export type RequestState = (typeof requestStates)[number];
 
 export type DisarmMode = 'freeze' | 'ignore';
 
-/** The manager status file, with its own key names; `timestamp` in seconds of the wall's clock. */
+/** The manager status file, with Proxmox's key names. `timestamp` is in wall-clock seconds. */
 export interface ManagerStatus extends Omit<ManagerRecord, 'node_request'> {
   master_node: string;
   timestamp: number;
-  /** Absent when nothing is asked of any node. */
+  /** Absent when no node has a pending request. */
   node_request?: ManagerRecord['node_request'];
 }
 
@@ -63,7 +63,7 @@ export type HaRule =
       readonly comment?: string;
     };
 
-/** What the cluster file system holds and therefore what a cut-off node keeps seeing unchanged. */
+/** The content of the cluster file system. An isolated node keeps a frozen copy. */
 export interface ClusterStore {
   /** Absent until HA was used once. */
   managerStatus: ManagerStatus | null;
@@ -73,19 +73,19 @@ export interface ClusterStore {
   resources: Map<string, HaResource>;
   groups: Map<string, HaGroup>;
   rules: Map<string, HaRule>;
-  /** Where each guest's configuration lies. */
+  /** The node that has each guest's configuration. */
   guestNodes: Map<number, string>;
 }
 
 export type NodePower = 'on' | 'off' | 'booting';
 
-/** One machine of a cluster. */
+/** One node of a cluster. */
 export interface NodeWorld {
   readonly name: string;
   /** 0 on a standalone node. */
   readonly nodeId: number;
   readonly ip: string;
-  /** Where it listens for the signal that wakes it; null when nobody entered that. */
+  /** The MAC address for Wake-on-LAN; null if not configured. */
   readonly wakeAddress: string | null;
   readonly votes: number;
   readonly cores: number;
@@ -94,13 +94,13 @@ export interface NodeWorld {
   readonly cpuModel: string;
   readonly loadKey: number;
   power: NodePower;
-  /** Cut off from the other nodes, running or not. */
+  /** Isolated from the other nodes, whether or not it is running. */
   isolated: boolean;
-  /** Member of the main partition, as the membership service has noticed. */
+  /** Whether Corosync counts it as a member of the main partition. */
   member: boolean;
   /** When contact with the main partition was lost; null while there is contact. */
   lostAtMs: number | null;
-  /** When the present boot began. */
+  /** When the current boot began. */
   bootedAtMs: number;
   /** When a booting node will be up. */
   readyAtMs: number;
@@ -112,7 +112,7 @@ export interface NodeWorld {
   usedRootBytes: number;
   /** When the node refreshes its statistics next. */
   nextStatsAtMs: number;
-  /** PEM of its certificate; empty while nobody can reach the node. */
+  /** Its certificate in PEM format; empty for a node without a listener. */
   certificate: string;
   /** SHA-256 of its certificate in colon form. */
   fingerprint: string;
@@ -123,7 +123,7 @@ export interface SnapshotWorld {
   readonly takenAtS: number;
   readonly description: string;
   readonly withMemory: boolean;
-  /** Snapshot that the guest stood on when this one was taken. */
+  /** The snapshot that was current when this one was taken. */
   parent: string | null;
   readonly config: ReadonlyMap<string, string>;
 }
@@ -132,12 +132,12 @@ export interface SnapshotWorld {
 export interface GuestWorld {
   readonly vmid: number;
   readonly type: GuestType;
-  /** The configuration file: what is in force now. Lock and template flag are kept apart. */
+  /** The active configuration. The lock and the template flag are stored separately. */
   readonly config: Map<string, string>;
-  /** Changes that wait for the guest's next start; null for a key that goes away. */
+  /** Changes that take effect at the next start; null deletes a key. */
   readonly pending: Map<string, string | null>;
   readonly snapshots: Map<string, SnapshotWorld>;
-  // What lists show of the configuration; refreshFacts keeps it in line.
+  // Derived from the configuration by refreshDerivedFields.
   name: string;
   tags: readonly string[];
   pool: string | null;
@@ -165,13 +165,13 @@ export interface GuestWorld {
   netOutBytes: number;
   diskReadBytes: number;
   diskWriteBytes: number;
-  /** What the cluster was last told of it; null until its node did so for the first time. */
+  /** The last status that its node broadcast; null before the first broadcast. */
   broadcast: GuestBroadcast | null;
 }
 
 /**
- * What pvestatd of a guest's node tells all nodes every ten seconds, with the key names of the API. Lists of the whole
- * cluster know no more, so that they show a guest as running that was stopped since.
+ * The guest status that pvestatd broadcasts every 10s, with the API's key names. Cluster-wide lists use only this, so
+ * they can show a stopped guest as running.
  */
 export interface GuestBroadcast {
   readonly status: string;
@@ -194,31 +194,31 @@ export interface GuestBroadcast {
 
 export type QdeviceState = 'none' | 'connected' | 'disconnected';
 
-/** Delays of the behaviour in milliseconds of wall time; all real delays divided by the speed. */
+/** Simulated delays in wall-clock milliseconds: the real delays divided by the speed. */
 export interface Timings {
   readonly stepMs: number;
-  /** A second by the clocks of the cluster. */
+  /** One simulated second. */
   readonly secondMs: number;
-  /** From the loss of a node until the others take it for offline: token and consensus of corosync. */
+  /** The time from a node failure until the others mark it offline: Corosync's token and consensus timeouts. */
   readonly membershipMs: number;
-  /** How long pveproxy waits for a node that was there a moment ago. */
+  /** How long pveproxy tries to connect to a node that has just failed. */
   readonly connectTimeoutMs: number;
-  /** How long the network takes to say that nobody is there. */
+  /** The time until a connection fails with "no route to host". */
   readonly noRouteMs: number;
   readonly bootMs: number;
   readonly guestStartMs: number;
   readonly guestStopMs: number;
   readonly migrationMinMs: number;
   readonly migrationMaxMs: number;
-  /** Making the configuration and the empty volumes of a guest. */
+  /** The time to create a guest's configuration and empty volumes. */
   readonly guestCreateMs: number;
   readonly guestDestroyMs: number;
-  /** Copying of volumes. */
+  /** The time to copy volumes. */
   readonly copyMsPerGib: number;
   readonly statsMs: number;
-  /** Age at which an LRM or master timestamp reads as dead. */
+  /** The age at which an LRM or master timestamp counts as dead. */
   readonly staleMs: number;
-  /** Age at which broadcast statistics are forgotten. */
+  /** The age at which broadcast statistics expire. */
   readonly statsExpiryMs: number;
 }
 
@@ -240,13 +240,13 @@ export function timingsFor(speed: number): Timings {
     guestDestroyMs: scaled(3000),
     copyMsPerGib: scaled(700),
     statsMs: scaled(10_000),
-    // Timestamps are whole seconds, so that a shorter age could not be known.
+    // Timestamps are whole seconds, so a shorter age cannot be measured.
     staleMs: Math.max(1500, scaled(30_000)),
     statsExpiryMs: scaled(300_000),
   };
 }
 
-/** A replication job with how it went; times are epoch seconds. */
+/** A replication job and its status. Times are epoch seconds. */
 export interface ReplicationWorld {
   readonly guest: number;
   readonly target: string;
@@ -255,21 +255,21 @@ export interface ReplicationWorld {
   error?: string;
 }
 
-/** Everything there is to know about one simulated cluster. */
+/** The complete state of one simulated cluster. */
 export interface ClusterWorld {
   readonly name: string;
   readonly release: Release;
   /** A single node outside any cluster. */
   readonly standalone: boolean;
-  /** Version counter of the corosync configuration, in which nodes, their votes and a quorum device stand. */
+  /** The version of the Corosync configuration, which lists nodes, votes and the quorum device. */
   configVersion: number;
-  /** What the nodes' local time is ahead of UTC; texts use local time, timestamps do not. */
+  /** The nodes' offset from UTC. Status texts use local time; timestamps do not. */
   readonly utcOffsetMinutes: number;
   /** PEM of the authority that signs the certificates of its nodes; empty over plain HTTP. */
   authority: string;
   /** Cluster resource scheduler: `basic`, `static` or `dynamic`. */
   readonly scheduler: 'basic' | 'static' | 'dynamic';
-  /** Colours that were chosen for tags: `rrggbb`, and that of the text behind a colon if there is one. */
+  /** Tag color overrides: `rrggbb`, optionally followed by a colon and the text color. */
   readonly tagColors: Readonly<Record<string, string>>;
   /** VLANs in which every node has an interface of its own. */
   readonly nodeVlans: readonly number[];
@@ -286,7 +286,7 @@ export interface ClusterWorld {
   readonly storages: readonly StorageWorld[];
   readonly volumes: VolumeStore;
   readonly pools: ReadonlyMap<string, string>;
-  /** None at first. They copy nothing; a test says how they go. */
+  /** Initially empty. The jobs copy nothing; tests set their status. */
   readonly replications: ReplicationWorld[];
   /** Index over the live store's guest locations; {@link moveGuest} keeps both. */
   readonly guestsByNode: Map<string, Set<GuestWorld>>;
@@ -295,7 +295,7 @@ export interface ClusterWorld {
   qdevice: QdeviceState;
   /** The main partition has quorum. */
   quorate: boolean;
-  /** Raised with every step; answers are computed once per revision. */
+  /** Incremented in every step. Responses are cached per revision. */
   revision: number;
 }
 

@@ -1,10 +1,10 @@
 /**
- * Proxmox writes structured values as `first,key=value,…`: an optional first part without a name and options after it.
- * This holds them in order, the first part under the name its format gives it.
+ * A parsed Proxmox property string, `first,key=value,…`, in its original order. The optional unnamed first part is
+ * stored under the format's default key.
  */
 export type Options = Map<string, string>;
 
-/** Takes a property string apart. Parts without `=` belong to `defaultKey`. */
+/** Parses a property string. Parts without `=` belong to `defaultKey`. */
 export function parseOptions(text: string, defaultKey: string): Options {
   const options: Options = new Map();
   for (const part of text.split(',')) {
@@ -16,7 +16,7 @@ export function parseOptions(text: string, defaultKey: string): Options {
   return options;
 }
 
-/** Puts a property string together: the default part first, the others sorted by name as Proxmox prints them. */
+/** Formats a property string as Proxmox does: the default part first, then the others sorted by name. */
 export function printOptions(options: Options, defaultKey: string): string {
   const first = options.get(defaultKey);
   const named = [...options].filter(([key]) => key !== defaultKey).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -27,14 +27,14 @@ export function printOptions(options: Options, defaultKey: string): string {
 
 const units: Readonly<Record<string, number>> = { K: 1024, M: 1024 ** 2, G: 1024 ** 3, T: 1024 ** 4 };
 
-/** Bytes of a size such as `32G`, `512M` or `1.5T`; a number without a unit is bytes. `null` when it is none. */
+/** Parses a size such as `32G`, `512M` or `1.5T` into bytes. A bare number is bytes. Returns `null` if invalid. */
 export function parseSize(text: string): number | null {
   const match = /^(\d+(?:\.\d+)?)([KMGT])?$/.exec(text);
   if (match === null) return null;
   return Math.floor(Number(match[1]) * (units[match[2] ?? ''] ?? 1));
 }
 
-/** The shortest exact form of a size, the way it is written into configurations. */
+/** Formats a size in its shortest exact form, as in guest configurations. */
 export function printSize(bytes: number): string {
   for (const unit of ['T', 'G', 'M', 'K'] as const) {
     const size = units[unit] ?? 1;

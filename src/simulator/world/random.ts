@@ -1,4 +1,4 @@
-/** Seeded randomness: the same seed gives the same world and the same course of events. */
+/** A seeded random number generator, which makes a simulation reproducible. */
 export interface Random {
   /** Next number in [0, 1). */
   next(): number;
@@ -10,7 +10,7 @@ export interface Random {
   shuffle<T>(items: readonly T[]): T[];
   /** Lower case hexadecimal digits. */
   hex(digits: number): string;
-  /** An independent generator that does not disturb this one's course. */
+  /** Returns an independent generator without advancing this one. */
   fork(label: string): Random;
 }
 
@@ -70,8 +70,8 @@ function hashUnit(key: number, step: number): number {
 }
 
 /**
- * A value in [0, 1) that wanders smoothly with time: the same key and time always give the same value, so that a
- * recorded series and the present value agree without storing anything.
+ * Returns a value in [0, 1) that varies smoothly over time. It depends only on the key and the time, so series and
+ * current values agree without being stored.
  */
 export function wander(key: number, timeMs: number, periodMs: number): number {
   const position = timeMs / periodMs;

@@ -1,11 +1,11 @@
-/** Proxmox VE releases the simulator can play. */
+/** The Proxmox VE versions that can be simulated. */
 export const releaseNames = ['8.3', '8.4', '9.1', '9.2'] as const;
 
 export type ReleaseName = (typeof releaseNames)[number];
 
-/** What differs between releases in answers. Versions of the pieces: see the HA manager and API server changelogs. */
+/** The API differences between Proxmox VE versions, from the HA manager and API server changelogs. */
 export interface Release {
-  /** Point release as `GET /version` tells it. */
+  /** The release as `GET /version` reports it. */
   readonly name: ReleaseName;
   /** Full pve-manager version. */
   readonly version: string;

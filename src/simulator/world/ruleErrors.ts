@@ -1,13 +1,13 @@
 import type { ClusterStore, HaRule } from './model.ts';
 
-/** Why a rule cannot hold, by field, in the words of the HA manager; null when it can. */
+/** Returns the HA manager's errors for an infeasible rule, by field; null if the rule is feasible. */
 export function ruleErrors(rule: HaRule, store: ClusterStore): Record<string, string[]> | null {
   if (rule.type === 'node-affinity') {
     return null;
   }
   const texts: string[] = [];
   if (rule.resources.length < 2) texts.push('rule is ineffective as there are less than two resources');
-  // Only nodes that the manager has noted count, so there are none before it has taken up its work.
+  // Only nodes in the manager's status count, so there are none before its first run.
   const available = Object.keys(store.managerStatus?.node_status ?? {}).length;
   if (rule.affinity === 'negative' && rule.resources.length > available) {
     texts.push('rule defines more resources than available nodes');

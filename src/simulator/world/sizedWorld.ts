@@ -17,7 +17,7 @@ export interface WorldSize {
 
 const roles = ['web', 'db', 'app', 'cache', 'mail', 'dns', 'ci-runner', 'queue', 'search', 'backup'];
 
-/** Clusters of a wanted size, for benches and for trying out large fleets. */
+/** Generates clusters of a given size, for benchmarks and for trying large fleets. */
 export function sizedClusterSpecs(size: WorldSize): ClusterSpec[] {
   return size.clusterNames.map((name, index) =>
     sizedClusterSpec(name, index, size, size.releases[index % size.releases.length] ?? '9.2'),

@@ -4,10 +4,10 @@ import { disksOf } from './guestDisks.ts';
 import type { ClusterWorld, GuestWorld, SnapshotWorld } from './model.ts';
 import { storageOf } from './volumes.ts';
 
-/** Kinds of storage whose volumes can be snapshot; `dir` and its like only in the qcow2 format. */
+/** Storage types that support snapshots. File-based types such as `dir` need the qcow2 format. */
 const snapshotTypes: ReadonlySet<string> = new Set(['lvmthin', 'zfspool', 'rbd', 'btrfs']);
 
-/** Whether all disks of a guest lie where snapshots can be taken. */
+/** Whether all of a guest's disks support snapshots. */
 export function canSnapshot({ volumes }: ClusterWorld, guest: GuestWorld): boolean {
   return disksOf(guest.type, guest.config).every(
     ({ volid }) =>
@@ -15,7 +15,7 @@ export function canSnapshot({ volumes }: ClusterWorld, guest: GuestWorld): boole
   );
 }
 
-/** Keeps the configuration as it is; the guest stands on that snapshot from now on. */
+/** Saves the current configuration as a snapshot, which becomes the guest's parent. */
 export function keepSnapshot(
   guest: GuestWorld,
   name: string,
@@ -30,7 +30,7 @@ export function keepSnapshot(
   guest.config.set('parent', name);
 }
 
-/** Rows of `GET …/snapshot`: every snapshot, and the present as the last. */
+/** Returns the rows of `GET …/snapshot`: every snapshot, followed by `current`. */
 export function snapshotRows(guest: GuestWorld): Record<string, unknown>[] {
   const parent = guest.config.get('parent');
   return [

@@ -1,7 +1,7 @@
 import { type ClusterWorld, sidOf } from './model.ts';
 import type { Random } from './random.ts';
 
-/** Has a guest moved every few minutes, as people do, while the cluster is whole. */
+/** Migrates a random guest every few minutes while the cluster is healthy, as an administrator might. */
 export class SpontaneousMoves {
   readonly #cluster: ClusterWorld;
   readonly #random: Random;
@@ -13,7 +13,7 @@ export class SpontaneousMoves {
     this.#nextAtMs = nowMs + this.#delayMs();
   }
 
-  /** The move that is due now: of a guest that no rule binds, so that nobody moves it back. */
+  /** Returns the move that is due. It picks a guest without rules, so that HA does not move it back. */
   next(
     nowMs: number,
     isBusy: (vmid: number) => boolean,

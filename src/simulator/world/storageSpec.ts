@@ -5,7 +5,7 @@ import type { StorageWorld } from './storageWorld.ts';
 const gib = 1024 ** 3;
 const dayS = 86_400;
 
-/** A file that a storage has from the beginning: an image to install from, a template of a container. */
+/** A file that is on a storage from the start: an ISO image or a container template. */
 export interface FileSpec {
   readonly content: 'import' | 'iso' | 'vztmpl';
   readonly name: string;
@@ -44,7 +44,7 @@ export function buildStorage(
   };
 }
 
-/** Puts the described files where they lie. */
+/** Adds the described files to their storages. */
 export function addFiles(cluster: ClusterWorld, specs: readonly StorageSpec[], nowMs: number): void {
   for (const { storage, shared, files = [] } of specs) {
     for (const node of shared === true ? [''] : cluster.nodes.keys()) {
@@ -67,7 +67,7 @@ export function addFiles(cluster: ClusterWorld, specs: readonly StorageSpec[], n
   }
 }
 
-/** What lies on a storage takes room, at most nine tenths of it. */
+/** Sets each storage's usage from its volumes, capped at 90%. */
 export function settleUsage(cluster: ClusterWorld): void {
   const taken = new Map<string, number>();
   for (const volume of cluster.volumes.all) {

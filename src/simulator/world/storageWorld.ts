@@ -1,4 +1,4 @@
-/** One storage of a cluster, and what is used of it. */
+/** One storage of a simulated cluster, with its usage. */
 export interface StorageWorld {
   readonly storage: string;
   readonly type: string;

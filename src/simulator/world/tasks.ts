@@ -14,7 +14,7 @@ export interface Task {
   /** `OK`, `WARNINGS: n` or an error text; absent while running. */
   status?: string;
   readonly log: string[];
-  /** How often its work warned of something. */
+  /** The number of warnings in its log. */
   warnings: number;
 }
 
@@ -42,7 +42,7 @@ export class TaskStore {
     list.unshift(task);
     this.#byNode.set(node, list);
     this.#byUpid.set(upid, task);
-    // The oldest go, but never one that still runs.
+    // The oldest finished task is evicted; running tasks never are.
     const oldest =
       list.length > maxTasksPerNode ? list.findLastIndex(({ endtime }) => endtime !== undefined) : -1;
     if (oldest >= 0) for (const dropped of list.splice(oldest, 1)) this.#byUpid.delete(dropped.upid);
@@ -62,13 +62,13 @@ export class TaskStore {
     task.log.push(isGood ? `TASK ${status}` : `TASK ERROR: ${status}`);
   }
 
-  /** What a node lists, newest first. */
+  /** Returns the tasks that a node lists, newest first. */
   ofNode(node: string): readonly Task[] {
     const tasks = this.#byNode.get(node) ?? [];
     return this.#unlisted.size === 0 ? tasks : tasks.filter((task) => !this.#unlisted.has(task));
   }
 
-  /** Every task that is remembered. */
+  /** All stored tasks. */
   get all(): Iterable<Task> {
     return this.#byUpid.values();
   }
@@ -82,7 +82,7 @@ function hex8(value: number): string {
   return value.toString(16).toUpperCase().padStart(8, '0');
 }
 
-/** Warns in a task's log; a task that ends well then ends with warnings. */
+/** Adds a warning to a task's log. A successful task then ends with `WARNINGS: n`. */
 export function warn(task: Task, text: string): void {
   task.log.push(`WARN: ${text}`);
   task.warnings += 1;

@@ -1,14 +1,14 @@
 import type { GuestType } from './guestType.ts';
 import type { StorageWorld } from './storageWorld.ts';
 
-/** What a volume is; the words of the storage configuration. */
+/** Volume content types, as named in the storage configuration. */
 export type VolumeContent = 'images' | 'rootdir' | 'iso' | 'vztmpl' | 'import' | 'backup';
 
-/** What a storage keeps beside a backup. */
+/** The metadata that a storage keeps with a backup. */
 export interface BackupFacts {
   readonly type: GuestType;
   notes: string | null;
-  /** Kept from being removed. */
+  /** Protected from deletion. */
   isProtected: boolean;
 }
 
@@ -28,31 +28,31 @@ export interface Volume {
   /** Base volume of a linked clone. */
   readonly parent: string | null;
   sizeBytes: number;
-  /** What it takes of its storage: thin for what was there before, whole for what is made later. */
+  /** The space that it occupies: less than its size for initial volumes, and its full size for later ones. */
   takenBytes: number;
   readonly backup?: BackupFacts;
 }
 
-/** A storage that cannot do what it was asked for; the message is the task's error. */
+/** A failed storage operation. The message becomes the task's error. */
 export class StorageError extends Error {
   override readonly name = 'StorageError';
 }
 
-/** A volume to make. */
+/** A volume to create. */
 export interface NewVolume {
   readonly vmid: number;
   readonly type: GuestType;
   readonly sizeBytes: number;
   readonly nowMs: number;
-  /** Base volume of a linked clone, which takes next to nothing. */
+  /** The base volume of a linked clone, which uses almost no space. */
   readonly parent?: Volume;
-  /** Wanted format, where the storage leaves a choice. */
+  /** The requested format, if the storage supports several. */
   readonly format?: string;
   /** Name in place of the next free `…-disk-n`. */
   readonly suffix?: string;
 }
 
-/** Every volume of a cluster, and the room that is left. */
+/** All volumes of a cluster, and the free space on its storages. */
 export class VolumeStore {
   readonly #storages: ReadonlyMap<string, StorageWorld>;
   readonly #byKey = new Map<string, Volume>();
@@ -87,7 +87,7 @@ export class VolumeStore {
     return [...this.#byKey.values()].filter((volume) => volume.vmid === vmid);
   }
 
-  /** Adds what is there from the beginning; the used part of the storage counts it already. */
+  /** Adds an initial volume, which the storage's usage already includes. */
   put(volume: Volume): void {
     this.#byKey.set(keyOf(volume.node, volume.volid), volume);
   }
@@ -98,7 +98,7 @@ export class VolumeStore {
     return storage.totalBytes - (storage.usedBytes.get(storage.shared ? '' : node) ?? 0);
   }
 
-  /** Makes a guest's volume. Throws {@link StorageError} in the storage's own words when there is no room. */
+  /** Creates a guest volume. Throws {@link StorageError} with the storage's message if it is full. */
   allocate(node: string, name: string, wanted: NewVolume): Volume {
     const storage = this.#storages.get(name);
     if (storage === undefined) throw new StorageError(`storage '${name}' does not exist`);
@@ -126,7 +126,7 @@ export class VolumeStore {
     return volume;
   }
 
-  /** Adds what is made now. Throws {@link StorageError} in the storage's own words when there is no room. */
+  /** Adds a new volume. Throws {@link StorageError} with the storage's message if it is full. */
   add(volume: Volume): void {
     const storage = this.#storages.get(volume.storage);
     if (storage === undefined) throw new StorageError(`storage '${volume.storage}' does not exist`);
@@ -136,7 +136,7 @@ export class VolumeStore {
     this.#use(storage, volume.node, volume.takenBytes);
   }
 
-  /** Throws {@link StorageError} when there is no room for the difference. */
+  /** Throws {@link StorageError} if there is not enough space for the growth. */
   resize(volume: Volume, sizeBytes: number): void {
     const storage = this.#storages.get(volume.storage);
     if (storage === undefined) throw new StorageError(`storage '${volume.storage}' does not exist`);
@@ -154,18 +154,17 @@ export class VolumeStore {
     if (storage !== undefined) this.#use(storage, volume.node, -volume.takenBytes);
   }
 
-  /** The same volume under another name. */
   rename(volume: Volume, volid: string): void {
     this.#byKey.delete(keyOf(volume.node, volume.volid));
     this.put({ ...volume, volid });
   }
 
-  /** True when a linked clone stands on this volume. */
+  /** Whether a linked clone depends on this volume. */
   isBaseInUse(volume: Volume): boolean {
     return [...this.#byKey.values()].some((other) => other.parent === volume.volid);
   }
 
-  /** Local volumes go with their guest to its new node. */
+  /** Moves a guest's local volumes to its new node. */
   moveGuest(vmid: number, from: string, to: string): void {
     for (const volume of this.ofGuest(vmid)) {
       if (volume.node !== from) continue;
@@ -194,13 +193,13 @@ export class VolumeStore {
   }
 }
 
-/** What a new disk takes at once where it grows as it is written. */
+/** The initial allocation of a new thin-provisioned disk. */
 const firstBytes = 1024 ** 3;
 
-/** Kinds of storage on which a disk grows as it is written, so that one is made whatever its size. */
+/** Thin-provisioned storage types, on which a disk of any size can be created. */
 const thinTypes: ReadonlySet<string> = new Set(['lvmthin', 'rbd', 'dir', 'nfs', 'cifs', 'btrfs', 'cephfs']);
 
-/** ZFS reserves the whole size of a machine's disk unless the storage is sparse; a container's has a quota alone. */
+/** ZFS reserves a VM disk's full size unless the storage is sparse. A container's disk has only a quota. */
 function isThin({ type, configuration }: StorageWorld, content: VolumeContent): boolean {
   return (
     thinTypes.has(type) ||
@@ -230,20 +229,20 @@ function isFileStorage({ type }: StorageWorld): boolean {
   return type === 'dir' || type === 'nfs' || type === 'cifs' || type === 'cephfs';
 }
 
-/** Disks made through the API are raw unless something else is asked for; linked clones need more. */
+/** Disks created through the API are raw by default. Linked clones need another format. */
 function newFormat(storage: StorageWorld, { type, format, parent, suffix }: NewVolume): string {
   if (!isFileStorage(storage) || type === 'lxc' || parent !== undefined || suffix !== undefined)
     return formatOf(storage, type);
   return format ?? 'raw';
 }
 
-/** What the dialogs of Proxmox choose. */
+/** Returns the format that Proxmox's web interface selects by default. */
 export function formatOf(storage: StorageWorld, type: GuestType): string {
   if (isFileStorage(storage)) return type === 'qemu' ? 'qcow2' : 'raw';
   return storage.type === 'zfspool' && type === 'lxc' ? 'subvol' : 'raw';
 }
 
-/** Name of a guest's volume without its storage, as the kinds of storage name them. */
+/** Returns a guest volume's name without the storage prefix, following the storage type's convention. */
 export function fileName(
   storage: StorageWorld,
   type: GuestType,
@@ -256,7 +255,7 @@ export function fileName(
   return `${format === 'subvol' && prefix === 'vm' ? 'subvol' : prefix}-${vmid}-${suffix}`;
 }
 
-/** What each kind of storage says when it is full. */
+/** Returns the out-of-space error of a storage type. */
 function noRoom(storage: StorageWorld, file: string): string {
   switch (storage.type) {
     case 'zfspool':

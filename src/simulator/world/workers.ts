@@ -4,61 +4,61 @@ import type { GuestType } from './guestType.ts';
 import type { ClusterWorld } from './model.ts';
 import { type Task, warn } from './tasks.ts';
 
-/** A part of a task's work: what is done once a share of its time has passed. What it throws ends the task. */
+/** A step of a task, which runs once a fraction of the task's duration has passed. An exception fails the task. */
 export interface Stage {
-  /** 0 at once, 1 at the end. */
+  /** 0 is the start of the task, and 1 its end. */
   readonly share: number;
   run(task: Task, nowMs: number): void;
 }
 
-/** Work that a write hands to a task. */
+/** The definition of a task that a write starts. */
 export interface NewWork {
   readonly node: string;
   /** Task type such as `qmcreate`. */
   readonly type: string;
-  /** What the task's identifier names: a guest's number, as a rule. */
+  /** The task's ID field, usually a VMID. */
   readonly id: string;
   readonly user: string;
-  /** Guests nobody else may work on meanwhile. */
+  /** The guests that the task locks. */
   readonly holds: readonly number[];
   readonly durationMs: number;
   readonly stages: readonly Stage[];
-  /** Whether it has to wait for others after its time, before its last stage. */
+  /** Whether the task must wait for other tasks before its last step. */
   isWaiting?(): boolean;
-  /** Changes nothing in the cluster file system, so that it works without quorum. */
+  /** Set if the task does not write to the cluster file system, and so works without quorum. */
   readonly isLocal?: boolean;
-  /** What the task ends with when somebody stops it, where that is not {@link interrupted}. */
+  /** The status of the task if it is stopped. Defaults to {@link interrupted}. */
   readonly interrupted?: string;
   /** Cleans up when the task fails or is stopped. Not called when its node dies or loses quorum. */
   undo?(task: Task, nowMs: number): void;
-  /** Called after the task ended well. */
+  /** Called after the task has succeeded. */
   onDone?(nowMs: number): void;
 }
 
 interface Work extends NewWork {
   readonly task: Task;
   startedAtMs: number;
-  /** Until when it waits for guests in other hands; null once it has them. */
+  /** The deadline for acquiring its guests' locks; null once it has them. */
   waitsUntilMs: number | null;
   readonly fault: TaskFault | null;
   readonly warning: TaskFault | null;
   done: number;
 }
 
-/** What a task ends with that somebody stopped. */
+/** The default status of a stopped task. */
 const interrupted = 'received interrupt';
 
-/** How long Proxmox waits for a lock, such as that of a guest that another task works on, seconds. */
+/** How long Proxmox waits for a lock, in seconds. */
 const lockWaitS = 10;
 
-/** Runs the tasks that writes start: each takes its time and ends well or with an error text. */
+/** Runs the tasks that writes start. Each takes time and either succeeds or fails with an error message. */
 export class Workers {
   readonly faults: TaskFaults;
   readonly #cluster: ClusterWorld;
   readonly #isBusyElsewhere: (vmid: number) => boolean;
   readonly #works = new Map<string, Work>();
 
-  /** @param isBusyElsewhere true while the HA stack does something to a guest */
+  /** @param isBusyElsewhere whether the HA stack is working on a guest */
   constructor(cluster: ClusterWorld, faults: TaskFaults, isBusyElsewhere: (vmid: number) => boolean) {
     this.#cluster = cluster;
     this.faults = faults;
@@ -66,14 +66,14 @@ export class Workers {
   }
 
   /**
-   * Starts a task; its first stages run at once, unless another has its guest: then it waits a while for that. Throws when its
-   * node could not note it, and then it runs all the same.
+   * Starts a task. Its first steps run immediately, unless it has to wait for a guest's lock. Throws if the node
+   * cannot record the task, which then runs anyway.
    */
   start(work: NewWork, nowMs: number): Task {
     const task = this.#cluster.tasks.start(work.node, work.type, work.id, nowMs, work.user);
     const isBusy = work.holds.some((held) => this.holds(held));
     if (isBusy) task.log.push('trying to acquire lock...');
-    // That of a clone names its template and makes another guest.
+    // A clone task's ID is the template, while it locks the new guest.
     const vmids = [...work.holds, Number(work.id)];
     const slow = this.faults.take('slow', work.type, ...vmids);
     const running: Work = {
@@ -114,7 +114,7 @@ export class Workers {
       .map(({ task }) => task);
   }
 
-  /** Ends a task before its time; false when it does not run here. */
+  /** Stops a task. Returns false if it is not running here. */
   stop(upid: string, nowMs: number): boolean {
     const work = this.#works.get(upid);
     if (work === undefined) return false;
@@ -126,7 +126,7 @@ export class Workers {
     for (const work of [...this.#works.values()]) this.#advance(work, nowMs);
   }
 
-  /** Whether a task has its guests; one that waited too long ends. */
+  /** Tries to acquire the task's guests, and fails the task after the lock timeout. */
   #hasGuests(work: Work, nowMs: number): boolean {
     if (work.waitsUntilMs === null) return true;
     const busy = work.holds.find((held) => this.holds(held));
@@ -140,7 +140,7 @@ export class Workers {
     return false;
   }
 
-  /** How much of its time has passed; less than all while it waits for others. */
+  /** Returns the elapsed fraction of the task's duration, which stays below 1 while it waits. */
   #shareOf(work: Work, nowMs: number): number {
     const share = work.durationMs <= 0 ? 1 : (nowMs - work.startedAtMs) / work.durationMs;
     const isHeldUp = share >= 1 && work.isWaiting?.() === true;
@@ -158,7 +158,7 @@ export class Workers {
     for (const stage of work.stages.slice(work.done)) {
       if (work.fault !== null && stage.share > failsAtShare) break;
       if (stage.share > share) return;
-      // Without quorum the cluster file system takes no writes.
+      // The cluster file system is read-only without quorum.
       if (work.isLocal !== true && (!node.member || !this.#cluster.quorate)) {
         const type = work.type.startsWith('vz') ? 'lxc' : 'qemu';
         const path = configPath(work.node, type, Number(work.holds[0] ?? work.id));
@@ -198,12 +198,12 @@ export class Workers {
   }
 }
 
-/** Where a guest's configuration lies in the cluster file system. */
+/** Returns the path of a guest's configuration in the cluster file system. */
 export function configPath(node: string, type: GuestType, vmid: number): string {
   return `/etc/pve/nodes/${node}/${type === 'qemu' ? 'qemu-server' : 'lxc'}/${vmid}.conf`;
 }
 
-/** What a call or a task ends with that waited in vain for a guest's file lock. */
+/** Returns the error for a timeout on a guest's lock file. */
 export function lockTimeout(cluster: ClusterWorld, vmid: number): string {
   const file =
     cluster.guests.get(vmid)?.type === 'lxc'

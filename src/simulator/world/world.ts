@@ -21,16 +21,16 @@ export interface ReceivedWrite {
   readonly params: Params;
 }
 
-/** A cluster together with what makes it live. */
+/** A simulated cluster with its behavior and its running tasks. */
 export interface LiveCluster {
   readonly world: ClusterWorld;
   readonly behaviour: WorldBehaviour;
   /** Tasks that writes started. */
   readonly workers: Workers;
   readonly consoles: ConsoleTickets;
-  /** Announces every call to a write route. */
+  /** Emits every call to a write route. */
   readonly writes: Emitter<ReceivedWrite>;
-  /** Randomness of answers: the order of lists that Proxmox leaves to chance. */
+  /** Shuffles lists whose order Proxmox does not define. */
   readonly random: Random;
 }
 
@@ -38,21 +38,21 @@ export interface WorldOptions {
   readonly specs: readonly ClusterSpec[];
   readonly clock: Clock;
   readonly seed: number;
-  /** Divides every delay of the behaviour. */
+  /** Divides every simulated delay. */
   readonly speed: number;
-  /** No guest moves by itself. */
+  /** Disables spontaneous migrations. */
   readonly calm: boolean;
 }
 
-/** All clusters of a simulation, kept moving on a clock. */
+/** All clusters of a simulation, advanced by a clock. */
 export class World implements Disposable {
   readonly clusters: ReadonlyMap<string, LiveCluster>;
-  /** How much faster than the wall's the world's time runs. */
+  /** The ratio of simulated time to wall-clock time. */
   readonly speed: number;
   readonly #clock: Clock;
   readonly #stepMs: number;
   #timer: Disposable | null = null;
-  /** Told after every step and every command. */
+  /** Called after every step and every command. */
   onDidChange: (() => void) | null = null;
 
   constructor({ specs, clock, seed, speed, calm }: WorldOptions) {
@@ -105,7 +105,7 @@ export class World implements Disposable {
     return new ClusterView(world, nodeWorld, this.#clock.now());
   }
 
-  /** Runs a command on one cluster's behaviour and tells the listener. */
+  /** Runs a command on one cluster and notifies the listener. */
   command(name: string, run: (behaviour: WorldBehaviour, nowMs: number) => void): void {
     run(this.cluster(name).behaviour, this.#clock.now());
     this.onDidChange?.();

@@ -26,7 +26,7 @@ export function askHaToStop(context: WriteContext, guest: GuestWorld, timeoutS: 
   });
 }
 
-/** Moves a guest through HA; the manager drops the order without a word when it cannot follow it. */
+/** Moves a guest through HA. The manager silently drops a request that it cannot fulfill. */
 export function askHaForMove(context: WriteContext, guest: GuestWorld, target: string): string {
   return wish(context, guest, 'hamigrate', (task) => {
     const sid = sidOf(guest);

@@ -15,7 +15,7 @@ import { requirePrivileges, type WriteContext, type WriteRoute, word } from './w
 
 const gib = 1024 ** 3;
 const progressLines = 9;
-/** What is left of a disk's written part after compression. */
+/** The compressed size of a backup, relative to the used disk space. */
 const packed = 0.4;
 /** Protected backups per guest that a caller without Datastore.Allocate may have, unless the storage sets a limit. */
 const defaultMaxProtected = 5;
@@ -64,7 +64,7 @@ function backUp(context: WriteContext): string {
   if (params['prune-backups'] !== undefined)
     requirePrivileges(context, { path: `/storage/${storage}`, privileges: ['Datastore.Allocate'] });
   for (const vmid of wanted) requirePrivileges(context, { path: `/vms/${vmid}`, privileges: ['VM.Backup'] });
-  // Guests of other nodes are left to those without a word.
+  // Guests on other nodes are silently skipped.
   const here = wanted.filter((vmid) => [node, undefined].includes(cluster.store.guestNodes.get(vmid)));
   if (here.length === 0) return 'OK';
 
@@ -140,7 +140,7 @@ function needBackupStorage({ view }: WriteContext, name: string): void {
     );
 }
 
-/** The backup of one guest within a job. What fails here leaves the others of the job alone. */
+/** The backup of one guest within a job. Its failure does not affect the other guests. */
 class GuestBackup {
   /** Why it failed. */
   error: string | null = null;
@@ -198,7 +198,7 @@ class GuestBackup {
     ];
   }
 
-  /** Gives the guest back as it was. */
+  /** Unlocks the guest and restores its previous state. */
   release(nowMs: number): void {
     const guest = this.#held;
     if (guest === null) return;
@@ -247,7 +247,7 @@ class GuestBackup {
       );
     if (mode !== 'stop' || !runs) return;
     stopGuest(guest);
-    // A machine runs again while its disks are read, a container does not.
+    // A VM is restarted while its disks are read; a container is not.
     if (isVm) startGuest(guest, nowMs, this.#context.random);
     else this.#isDown = true;
   }

@@ -4,8 +4,8 @@ import { parseOptions } from '../world/propertyString.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
 
 /**
- * 403 when the caller may not use a bridge that a card names: since release 8, SDN.Use on the bridge, or on its VLAN for
- * a card with a tag.
+ * Throws 403 unless the caller may use each NIC's bridge. Since Proxmox VE 8, this needs SDN.Use on the bridge, or on
+ * the VLAN for a tagged NIC.
  */
 export function requireBridges(
   context: Pick<WriteContext, 'mayUse' | 'parameters'>,
@@ -23,7 +23,10 @@ export function requireBridges(
   }
 }
 
-/** Every simulated bridge has the usual MTU. A container's card may not have more; a machine's is looked at when it starts. */
+/**
+ * Rejects a container NIC whose MTU exceeds the default MTU of the simulated bridges. A VM's MTU is checked when it
+ * starts.
+ */
 export function requireMtu(type: GuestType, entries: Iterable<readonly [key: string, value: string]>): void {
   for (const [key, value] of type === 'lxc' ? entries : []) {
     const mtu = /^net\d+$/.test(key) ? Number(parseOptions(value, 'name').get('mtu')) : 0;

@@ -11,7 +11,7 @@ import { requirePrivileges, type WriteContext, type WriteRoute, word } from './w
 
 type Verb = 'start' | 'shutdown' | 'suspend' | 'migrate';
 
-/** How long guests may take to shut down unless the call says otherwise, seconds. */
+/** The default shutdown timeout, in seconds. */
 const defaultTimeoutS = 180;
 const shutdownRules: Rules = { 'force-stop': flag, timeout: integer(0, 7200) };
 const migrateRules: Rules = {
@@ -20,7 +20,10 @@ const migrateRules: Rules = {
   'with-local-disks': flag,
 };
 
-/** Verbs for many guests of a node. Each guest's own task reports how it ended; this one is content with less. */
+/**
+ * Bulk actions on a node's guests. Each guest's own task reports its result; the bulk task can succeed even if some
+ * fail.
+ */
 const nodeRoutes = (
   [
     ['startall', 'start', { force: flag, vms: text() }],
@@ -37,7 +40,7 @@ const nodeRoutes = (
   }),
 );
 
-/** The same for guests of the whole cluster, since release 9. */
+/** Bulk actions on all guests of the cluster, since Proxmox VE 9. */
 const clusterRoutes = (
   [
     ['start', { timeout: integer(0), vms: text() }],
@@ -115,7 +118,7 @@ const headings: Readonly<Record<Verb, string>> = {
   migrate: 'Migrating guests to ',
 };
 
-/** The named guests, or all; of one node where that is asked. Those that do not exist are passed over. */
+/** Returns the named guests, or all guests, optionally of one node. Unknown VMIDs are skipped. */
 function wantedGuests({ view }: WriteContext, vmids: readonly string[], node: string | null): GuestWorld[] {
   return [...view.cluster.guests.values()]
     .filter((guest) => !guest.template && (node === null || view.nodeOf(guest) === node))
@@ -123,7 +126,7 @@ function wantedGuests({ view }: WriteContext, vmids: readonly string[], node: st
     .sort((a, b) => a.vmid - b.vmid);
 }
 
-/** Starts a guest's own task; null, with a line in the log where the real one has it, when there is none to start. */
+/** Starts a guest's own task. Returns null if there is nothing to do, and logs that where Proxmox does. */
 function beginOne(
   context: WriteContext,
   guest: GuestWorld,
@@ -172,7 +175,7 @@ function beginOne(
         return moveOne(own, context, guest, isCluster, task);
     }
   } catch (error) {
-    // One guest that refuses leaves the others alone.
+    // One guest's failure does not affect the others.
     warn(task, `${name}: ${error instanceof Error ? error.message.trim() : 'failed'}`);
     return null;
   }

@@ -22,7 +22,7 @@ const steering: Rules = { delete: configIdList, revert: configIdList, digest: te
 const qemuRules: Rules = { ...configRules.qemu, ...steering, force: flag, skiplock: flag };
 const privileges = [{ path: '/vms/{vmid}', privileges: configPrivileges, any: true }];
 
-/** `PUT …/config` of both kinds, done when answered, and `POST …/config` of machines, which starts a task. */
+/** `PUT …/config`, which is synchronous, and `POST …/config` for VMs, which starts a task. */
 export const configRoutes: readonly WriteRoute[] = [
   {
     method: 'PUT',
@@ -92,7 +92,7 @@ function changeInTask(context: WriteContext): string | null {
   return null;
 }
 
-/** Parameters as a task's log shows them. */
+/** Formats parameters as the task log shows them. */
 function shownParams(params: Params): string {
   return Object.entries(params)
     .filter(([key]) => key !== 'background_delay')
@@ -101,7 +101,7 @@ function shownParams(params: Params): string {
     .join(' ');
 }
 
-/** Everything Proxmox looks at before it changes anything. */
+/** Runs the checks that Proxmox makes before it changes anything. */
 function checkChange(context: WriteContext, guest: GuestWorld): ConfigChange {
   const { params } = context;
   const { type, vmid, pool } = guest;
@@ -143,7 +143,7 @@ function checkChange(context: WriteContext, guest: GuestWorld): ConfigChange {
   return { settings, deletions, reverts };
 }
 
-/** Lock and digest, looked at with the configuration in hand: at the call and again in a task. */
+/** Checks the lock and the digest. This runs at the call, and again in the task. */
 function checkPresent(context: WriteContext, guest: GuestWorld): void {
   const { params } = context;
   const isSame = params.digest === undefined || params.digest === digestOfGuest(guest);

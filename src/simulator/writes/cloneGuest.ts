@@ -51,15 +51,15 @@ export const cloneRoutes = forBothTypes((type) => [
   },
 ]);
 
-/** A clone that has been checked. */
+/** A validated clone request. */
 interface ClonePlan {
   readonly source: GuestWorld;
-  /** What is copied: the present, or that of a snapshot. */
+  /** The configuration to copy: the current one or a snapshot's. */
   readonly config: ReadonlyMap<string, string>;
   readonly newid: number;
   /** Node that makes the copy. */
   readonly node: string;
-  /** Node the copy ends on. */
+  /** The node that receives the clone. */
   readonly target: string;
   readonly full: boolean;
   readonly disks: readonly GuestDisk[];
@@ -78,7 +78,7 @@ function cloneGuest(context: WriteContext): string {
     pool: null,
     nowMs: view.nowMs,
   });
-  // A container is locked while it is copied, a machine is not: its templates serve many at once.
+  // A container is locked during the copy. A VM is not, so a template can be cloned concurrently.
   if (!isVm) source.lock = 'disk';
   const volumes: Volume[] = [];
   const bytes = disks.reduce((total, disk) => total + disk.sizeBytes, 0);
@@ -132,7 +132,7 @@ function cloneGuest(context: WriteContext): string {
   return task.upid;
 }
 
-/** Everything Proxmox looks at before the task starts. */
+/** Runs the checks that Proxmox makes before the task starts. */
 function checkClone(context: WriteContext): ClonePlan {
   const { params, view } = context;
   const source = pathGuest(context);
@@ -193,7 +193,7 @@ function checkClone(context: WriteContext): ClonePlan {
   return { source, config, newid, node, target, full, disks };
 }
 
-/** The source's configuration with what must differ: addresses, identifiers, name. */
+/** Returns the source's configuration with new addresses, identifiers and name. */
 function clonedConfig({ params, random }: WriteContext, { source, config }: ClonePlan): Map<string, string> {
   const entries = new Map<string, string>();
   for (const [key, value] of config) {
@@ -220,7 +220,7 @@ function withNewMac(type: GuestType, value: string, mac: string): string {
     : value.replace(/^(\w[\w-]*)=[0-9A-Fa-f:]{17}/, `$1=${mac}`);
 }
 
-/** Makes the copy of one disk, whole or standing on the template's. */
+/** Copies one disk, either in full or linked to the template's disk. */
 function copyDisk(
   { params, live }: WriteContext,
   { source, newid, node, full }: ClonePlan,

@@ -8,7 +8,7 @@ import { makeDisks } from './diskWrites.ts';
 import { uniqueTags, withHwaddr, withMac } from './storedValues.ts';
 import type { WriteContext } from './writeContext.ts';
 
-/** Keys that hold at once for a running guest; the others wait for its next start. */
+/** Keys that apply immediately to a running guest. Other changes stay pending until its next start. */
 const hotKeys: Readonly<Record<GuestType, RegExp>> = {
   qemu: /^(?:description|hookscript|lock|migrate_downtime|migrate_speed|name|onboot|protection|shares|startup|tags|vmstatestorage|ci\w+|nameserver|searchdomain|sshkeys|ipconfig\d+|balloon|cpulimit|cpuunits|net\d+|usb\d+|(?:scsi|virtio)\d+|unused\d+)$/,
   lxc: /^(?:description|hookscript|hostname|lock|onboot|protection|startup|tags|cores|cpulimit|cpuunits|memory|swap|net\d+|mp\d+|dev\d+|unused\d+)$/,
@@ -16,18 +16,17 @@ const hotKeys: Readonly<Record<GuestType, RegExp>> = {
 
 const neededByContainers = new Set(['memory', 'ostype', 'rootfs']);
 
-/** A change that has been checked. */
+/** A validated configuration change. */
 export interface ConfigChange {
   readonly settings: readonly (readonly [key: string, value: string])[];
   readonly deletions: readonly string[];
-  /** Keys whose waiting change is dropped. */
+  /** Keys whose pending change is discarded. */
   readonly reverts: readonly string[];
 }
 
 /**
- * Does a change: at once, or at the guest's next start for what a running guest cannot take. A machine's settings are all
- * written down before any is applied: what was written stays there and waits when something fails after it. A container's file
- * is written only when nothing failed.
+ * Applies a change immediately, or as pending if the running guest does not support it. A VM's settings are all saved
+ * before any is applied, so they stay pending after a failure. A container's file is written only on success.
  */
 export function applyChange(
   context: WriteContext,
@@ -48,14 +47,14 @@ export function applyChange(
     for (const [key, value] of stored) if (key !== refused?.key) applySetting(guest, key, value);
     if (refused !== null) throw refused.error;
   } finally {
-    // What was changed before something failed stays changed.
+    // Changes made before a failure are kept.
     refreshFacts(guest, context.view.cluster.nodes.get(node)?.cores);
   }
 }
 
 function waits(guest: GuestWorld, key: string, value: string): boolean {
   if (guest.startedAtMs === null) return false;
-  // Images of a CD drive change while the guest runs.
+  // CD images can be changed while the guest is running.
   if (isDiskKey(guest.type, key) && isCdrom(parseDisk(guest.type, value)) && guest.config.has(key))
     return false;
   return (
@@ -109,7 +108,7 @@ function requireUnprotectedDrive(guest: GuestWorld, key: string, verb: 'remove' 
     throw new PveError(500, `can't ${verb} CT ${guest.vmid} drive '${key}' - protection mode enabled\n`);
 }
 
-/** Takes a waiting change back. A volume that was made for it is kept as unused. */
+/** Discards a pending change. A volume that was created for it is kept as unused. */
 function dropPending(guest: GuestWorld, key: string): void {
   const value = guest.pending.get(key) ?? null;
   guest.pending.delete(key);
@@ -118,7 +117,7 @@ function dropPending(guest: GuestWorld, key: string): void {
     keepUnused(guest.type, guest.config, value);
 }
 
-/** A device that goes is no longer started from. */
+/** Removes a deleted device from the boot order. */
 function dropFromBootOrder(guest: GuestWorld, key: string): void {
   const boot = guest.config.get('boot');
   const order = /^order=(.*)$/.exec(boot ?? '')?.[1]?.split(';');
@@ -128,7 +127,7 @@ function dropFromBootOrder(guest: GuestWorld, key: string): void {
   else guest.pending.set('boot', left);
 }
 
-/** Settings as they are written down, new volumes made. */
+/** Converts settings to their stored form, creating new volumes. */
 function storeSettings(
   context: WriteContext,
   guest: GuestWorld,
@@ -150,7 +149,7 @@ function storeSettings(
   return stored;
 }
 
-/** The setting that a fault has the guest refuse. */
+/** Returns the setting that an injected fault rejects. */
 function refusedSetting(
   { live }: WriteContext,
   { type, vmid, startedAtMs }: GuestWorld,
@@ -191,7 +190,7 @@ function applySetting(guest: GuestWorld, key: string, stored: string): void {
     keepUnused(guest.type, guest.config, before);
 }
 
-/** A value the way it is written down: volumes made, addresses filled in. */
+/** Converts a value to its stored form, creating volumes and generating addresses. */
 function storedValue(
   context: WriteContext,
   { type, vmid, config }: GuestWorld,
@@ -205,7 +204,7 @@ function storedValue(
     return type === 'lxc' ? withHwaddr(value, context.random) : withMac(value, context.random);
   if (!isDiskKey(type, key)) return value;
   const present = config.get(key);
-  // The same volume with other options stays the volume it is, size included.
+  // Changing only the options of a volume keeps the volume and its size.
   if (
     present !== undefined &&
     parseDisk(type, present).get(diskDefaultKey[type]) === parseDisk(type, value).get(diskDefaultKey[type])

@@ -3,7 +3,7 @@ import { isCdrom, isDiskKey, parseDisk } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { WriteContext } from './writeContext.ts';
 
-/** Privileges that any change of a configuration asks for: one of them at least. */
+/** Every configuration change needs at least one of these privileges. */
 export const configPrivileges = [
   'VM.Config.Disk',
   'VM.Config.CDROM',
@@ -48,9 +48,9 @@ function privilegesFor(type: GuestType, key: string, value: string): readonly st
 }
 
 /**
- * 403 when the caller may not set one of these keys. What may be set on the guest may also be set through its pool.
+ * Throws 403 unless the caller may set all of these keys, on the guest or through its pool.
  *
- * @param entries keys with the value that is set, or the present one for a key that is deleted
+ * @param entries keys with their new values, or with the current value for a deleted key
  */
 export function requireConfigPrivileges(
   { mayUse }: Pick<WriteContext, 'mayUse'>,

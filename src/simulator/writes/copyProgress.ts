@@ -3,7 +3,7 @@ import type { Stage } from '../world/workers.ts';
 const gib = 1024 ** 3;
 const lines = 10;
 
-/** Lines that a task writes while it copies. */
+/** Returns task steps that log the progress of a disk copy. */
 export function progressStages(bytes: number): Stage[] {
   const total = (bytes / gib).toFixed(1);
   return Array.from({ length: lines }, (_, index) => {

@@ -14,7 +14,7 @@ import {
   type WriteRoute,
 } from './writeContext.ts';
 
-/** Parameters of a creation that are no part of the configuration. Password and keys go into the container alone. */
+/** Creation parameters that are not stored in the configuration. The password and keys go only into the container. */
 const lxcCreationRules: Rules = {
   ...creationRules,
   bwlimit: number(0),
@@ -26,7 +26,7 @@ const lxcCreationRules: Rules = {
 
 const templateGib = 4;
 
-/** `POST /nodes/{node}/lxc`: makes a container from a template. Restoring from a backup is not offered. */
+/** `POST /nodes/{node}/lxc`: creates a container from a template. Restoring a backup is not supported. */
 export const createLxcRoute: WriteRoute = {
   method: 'POST',
   template: '/nodes/{node}/lxc',
@@ -39,7 +39,7 @@ function createLxc(context: WriteContext): string {
   const vmid = Number(params.vmid);
   const { ostemplate = '' } = params;
   requireQuorum(context);
-  // Release 9 makes containers unprivileged unless told otherwise.
+  // Proxmox VE 9 creates unprivileged containers by default.
   const unprivileged = params.unprivileged ?? (view.cluster.release.haRules ? '1' : '0');
   if (unprivileged === '0' && view.cluster.release.haRules)
     requirePrivileges(context, { path: '/', privileges: ['Sys.Modify'] });
@@ -86,12 +86,12 @@ function checkTemplate(context: WriteContext, ostemplate: string): void {
     throw parameterError({ ostemplate: `'${ostemplate}' is not a container template` });
 }
 
-/** Configuration entries among the parameters, with a root disk: four GiB on the given storage when none is asked for. */
+/** Returns the configuration entries among the parameters. The root disk defaults to 4 GiB on the given storage. */
 function settingsOf(context: WriteContext): [key: string, value: string][] {
   const storage = context.params.storage ?? 'local';
   const entries = Object.entries(context.params).flatMap(([key, value]): [string, string][] => {
     if (key in lxcCreationRules || key === 'unprivileged') return [];
-    // A bare number asks for so many GiB on the default storage.
+    // A bare number is a size in GiB on the default storage.
     return [
       [key, isDiskKey('lxc', key) && /^\d+(?:\.\d+)?(?:,|$)/.test(value) ? `${storage}:${value}` : value],
     ];
@@ -103,7 +103,7 @@ function settingsOf(context: WriteContext): [key: string, value: string][] {
   return [...entries, ['rootfs', `${storage}:${templateGib}`]];
 }
 
-/** Adds what Proxmox fills in by itself or reads from the template. */
+/** Adds the values that Proxmox generates or reads from the template. */
 function completed(
   entries: Map<string, string>,
   ostemplate: string,

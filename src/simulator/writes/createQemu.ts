@@ -5,7 +5,7 @@ import { checkCreation, checkSettings, creationRules, startCreation } from './gu
 import { uniqueTags, withMac } from './storedValues.ts';
 import { requireFreeVmid, requireQuorum, type WriteContext, type WriteRoute } from './writeContext.ts';
 
-/** `POST /nodes/{node}/qemu`: makes a virtual machine. Restoring from an archive is not offered. */
+/** `POST /nodes/{node}/qemu`: creates a VM. Restoring a backup is not supported. */
 export const createQemuRoute: WriteRoute = {
   method: 'POST',
   template: '/nodes/{node}/qemu',
@@ -34,7 +34,7 @@ function createQemu(context: WriteContext): string {
   });
 }
 
-/** Configuration entries among the parameters, `cdrom` under the name it stands for. */
+/** Returns the configuration entries among the parameters, resolving the `cdrom` alias. */
 function settingsOf(params: WriteContext['params']): [key: string, value: string][] {
   return Object.entries(params).flatMap(([key, value]): [string, string][] => {
     if (key in creationRules) return [];
@@ -42,7 +42,7 @@ function settingsOf(params: WriteContext['params']): [key: string, value: string
   });
 }
 
-/** Adds what Proxmox fills in by itself: addresses of cards, boot order, identifiers, origin. */
+/** Adds the values that Proxmox generates: MAC addresses, boot order, identifiers and metadata. */
 function completed(
   entries: Map<string, string>,
   { view, random }: WriteContext,
@@ -59,7 +59,7 @@ function completed(
   return entries;
 }
 
-/** First disk, first CD, first card. */
+/** Returns the first disk, the first CD drive and the first NIC. */
 function defaultBootOrder(entries: ReadonlyMap<string, string>): string[] {
   const drives = [...entries].filter(([key]) => /^(?:ide|sata|scsi|virtio)\d+$/.test(key));
   const disk = drives.find(([, value]) => !value.includes('media=cdrom'))?.[0];

@@ -66,7 +66,7 @@ function destroyGuest(context: WriteContext): string {
   return task.upid;
 }
 
-/** Between the call and its task the guest may have gone, or another may have taken its number. */
+/** Between the call and its task, the guest may have been deleted or its VMID reused. */
 function requireStillThere(context: WriteContext, guest: GuestWorld, task: Task): void {
   if (context.view.cluster.guests.get(guest.vmid) !== guest) {
     const folder = guest.type === 'qemu' ? 'qemu-server' : 'lxc';
@@ -77,12 +77,12 @@ function requireStillThere(context: WriteContext, guest: GuestWorld, task: Task)
   }
 }
 
-/** What Proxmox looks at before it removes a guest, once at the call and once in the task. */
+/** Runs Proxmox's checks before a deletion, which it makes at the call and again in the task. */
 function checkRemovable(context: WriteContext, guest: GuestWorld, inTask: boolean): void {
   const { params, view } = context;
   const name = `${word(guest.type)} ${guest.vmid}`;
   if (guest.protected) throw new PveError(500, `can't remove ${name} - protection mode enabled\n`);
-  // A container's lock refuses at once, a machine's only in the task.
+  // A container's lock fails the call; a VM's lock fails only the task.
   if (guest.type === 'lxc' || inTask) requireUnlocked(context, guest);
   if (params.purge !== '1' && view.cluster.store.resources.has(sidOf(guest)))
     throw new PveError(500, `unable to remove ${name} - used in HA resources and purge parameter not set.\n`);
@@ -95,7 +95,7 @@ function checkRemovable(context: WriteContext, guest: GuestWorld, inTask: boolea
     );
 }
 
-/** Frees the guest's volumes; until the task ends a configuration stays that says it is being destroyed. */
+/** Frees the guest's volumes. Until the task ends, a placeholder configuration marks it as being destroyed. */
 function freeDisks({ params, live }: WriteContext, guest: GuestWorld, node: string, task: Task): void {
   const { volumes } = live.world;
   const named = new Set([
@@ -109,7 +109,7 @@ function freeDisks({ params, live }: WriteContext, guest: GuestWorld, node: stri
   const base = own.find((volume) => volumes.isBaseInUse(volume));
   if (base !== undefined)
     throw new PveError(500, `base volume '${base.volid}' is still in use by linked cloned`);
-  // A destroy that breaks off here leaves the configuration as it was, whatever has gone of the disks.
+  // A destroy that is interrupted here leaves the configuration unchanged, even if some disks are gone.
   const fault = live.workers.faults.take('partly', task.type, guest.vmid);
   const stuck = fault === null ? undefined : guest.config.get(fault.key ?? '')?.split(',', 1)[0];
   for (const volume of own) {
@@ -124,7 +124,7 @@ function freeDisks({ params, live }: WriteContext, guest: GuestWorld, node: stri
   guest.lock = 'destroyed';
 }
 
-/** Values that wait for the guest's next start. */
+/** Returns the guest's pending values. */
 function waitingValues({ pending }: GuestWorld): Map<string, string> {
   return new Map([...pending].flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
 }

@@ -12,16 +12,16 @@ import {
 } from '../parameters.ts';
 
 /*
- * Values that are made of options: disks, network cards and addresses of cloud-init. Options and bounds are those of the API
+ * Validation rules for property strings: disks, NICs and cloud-init addresses. Options and limits follow the API
  * schema (`x-pve-format` of `/nodes/{node}/{qemu|lxc}/{vmid}/config`).
  */
 
 interface Names {
-  /** Option that the part without a name stands for. */
+  /** The option that the unnamed first part sets. */
   readonly first?: string;
-  /** Other names of options. */
+  /** Option aliases. */
   readonly alias?: Readonly<Record<string, string>>;
-  /** Names that stand for `model`, with the MAC address as their value. */
+  /** Names that are shorthand for `model`, with the MAC address as their value. */
   readonly models?: readonly string[];
 }
 
@@ -70,7 +70,7 @@ const size = text({
 });
 const encoded = (maxLength: number): Rule => text({ maxLength, pattern: /^[-%a-zA-Z0-9_.!~*'()]*$/ });
 
-/** Limits of a disk's traffic. */
+/** Disk I/O limits. */
 const throttle: Rules = Object.fromEntries(
   ['', '_rd', '_wr'].flatMap((way): [string, Rule][] => [
     [`bps${way}`, integer()],
@@ -166,7 +166,7 @@ const models = [
 ];
 const tag = integer(1, 4094);
 
-/** Card of a VM: `virtio=MAC,bridge=…` or `model=virtio,…`. */
+/** A VM's NIC: `virtio=MAC,bridge=…` or `model=virtio,…`. */
 export const qemuNet = optionsRule(
   {
     model: required(words(...models)),
@@ -202,7 +202,7 @@ const addresses: Rules = {
   gw6: text({ format: (value) => (isIPv6(value) ? null : 'value does not look like a valid IPv6 address') }),
 };
 
-/** Card of a container: it needs a name. */
+/** A container's NIC, which needs a name. */
 export const lxcNet = optionsRule({
   name: required(text({ pattern: /^[-_.\w]+$/ })),
   bridge,

@@ -9,21 +9,21 @@ import { requirePrivileges, type WriteContext } from './writeContext.ts';
 const gib = 1024 ** 3;
 const cloudInitBytes = 4 * 1024 ** 2;
 
-/** The storage of a name; 500 when there is none. */
+/** Returns the named storage, or throws 500. */
 export function needStorage({ view }: WriteContext, name: string): StorageWorld {
   const storage = view.cluster.volumes.storage(name);
   if (storage === undefined) throw new PveError(500, `storage '${name}' does not exist\n`);
   return storage;
 }
 
-/** A storage that takes guests' disks; 400 when it takes other things only, 403 without the right to use it. */
+/** Returns a storage for guest disks. Throws 400 for the wrong content type, and 403 without the privilege. */
 export function needDiskStorage(context: WriteContext, type: GuestType, name: string): StorageWorld {
   needStorage(context, name);
   requirePrivileges(context, { path: `/storage/${name}`, privileges: ['Datastore.AllocateSpace'] });
   return needPlaceForDisks(context, type, name);
 }
 
-/** The same without a look at rights, which nobody takes for the drive with the data of cloud-init. */
+/** Checks the content type but not privileges, which Proxmox does not check for the cloud-init drive. */
 function needPlaceForDisks(context: WriteContext, type: GuestType, name: string): StorageWorld {
   const storage = needStorage(context, name);
   const content = type === 'qemu' ? 'images' : 'rootdir';
@@ -34,7 +34,7 @@ function needPlaceForDisks(context: WriteContext, type: GuestType, name: string)
   return storage;
 }
 
-/** Checks the disks among the parameters before anything is done: storages, rights and forms. */
+/** Validates the storages, privileges and formats of the disk parameters before any change. */
 export function checkDisks(
   context: WriteContext,
   type: GuestType,
@@ -56,7 +56,7 @@ export function checkDisks(
   }
 }
 
-/** A volume that is there already: an image of a CD, or a disk of this guest. */
+/** Validates an existing volume: an ISO image, or a disk of this guest. */
 function checkExisting(context: WriteContext, key: string, volid: string, options: Options): void {
   const name = storageOf(volid);
   const storage = needStorage(context, name);
@@ -72,16 +72,16 @@ function checkExisting(context: WriteContext, key: string, volid: string, option
     throw new PveError(500, `unable to parse directory volume name '${file}'\n`);
 }
 
-/** Disks made for a guest, with what has to go when the task fails. */
+/** The disks created for a guest, with the volumes to free if the task fails. */
 export interface MadeDisks {
-  /** Configuration entries, volumes filled in. */
+  /** Configuration entries with the new volume IDs. */
   readonly entries: Map<string, string>;
   readonly volumes: Volume[];
 }
 
 /**
- * Makes the volumes that entries ask for and fills them in; other entries pass unchanged. Throws in the words a task
- * ends with; volumes made until then are freed.
+ * Creates the volumes that the entries request, and returns the updated entries. On failure, it frees the volumes
+ * created so far and throws the task's error.
  */
 export function makeDisks(
   context: WriteContext,

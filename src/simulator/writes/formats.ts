@@ -12,7 +12,7 @@ export const haSid: Rule = text({
   format: (value) =>
     /^(?:(?:vm|ct):)?\d+$/.test(value) ? null : 'value does not look like a valid ha resource id',
 });
-/** A machine's memory: a number of MiB, or a property string with that number. */
+/** A VM's memory: a number of MiB, or a property string with that number. */
 export const qemuMemory: Rule = text({
   format: (value) => {
     const current = parseOptions(value, 'current').get('current') ?? '';
@@ -67,7 +67,7 @@ export const ipList: Rule = text({
   format: (value) => (listOf(value).every(isAddress) ? null : 'value does not look like a valid IP address'),
 });
 
-/** Snippets that take the place of generated cloud-init data. */
+/** Snippets that replace the generated cloud-init data. */
 export const ciCustom: Rule = text({
   format: (value) =>
     value.split(',').every((part) => /^(?:meta|network|user|vendor)=[A-Za-z][\w.-]*:\S+$/.test(part))

@@ -12,7 +12,7 @@ import { poolId, storageId } from './formats.ts';
 import { addToHa } from './haSections.ts';
 import { requireAllocate, requirePool, requirePrivileges, type WriteContext, word } from './writeContext.ts';
 
-/** Parameters of a creation that are no part of the configuration, the same for both kinds. */
+/** Creation parameters for both guest types that are not stored in the configuration. */
 export const creationRules: Rules = {
   vmid: required(vmidRule),
   bwlimit: integer(0),
@@ -24,7 +24,7 @@ export const creationRules: Rules = {
   unique: flag,
 };
 
-/** Rights and pool of a creation. */
+/** Checks the privileges and the pool for a new guest. */
 export function checkCreation(context: WriteContext, vmid: number): void {
   const { params } = context;
   requirePool(context, params.pool);
@@ -32,7 +32,7 @@ export function checkCreation(context: WriteContext, vmid: number): void {
   requireAllocate(context, vmid, params.pool);
 }
 
-/** Rights, storages and bridges that the wanted configuration asks for. */
+/** Checks the privileges, storages and bridges that the configuration needs. */
 export function checkSettings(
   context: WriteContext,
   type: GuestType,
@@ -45,19 +45,19 @@ export function checkSettings(
   requireMtu(type, settings);
 }
 
-/** A creation that has been checked. */
+/** A validated creation request. */
 export interface Creation {
   readonly type: GuestType;
   readonly vmid: number;
   readonly settings: readonly (readonly [key: string, value: string])[];
   readonly durationMs: number;
-  /** Makes the whole configuration from entries whose volumes are there. What it throws ends the task. */
+  /** Builds the full configuration once the volumes exist. An exception fails the task. */
   complete(made: MadeDisks, task: Task, nowMs: number): Map<string, string>;
   /** Last lines of the task's log. */
   readonly lastLines?: readonly string[];
 }
 
-/** Starts the task that makes a guest: its configuration is there at once and locked, its volumes follow. */
+/** Starts a creation task. The locked configuration exists immediately, and the volumes follow. */
 export function startCreation(context: WriteContext, creation: Creation): string {
   const { parameters, params, view, live, user } = context;
   const { type, vmid, settings, durationMs, complete, lastLines = [] } = creation;
@@ -107,7 +107,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
   return upid;
 }
 
-/** What follows a creation when it was asked for: HA, start. */
+/** Adds the new guest to HA and starts it, if requested. */
 function afterCreation(
   { params, view, random }: WriteContext,
   guest: GuestWorld,

@@ -5,7 +5,7 @@ import type { WriteContext, WriteRoute } from './writeContext.ts';
 
 const privileges = [{ path: '/', privileges: ['Sys.Console'] }];
 
-/** `POST /cluster/ha/status/disarm-ha` and `arm-ha`, since HA manager 5.1.3: orders that the manager follows in its time. */
+/** `POST /cluster/ha/status/disarm-ha` and `arm-ha`, since HA manager 5.1.3. Both queue a command for the manager. */
 export const haArmingRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',

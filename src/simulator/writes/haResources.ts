@@ -55,7 +55,7 @@ export const haResourceRoutes: readonly WriteRoute[] = [
   })),
 ];
 
-/** The answer only says that the wish was noted. */
+/** The response only confirms that the request was queued. */
 function moveResource(context: WriteContext, order: 'migrate' | 'relocate'): Record<string, unknown> {
   const { params, parameters, view, live } = context;
   const sid = fullSid(context, parameters.sid ?? '');
@@ -130,7 +130,7 @@ function removeResource(context: WriteContext): null {
   return null;
 }
 
-/** A bare number stands for the guest that has it. */
+/** Expands a bare VMID to a resource ID. */
 function fullSid({ view }: WriteContext, sid: string): string {
   if (!/^\d+$/.test(sid)) return sid;
   const guest = view.cluster.guests.get(Number(sid));
@@ -139,7 +139,7 @@ function fullSid({ view }: WriteContext, sid: string): string {
   return sidOf(guest);
 }
 
-/** Groups belong to release 8, failback to 9. */
+/** Groups exist only in Proxmox VE 8, and failback only in 9. */
 function checkReleaseKeys({ params, view }: WriteContext): void {
   const { haRules } = view.cluster.release;
   if (haRules && params.group !== undefined) throw new PveError(500, groupsGone);

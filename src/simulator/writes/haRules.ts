@@ -38,7 +38,7 @@ export const haRuleRoutes: readonly WriteRoute[] = [
     method: 'PUT',
     template: '/cluster/ha/rules/{rule}',
     rules: { ...settings, ...steering },
-    // What a rule can have depends on its type.
+    // The allowed parameters depend on the rule's type.
     rulesFor: (given) => (given.type === undefined ? { type, ...steering } : { ...settings, ...steering }),
     privileges,
     handle: updateRule,
@@ -89,7 +89,7 @@ function updateRule(context: WriteContext): null {
   return null;
 }
 
-/** Stores a rule that holds; a rule against others, or with unknown names, is refused. */
+/** Stores a rule. A rule that conflicts with others or names unknown objects is rejected. */
 function storeRule(
   { view }: WriteContext,
   id: string,
@@ -128,7 +128,7 @@ function storedComment(comment: string): string {
   return Buffer.from(comment.trim(), 'latin1').toString('utf8');
 }
 
-/** A resource can have one rule about its nodes. */
+/** A resource can be in only one node affinity rule. */
 function sharedResources(rule: HaRule, others: Iterable<HaRule>): string[] {
   if (rule.type !== 'node-affinity') return [];
   const taken = new Set([...others].flatMap((other) => (other.type === rule.type ? other.resources : [])));

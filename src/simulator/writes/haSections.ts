@@ -2,12 +2,12 @@ import { PveError } from '../pveError.ts';
 import { type ClusterWorld, type GuestWorld, type RequestState, sidOf } from '../world/model.ts';
 import type { WriteContext } from './writeContext.ts';
 
-/** 500 when the HA configuration cannot be locked. */
+/** Throws 500 if the HA configuration cannot be locked. */
 export function requireHaLock({ view }: WriteContext, prefix: string): void {
   if (!view.quorate) throw new PveError(500, `${prefix}cfs-lock 'domain-ha' error: no quorum!\n`);
 }
 
-/** Adds a guest to the HA resources, or sets the wanted state of one that is there. The manager takes it from there. */
+/** Adds a guest to HA, or sets the requested state of an existing resource. */
 export function addToHa(cluster: ClusterWorld, guest: GuestWorld, state: RequestState): void {
   const sid = sidOf(guest);
   const present = cluster.store.resources.get(sid);
@@ -15,7 +15,7 @@ export function addToHa(cluster: ClusterWorld, guest: GuestWorld, state: Request
   else present.state = state;
 }
 
-/** Takes a resource out of the HA resources and, on releases with rules, out of the rules that name it. */
+/** Removes a resource from HA and, on versions with rules, from the rules that name it. */
 export function removeFromHa(cluster: ClusterWorld, sid: string, purge: boolean): void {
   cluster.store.resources.delete(sid);
   if (!purge || !cluster.release.haRules) return;

@@ -13,7 +13,7 @@ import {
 
 const rules: Rules = { disk: text() };
 
-/** `POST …/template`: a task for machines, done when answered for containers. */
+/** `POST …/template`: starts a task for VMs, and is synchronous for containers. */
 export const templateRoutes = forBothTypes((type) => [
   {
     method: 'POST',
@@ -58,7 +58,7 @@ function makeTemplate(context: WriteContext): string | null {
   return task.upid;
 }
 
-/** Disks of a template are bases for linked clones, and are named so. */
+/** Renames a template's disks to base volumes for linked clones. */
 function convert({ view }: WriteContext, guest: GuestWorld, node: string): void {
   const { volumes } = view.cluster;
   for (const { key, volid } of disksOf(guest.type, guest.config)) {

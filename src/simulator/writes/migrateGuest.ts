@@ -48,7 +48,10 @@ const rules: Readonly<Record<GuestType, Rules>> = {
   },
 };
 
-/** `POST …/migrate`: moves a guest to another node, or has HA do it. Whether the target has room is not looked at. */
+/**
+ * `POST …/migrate`: migrates a guest, directly or through HA. Like Proxmox, it does not check free space on the
+ * target.
+ */
 export const migrateRoutes = forBothTypes((type) => [
   {
     method: 'POST',
@@ -59,7 +62,7 @@ export const migrateRoutes = forBothTypes((type) => [
   },
 ]);
 
-/** A migration that has been checked. */
+/** A validated migration request. */
 interface Migration {
   readonly guest: GuestWorld;
   readonly source: string;
@@ -69,11 +72,11 @@ interface Migration {
   /** A container that is stopped, moved and started again. */
   readonly restarts: boolean;
   readonly local: readonly LocalVolume[];
-  /** Storage on the target for what lies on one of the source. */
+  /** Maps a source storage to the target storage. */
   readonly storageFor: (storage: string) => string;
 }
 
-/** Moves the guest of the path; answers with its task. */
+/** Migrates the guest named in the path, and returns the task ID. */
 export function migrateGuest(context: WriteContext): string {
   const { params, parameters, view } = context;
   const target = params.target ?? '';
@@ -182,7 +185,7 @@ function startMigration(context: WriteContext, migration: Migration): string {
       interrupted: isLive ? 'migration problems' : 'migration aborted',
       undo(task, nowMs) {
         guest.lock = null;
-        // What else ends a migration has written its lines.
+        // Other failures have already logged their error.
         if (isLive && !task.log.some((line) => line.includes(' ERROR: '))) {
           log(task, nowMs, 'ERROR: online migrate failure - interrupted by signal');
           log(task, nowMs, 'aborting phase 2 - cleanup resources');
@@ -263,7 +266,7 @@ function canReach(cluster: ClusterWorld, name: string): boolean {
   return node?.power === 'on' && !node.isolated;
 }
 
-/** What binds a guest to its node: a migration ends before it begins. */
+/** Returns the error for a local resource that prevents the migration from starting. */
 function nodeTie(
   { params, view }: WriteContext,
   { guest, target, isLive, restarts }: Migration,
@@ -282,7 +285,7 @@ function nodeTie(
     : null;
 }
 
-/** Lines that say which volumes cannot go along. */
+/** Returns log lines for the volumes that cannot be migrated. */
 function volumeObstacles(
   { params, view }: WriteContext,
   { target, isLive, local, storageFor }: Migration,
@@ -318,7 +321,7 @@ function progressLine({ isLive }: Migration, bytes: number, share: number): stri
   return `migration ${isLive ? 'active' : 'running'}, transferred ${percent} of VM-state`;
 }
 
-/** Brings the guest to its new node, with what lay on storages of the old one. A machine has a new process there. */
+/** Moves the guest and its local volumes to the target node. A VM gets a new process there. */
 function arrive(context: WriteContext, migration: Migration, nowMs: number): void {
   const { view, random } = context;
   const { guest, source, target, isLive, local, storageFor } = migration;

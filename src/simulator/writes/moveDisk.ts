@@ -41,7 +41,7 @@ const rules: Readonly<Record<GuestType, Rules>> = {
   },
 };
 
-/** `POST …/qemu/{vmid}/move_disk` and `…/lxc/{vmid}/move_volume`: a disk goes to another storage of its guest. */
+/** `POST …/qemu/{vmid}/move_disk` and `…/lxc/{vmid}/move_volume`: moves a disk to another storage. */
 export const moveDiskRoutes = forBothTypes((type) => [
   {
     method: 'POST',
@@ -119,7 +119,7 @@ function moveDisk(context: WriteContext): string {
   ).upid;
 }
 
-/** The disk that moves, or why it cannot. */
+/** Returns the disk to move, or throws if it cannot be moved. */
 function checkMove(context: WriteContext, guest: GuestWorld): GuestDisk {
   const { params, view } = context;
   const { type } = guest;

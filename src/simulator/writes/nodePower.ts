@@ -5,7 +5,7 @@ import type { WriteRoute } from './writeContext.ts';
 
 const privileges = [{ path: '/nodes/{node}', privileges: ['Sys.PowerMgmt'] }];
 
-/** `POST /nodes/{node}/status`, which reboots a node or shuts it down, and `…/wakeonlan`, which any other node answers. */
+/** `POST /nodes/{node}/status`, which reboots or shuts down a node, and `…/wakeonlan`, which any other node handles. */
 export const nodePowerRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',
@@ -33,7 +33,7 @@ export const nodePowerRoutes: readonly WriteRoute[] = [
       if (node === undefined) throw new PveError(500, `no such cluster node '${name}'\n`);
       if (node.wakeAddress === null)
         throw new PveError(500, `No wake on LAN MAC address defined for '${name}'!\n`);
-      // The signal means nothing to a node that is up.
+      // Wake-on-LAN has no effect on a running node.
       live.behaviour.setNodePower(name, true, view.nowMs);
       return node.wakeAddress;
     },

@@ -17,7 +17,7 @@ const rules: Readonly<Record<'qemu' | 'lxc', Readonly<Record<Action, Rules>>>> =
   lxc: { suspend: {}, resume: {} },
 };
 
-/** `POST …/status/suspend` and `resume`. Containers need criu for it, which no node here has. */
+/** `POST …/status/suspend` and `resume`. Containers need CRIU for this, which simulated nodes lack. */
 export const pauseRoutes = forBothTypes((type) =>
   (['suspend', 'resume'] as const).map((action) => ({
     method: 'POST' as const,
@@ -28,7 +28,7 @@ export const pauseRoutes = forBothTypes((type) =>
   })),
 );
 
-/** Does one of these verbs; answers with its task. */
+/** Suspends or resumes a guest, and returns the task ID. */
 export function pause(context: WriteContext, action: Action): string {
   const guest = pathGuest(context);
   const { view, params } = context;
@@ -66,7 +66,7 @@ export function pause(context: WriteContext, action: Action): string {
   ]);
 }
 
-/** Writes the memory out; the machine is off and locked until it is resumed. */
+/** Hibernates a VM. It stays off and locked until it is resumed. */
 function putToDisk(context: WriteContext, guest: GuestWorld): Stage[] {
   return [
     {
@@ -114,7 +114,7 @@ function work(
       id: String(guest.vmid),
       user,
       holds: [guest.vmid],
-      // Only what changes the lock touches the cluster file system.
+      // Only actions that change the lock write to the cluster file system.
       isLocal: type === 'qmpause' || (type === 'qmresume' && guest.lock === null),
       durationMs,
       undo() {

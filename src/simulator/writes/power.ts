@@ -32,12 +32,12 @@ const actions: Readonly<Record<GuestType, readonly Action[]>> = {
   lxc: ['start', 'stop', 'shutdown', 'reboot'],
 };
 
-/** How long a guest may take to shut down unless the call says otherwise, seconds. */
+/** The default shutdown timeout, in seconds. */
 const defaultTimeoutS = 60;
 
 /**
- * `POST …/status/start`, `stop`, `shutdown`, `reboot` and, for machines, `reset`. HA-managed guests are started and stopped
- * by HA.
+ * `POST …/status/start`, `stop`, `shutdown`, `reboot` and, for VMs, `reset`. HA starts and stops the guests that it
+ * manages.
  */
 export const powerRoutes = forBothTypes((type) =>
   actions[type].map((action) => ({
@@ -49,7 +49,7 @@ export const powerRoutes = forBothTypes((type) =>
   })),
 );
 
-/** Does one of these verbs; answers with its task. */
+/** Runs a power action, and returns the task ID. */
 export function power(context: WriteContext, action: Action): string {
   if (action === 'start') requireQuorum(context);
   const guest = presentGuest(context, action);
@@ -63,7 +63,7 @@ export function power(context: WriteContext, action: Action): string {
     case 'stop':
       return stop(context, guest);
     case 'reset':
-      // The machine's process goes on, only what runs in it begins anew.
+      // A reset keeps the VM's process and restarts only the guest system.
       return work(context, guest, action, context.view.cluster.timings.secondMs, () => {});
     default:
       return shutDown(context, guest, action);
@@ -78,7 +78,7 @@ function askHa(context: WriteContext, guest: GuestWorld, action: 'start' | 'stop
   return askHaToStop(context, guest, action === 'stop' ? 0 : Number(params.timeout ?? defaultTimeoutS));
 }
 
-/** The guest, or the failing task of a verb that looks for it only there. */
+/** Returns the guest, or a failing task for actions that look the guest up only in their task. */
 function presentGuest(context: WriteContext, action: Action): GuestWorld | string {
   const { parameters, view, live, user } = context;
   const isVm = parameters.type === 'qemu';
@@ -111,7 +111,7 @@ function presentGuest(context: WriteContext, action: Action): GuestWorld | strin
   }
 }
 
-/** What is refused before a task exists; the kinds differ. */
+/** Runs the checks that fail before a task is created. They differ between VMs and containers. */
 function checkAtCall(guest: GuestWorld, action: Action): void {
   const runs = guest.startedAtMs !== null;
   const name = `${word(guest.type)} ${guest.vmid}`;
@@ -182,7 +182,7 @@ function stop(context: WriteContext, guest: GuestWorld): string {
   });
 }
 
-/** Asks the guest to go down. One that does not react is stopped the hard way after a while, or the task fails. */
+/** Requests a guest shutdown. If the guest does not react in time, it is powered off or the task fails. */
 function shutDown(context: WriteContext, guest: GuestWorld, action: 'shutdown' | 'reboot'): string {
   const { params, view, random } = context;
   const { guestStartMs, guestStopMs, secondMs } = view.cluster.timings;
@@ -203,7 +203,7 @@ function shutDown(context: WriteContext, guest: GuestWorld, action: 'shutdown' |
     if (guest.lock !== null) throw new Error(`startup for container '${guest.vmid}' failed`);
     startGuest(guest, nowMs, random);
   };
-  // A machine's task ends when the machine is off; the daemon that notices it starts it again.
+  // A VM's reboot task ends when the VM is off. qmeventd then starts it again.
   const startAgain = (): void => {
     start(context, guest, 'root@pam');
   };
@@ -217,7 +217,7 @@ function shutDown(context: WriteContext, guest: GuestWorld, action: 'shutdown' |
   );
 }
 
-/** Whether a machine hears that it is to go down: by its agent or by ACPI. */
+/** Whether a VM reacts to a shutdown request, through its agent or ACPI. */
 function obeys({ config }: GuestWorld): boolean {
   return config.get('acpi') !== '0' || /^(?:1|enabled=1)/.test(config.get('agent') ?? '');
 }
@@ -247,7 +247,7 @@ function work(
         {
           share: 0,
           run() {
-            // A container goes down whatever holds it.
+            // A container shuts down even if it is locked.
             if (guest.startedAtMs !== null && (isVm || action === 'stop')) requireUnlocked(context, guest);
           },
         },
@@ -263,7 +263,7 @@ function work(
   ).upid;
 }
 
-/** A node that was cut off may still have what the others run by now. */
+/** An isolated node may still list a guest that now runs on another node. */
 function isElsewhere({ view }: WriteContext, { vmid }: GuestWorld, node: string): boolean {
   return view.cluster.store.guestNodes.get(vmid) !== node;
 }

@@ -10,7 +10,7 @@ import { forBothTypes, requirePrivileges, requireUnlocked, type WriteContext } f
 
 const size: Rule = text({ pattern: /^\+?\d+(?:\.\d+)?[KMGT]?$/ });
 
-/** `PUT /nodes/{node}/qemu/{vmid}/resize` and the same for containers: disks grow, they never shrink. */
+/** `PUT /nodes/{node}/qemu/{vmid}/resize` and the same for containers. Disks can only grow. */
 export const resizeRoutes = forBothTypes((type) => [
   {
     method: 'PUT',
@@ -37,7 +37,7 @@ function resizeDisk(context: WriteContext): string {
   const { view, live, user } = context;
   const guest = pathGuest(context);
   const node = view.nodeOf(guest);
-  // A container's disk is looked at before the task starts, a machine's only in it.
+  // A container's disk is validated before the task starts, and a VM's only in the task.
   if (guest.type === 'lxc') plan(context, guest, node);
   const task = live.workers.start(
     {
@@ -68,7 +68,7 @@ function resizeDisk(context: WriteContext): string {
   return task.upid;
 }
 
-/** The volume and its new size, or why it cannot have it. */
+/** Returns the volume and its new size, or throws if it cannot be resized. */
 function plan(
   context: WriteContext,
   guest: GuestWorld,

@@ -7,10 +7,10 @@ import { StorageError } from '../world/volumes.ts';
 import type { LiveCluster } from '../world/world.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
-/** A write as it came in. */
+/** A write call as it was received. */
 export interface WriteCall {
   readonly match: RouteMatch<WriteRoute>;
-  /** The cluster as the node in charge sees it. */
+  /** The view of the node that handles the call. */
   readonly view: ClusterView;
   readonly live: LiveCluster;
   readonly identity: Identity;
@@ -18,7 +18,7 @@ export interface WriteCall {
   readonly given: Params;
 }
 
-/** Checks rights, then parameters, then does the write: the order of the API server. Answers with `data`. */
+/** Checks privileges, validates parameters and performs the write, in the API server's order. Returns `data`. */
 export function runWrite({ match, view, live, identity, given }: WriteCall): unknown {
   const { route, parameters } = match;
   live.writes.fire({
@@ -50,12 +50,12 @@ export function runWrite({ match, view, live, identity, given }: WriteCall): unk
     if (error instanceof StorageError) throw new PveError(500, `${error.message}\n`);
     throw error;
   } finally {
-    // A write that fails late may have changed something all the same.
+    // A write that fails late may still have changed something.
     live.world.revision += 1;
   }
 }
 
-/** The guests that a call is about, one that it is to make included. */
+/** Returns the guests that a call affects, including one that it creates. */
 function guestsOf({ vmid, sid }: Readonly<Record<string, string>>, given: Params): number[] {
   return [vmid, (sid ?? given.sid)?.replace(/^\w+:/, ''), given.vmid, given.newid]
     .filter((number) => number !== undefined)

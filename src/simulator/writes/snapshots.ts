@@ -22,7 +22,7 @@ const snapshotName: Rule = {
 };
 const writable: Rules = { snapname: required(snapshotName), description: text() };
 
-/** Snapshots of a guest: take, delete and roll back, each as a task. */
+/** Routes that create, delete and roll back snapshots, each as a task. */
 export const snapshotRoutes = forBothTypes((type): readonly WriteRoute[] => {
   const path = `/nodes/{node}/${type}/{vmid}/snapshot`;
   const any = { path: '/vms/{vmid}', any: true };
@@ -134,8 +134,8 @@ function deleteSnapshot(context: WriteContext): string {
 }
 
 /**
- * Stops the guest the hard way, and gives it its old configuration at the end: a task that fails leaves it locked in between. What
- * starts it afterwards is a task of its own.
+ * Powers the guest off and restores the snapshot's configuration. A failure leaves the guest locked. A separate task
+ * starts it afterwards.
  */
 function rollBack(context: WriteContext): string {
   const { params, parameters, random, view } = context;

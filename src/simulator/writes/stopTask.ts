@@ -1,7 +1,7 @@
 import { pathTask } from '../routes/tasks.ts';
 import { requirePrivileges, type WriteRoute } from './writeContext.ts';
 
-/** `DELETE /nodes/{node}/tasks/{upid}`: stops a task; one's own without further rights. */
+/** `DELETE /nodes/{node}/tasks/{upid}`: stops a task. Callers need no privilege for their own tasks. */
 export const stopTaskRoute: WriteRoute = {
   method: 'DELETE',
   template: '/nodes/{node}/tasks/{upid}',

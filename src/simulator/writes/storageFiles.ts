@@ -58,7 +58,7 @@ function changeBackup(context: WriteContext): null {
   return null;
 }
 
-/** The volume of the path, with its storage in front of it or without. */
+/** Returns the volume ID from the path, where the storage prefix is optional. */
 function namedVolume(context: WriteContext): string {
   const { storage = '', volume = '' } = context.parameters;
   needStorage(context, storage);
@@ -68,7 +68,7 @@ function namedVolume(context: WriteContext): string {
   return volume;
 }
 
-/** Whoever may change the storage may change all on it; others the backups that they may make. */
+/** Callers who may modify the storage can change any volume. Others can change only backups that they may create. */
 function mayChange(context: WriteContext, volume: Volume | undefined): void {
   const path = `/storage/${context.parameters.storage}`;
   if (context.mayUse(path, 'Datastore.Allocate')) return;

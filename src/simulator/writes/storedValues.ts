@@ -2,7 +2,7 @@ import { newMac } from '../world/guestBirth.ts';
 import { parseOptions, printOptions } from '../world/propertyString.ts';
 import type { Random } from '../world/random.ts';
 
-/** A card without an address gets one: `virtio,bridge=…` becomes `virtio=BC:24:11:…,bridge=…`. */
+/** Adds a MAC address to a VM's NIC if it has none: `virtio,bridge=…` becomes `virtio=BC:24:11:…,bridge=…`. */
 export function withMac(value: string, random: Random): string {
   const parts = value.split(',');
   const options = parseOptions(value, 'model');
@@ -13,7 +13,7 @@ export function withMac(value: string, random: Random): string {
   return [`${model}=${mac}`, ...rest].join(',');
 }
 
-/** A card of a container with an address and its type, as they are stored. */
+/** Adds the MAC address and type to a container's NIC, as Proxmox stores it. */
 export function withHwaddr(value: string, random: Random): string {
   const options = parseOptions(value, 'name');
   if (!options.has('hwaddr')) options.set('hwaddr', newMac(random));
@@ -21,7 +21,7 @@ export function withHwaddr(value: string, random: Random): string {
   return printOptions(options, 'name').replace(/^([^,=]+)/, 'name=$1');
 }
 
-/** Tags once each, in the order of the alphabet, as they are stored. */
+/** Deduplicates and sorts tags, as Proxmox stores them. */
 export function uniqueTags(value: string): string {
   return [...new Set(value.split(/[;,\s]+/).filter((tag) => tag !== ''))].sort().join(';');
 }

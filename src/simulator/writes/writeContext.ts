@@ -6,26 +6,26 @@ import type { GuestWorld } from '../world/model.ts';
 import { configPath, lockTimeout } from '../world/workers.ts';
 import type { LiveCluster } from '../world/world.ts';
 
-/** What a write may use. */
+/** The context that a write handler receives. */
 export interface WriteContext extends RouteContext {
   readonly live: LiveCluster;
   /** Form fields or query, checked against the route's rules. */
   readonly params: Params;
 }
 
-/** A path that changes something. */
+/** A route that changes the cluster. */
 export interface WriteRoute {
   readonly method: 'POST' | 'PUT' | 'DELETE';
   /** Path below `/api2/json`, with `{name}` for parameters. */
   readonly template: string;
   readonly rules: Rules;
-  /** Stricter rules for what a caller gave, where parameters depend on each other. */
+  /** Returns stricter rules when parameters depend on each other. */
   rulesFor?(given: Params): Rules;
-  /** The node that was asked does it itself, also when the path names another one. */
+  /** Set if the receiving node handles the call even when the path names another node. */
   readonly isDoneHere?: boolean;
-  /** Privileges the route itself asks for; checked before the parameters. */
+  /** The privileges that the route requires. They are checked before the parameters. */
   readonly privileges?: readonly PrivilegeCheck[];
-  /** Answers with the `data` of the reply: a task's identifier, as a rule. */
+  /** Returns the response's `data`, usually a task ID. */
   handle(context: WriteContext): unknown;
 }
 
@@ -37,7 +37,7 @@ export interface PrivilegeCheck {
   readonly any?: boolean;
 }
 
-/** A route that exists for both kinds of guests; the handler is told which by `parameters.type`. */
+/** Defines routes for both guest types. The handler receives the type in `parameters.type`. */
 export function forBothTypes(make: (type: GuestType) => readonly WriteRoute[]): WriteRoute[] {
   return (['qemu', 'lxc'] as const).flatMap((type) =>
     make(type).map((route) => ({
@@ -48,7 +48,7 @@ export function forBothTypes(make: (type: GuestType) => readonly WriteRoute[]): 
   );
 }
 
-/** 403 unless the caller has the privileges. */
+/** Throws 403 unless the caller has the privileges. */
 export function requirePrivileges(
   { mayUse, parameters }: Pick<WriteContext, 'mayUse' | 'parameters'>,
   { path, privileges, any }: PrivilegeCheck,
@@ -61,35 +61,35 @@ export function requirePrivileges(
   if (!granted) throw new PveError(403, `Permission check failed (${filled}, ${privileges.join('|')})\n`);
 }
 
-/** 500 in the cluster file system's words when the answering node has no quorum. */
+/** Throws the cluster file system's 500 error if the node has no quorum. */
 export function requireQuorum({ view }: WriteContext): void {
   if (!view.quorate) throw new PveError(500, 'cluster not ready - no quorum?\n');
 }
 
-/** 500 when the cluster file system takes no changes of a guest's configuration, in the words of the one who tried. */
+/** Throws 500 if the guest's configuration is read-only, with the error that the operation would report. */
 export function requireWritableConfig({ view }: WriteContext, guest: GuestWorld): void {
   if (view.quorate) return;
   const path = configPath(view.nodeOf(guest), guest.type, guest.vmid);
   throw new PveError(500, `unable to open file '${path}.tmp.${process.pid}' - Permission denied\n`);
 }
 
-/** `VM` or `CT`, as messages call a guest. */
+/** Returns `VM` or `CT`, as in Proxmox's messages. */
 export function word(type: GuestType): 'VM' | 'CT' {
   return type === 'qemu' ? 'VM' : 'CT';
 }
 
-/** 500 when something else holds the guest's configuration. Root may look over that. */
+/** Throws 500 if the guest's configuration is locked. Root can skip this check. */
 export function requireUnlocked({ params }: Pick<WriteContext, 'params'>, guest: GuestWorld): void {
   if (guest.lock !== null && params.skiplock !== '1')
     throw new PveError(500, `${word(guest.type)} is locked (${guest.lock})\n`);
 }
 
-/** 500 when a task works on the guest and the call itself needs its file lock: the real one waits and gives up. */
+/** Throws 500 if a task holds the guest's lock file. A real node waits for the lock and then times out. */
 export function requireIdle({ live, view }: WriteContext, { vmid }: GuestWorld): void {
   if (live.workers.holds(vmid)) throw new PveError(500, `${lockTimeout(view.cluster, vmid)}\n`);
 }
 
-/** 500 `VM 100 already exists on node …` when a number is taken anywhere in the cluster. */
+/** Throws 500 `VM 100 already exists on node …` if the VMID is in use anywhere in the cluster. */
 export function requireFreeVmid({ view }: WriteContext, vmid: number, prefix = ''): void {
   const other = view.cluster.guests.get(vmid);
   if (other === undefined) return;
@@ -99,13 +99,13 @@ export function requireFreeVmid({ view }: WriteContext, vmid: number, prefix = '
   );
 }
 
-/** 500 when a pool is named that does not exist. */
+/** Throws 500 if the named pool does not exist. */
 export function requirePool({ view }: WriteContext, pool: string | undefined): void {
   if (pool !== undefined && !view.cluster.pools.has(pool))
     throw new PveError(500, `pool '${pool}' does not exist\n`);
 }
 
-/** VM.Allocate on the guest or on the pool it is made in; 403 without. */
+/** Throws 403 without VM.Allocate on the guest or on its pool. */
 export function requireAllocate(context: WriteContext, vmid: number, pool: string | undefined): void {
   if (context.mayUse(`/vms/${vmid}`, 'VM.Allocate')) return;
   if (pool !== undefined && context.mayUse(`/pool/${pool}`, 'VM.Allocate')) return;

@@ -23,7 +23,7 @@ import { stopTaskRoute } from './stopTask.ts';
 import { storageFileRoutes } from './storageFiles.ts';
 import type { WriteRoute } from './writeContext.ts';
 
-/** Every path that changes something. */
+/** All write routes. */
 export const writeRoutes: readonly WriteRoute[] = [
   createQemuRoute,
   createLxcRoute,

@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../clusterSpec.ts';
 import { local, localZfs } from './parts.ts';
 
-/** A lone machine at the edge, without HA. */
+/** The `edge` demo cluster: a standalone node without HA. */
 export function edgeSpec(): ClusterSpec {
   return {
     name: 'edge',

@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../clusterSpec.ts';
 import type { GuestSpec } from '../guestSpec.ts';
 
-/** Names that break careless clients. A real cluster forbids some; a look-alike of a broken one does not. */
+/** Returns guests whose names test a client's escaping. A real cluster would reject some of them. */
 export function hostileGuests(spec: ClusterSpec): GuestSpec[] {
   const node = spec.nodes[0]?.name ?? '';
   const names = [

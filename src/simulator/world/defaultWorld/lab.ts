@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../clusterSpec.ts';
 import { epyc, local, localZfs, nfs, xeon } from './parts.ts';
 
-/** An older lab with HA groups. */
+/** The `lab` demo cluster: Proxmox VE 8 with HA groups. */
 export function labSpec(): ClusterSpec {
   return {
     name: 'lab',

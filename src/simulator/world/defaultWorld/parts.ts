@@ -3,7 +3,7 @@ import type { FileSpec, StorageSpec } from '../storageSpec.ts';
 export const epyc = 'AMD EPYC 7313P 16-Core Processor';
 export const xeon = 'Intel(R) Xeon(R) Silver 4314 CPU @ 2.40GHz';
 
-/** What a shop keeps to install guests from. */
+/** The ISO images and container templates of the demo clusters. */
 export const installFiles: readonly FileSpec[] = [
   { content: 'iso', name: 'debian-13.1.0-amd64-netinst.iso', mib: 783 },
   { content: 'iso', name: 'ubuntu-24.04.3-live-server-amd64.iso', mib: 3154 },

@@ -2,7 +2,7 @@ import type { ClusterSpec } from '../clusterSpec.ts';
 import type { GuestSpec } from '../guestSpec.ts';
 import { backupServer, ceph, epyc, local, localZfs, xeon } from './parts.ts';
 
-/** Production with HA rules. */
+/** The `prod` demo cluster: Proxmox VE 9 with HA rules. */
 export function prodSpec(): ClusterSpec {
   const web: GuestSpec[] = ['px-01', 'px-02', 'px-03'].map((node, index) => ({
     vmid: 1001 + index,

@@ -1,7 +1,7 @@
 import { isOn, listOf, nodesWithPriority, type Section } from '../../../ha/rules/sections.ts';
 import type { HaGroup, HaRule } from '../model.ts';
 
-/** A group of PVE 8 in the form in which the HA engine reads configuration files. */
+/** Converts a Proxmox VE 8 HA group to a configuration section for the HA engine. */
 export function sectionOfGroup({ group, nodes, restricted, nofailback, comment }: HaGroup): Section {
   return {
     type: 'group',
@@ -15,7 +15,7 @@ export function sectionOfGroup({ group, nodes, restricted, nofailback, comment }
   };
 }
 
-/** A rule of PVE 9 in that form. */
+/** Converts a Proxmox VE 9 HA rule to a configuration section. */
 export function sectionOfRule(rule: HaRule): Section {
   const common = {
     resources: rule.resources.join(','),
@@ -29,7 +29,7 @@ export function sectionOfRule(rule: HaRule): Section {
   return { type: rule.type, id: rule.rule, properties: { ...common, ...own } };
 }
 
-/** A rule as the engine wrote it; `null` for a section that is no rule. */
+/** Converts a section that the engine wrote to a rule; `null` if it is not a rule. */
 export function ruleOfSection({ type, id, properties }: Section): HaRule | null {
   const { affinity } = properties;
   const common = {

@@ -10,22 +10,22 @@ import type { Random } from '../random.ts';
 import { type HaHost, NodeEnvironment } from './nodeEnvironment.ts';
 import { newUid } from './uid.ts';
 
-/** Pauses between the rounds of the daemons, seconds (Proxmox: both managers look every ten, an idle LRM every five). */
+/** Daemon loop intervals in seconds. In Proxmox, both managers run every 10s, and an idle LRM every 5s. */
 const crmRoundS = 10;
 const lrmRoundS = 10;
 const idleLrmRoundS = 5;
-/** Daemons of a node that just booted begin a little later. */
+/** The daemons start shortly after their node has booted. */
 const startDelayS = 2;
-/** A process that was held up does not let every lock and watchdog run out at once. */
+/** Limits one step, so that a stalled process does not expire all locks and watchdogs at once. */
 const longestStepS = 10;
 
-/** The daemons of one node that is up. */
+/** The HA daemons of one running node. */
 interface Daemons {
   readonly crm: Crm;
   readonly lrm: Lrm;
   nextCrmS: number;
   nextLrmS: number;
-  /** The node is on its way down: first its LRM ends, then its CRM. */
+  /** Set while the node shuts down. The LRM stops first, then the CRM. */
   goesDown: ShutdownKind | null;
   isLrmOver: boolean;
 }
@@ -34,20 +34,20 @@ export interface HaStackOptions {
   readonly cluster: ClusterWorld;
   readonly jobs: GuestJobs;
   readonly random: Random;
-  /** How much faster than the wall's the stack's time runs. */
+  /** The ratio of simulated time to wall-clock time. */
   readonly speed: number;
   readonly nowMs: number;
-  /** A watchdog ran out. */
+  /** Called when a watchdog expires. */
   readonly onReset: (node: NodeWorld, nowMs: number) => void;
-  /** The daemons of a node that is to go down have ended. */
+  /** Called when the daemons of a node that is shutting down have stopped. */
   readonly onDown: (node: NodeWorld, kind: ShutdownKind, nowMs: number) => void;
-  /** Told what every daemon does. */
+  /** Receives the events of all daemons. */
   readonly onEvent?: (source: string, event: string, fields: HaEventFields) => void;
 }
 
 /**
- * The HA stack of a simulated cluster: a CRM and an LRM per node, each in rounds of its own, with the locks and
- * watchdogs between them. What they decide is the HA engine's; this hosts them in real time.
+ * The HA stack of a simulated cluster: a CRM and an LRM per node, with their locks and watchdogs. The HA engine makes
+ * the decisions; this class schedules it in real time.
  */
 export class HaStack implements HaHost {
   readonly cluster: ClusterWorld;
@@ -94,7 +94,7 @@ export class HaStack implements HaHost {
     this.#nowMs = nowMs;
     for (const node of this.cluster.nodes.values()) {
       const daemons = this.#daemons.get(node.name);
-      // Until the others notice that a node is gone, its cluster filesystem hangs, and the daemons with it.
+      // Until the membership change is detected, the node's cluster file system blocks, and so do its daemons.
       if (daemons !== undefined && node.power === 'on' && !(node.member && node.lostAtMs !== null))
         this.#run(node, daemons);
     }
@@ -106,13 +106,13 @@ export class HaStack implements HaHost {
     this.#start(node, startDelayS, startDelayS);
   }
 
-  /** Power is gone, and with it the daemons and their watchdogs. */
+  /** Removes the daemons and watchdogs of a node that lost power. */
   onNodeLost(node: NodeWorld): void {
     this.#daemons.delete(node.name);
     this.watchdogs.drop(node.name);
   }
 
-  /** Ends the daemons of a node as its operating system does before it goes down. */
+  /** Stops a node's daemons as in a clean shutdown. */
   shutDown(node: NodeWorld, kind: ShutdownKind): void {
     const daemons = this.#daemons.get(node.name);
     if (daemons === undefined || daemons.goesDown !== null) return;
@@ -120,7 +120,7 @@ export class HaStack implements HaHost {
     daemons.lrm.requestShutdown(kind);
   }
 
-  /** Has the manager read its record anew, after something else than the manager changed it. */
+  /** Makes the manager reload its status after an external change. */
   restartManager(): void {
     for (const [name, daemons] of this.#daemons) {
       const node = this.cluster.nodes.get(name);
@@ -162,7 +162,7 @@ export class HaStack implements HaHost {
     this.#options.onDown(node, daemons.goesDown, this.#nowMs);
   }
 
-  /** One iteration; what it could not read or write is an error in its log, and it tries again in the next round. */
+  /** Runs one iteration. Read and write failures are logged and retried in the next one. */
   #attempt(node: NodeWorld, daemon: 'crm' | 'lrm', iterate: () => boolean): boolean {
     try {
       return iterate();

@@ -1,13 +1,11 @@
 import { type ClusterStore, type GuestWorld, sidOf } from '../model.ts';
 
-/** Whether HA answers for a guest, so that starting, stopping and moving it are wishes that HA follows. */
+/** Whether HA manages a guest, so that starts, stops and moves become requests to HA. */
 export function isManaged(store: ClusterStore, guest: GuestWorld): boolean {
   return isManagedSid(store, sidOf(guest));
 }
 
-/**
- * The same for a resource: not for one to be ignored, nor for any while HA is disarmed with the resource mode `ignore`.
- */
+/** Whether HA manages a resource. It does not if the resource is ignored, or HA is disarmed in `ignore` mode. */
 export function isManagedSid(store: ClusterStore, sid: string): boolean {
   const resource = store.resources.get(sid);
   return (

@@ -2,15 +2,15 @@ import { compileRules } from '../../../ha/rules/compileRules.ts';
 import type { ClusterStore } from '../model.ts';
 import { sectionOfRule } from './configSections.ts';
 
-/** What resource affinity makes of a move that is asked for. */
+/** The effects of resource affinity rules on a requested move. */
 export interface MoveEffects {
-  /** Resources on the target that the moved one must stay apart from: the manager drops the order. */
+  /** Resources on the target that must be kept apart from the moved one. They make the manager drop the request. */
   readonly blocking: readonly string[];
   /** Resources that move along. */
   readonly dependent: readonly string[];
 }
 
-/** What moving a resource to a node meets and takes along, by the rules and where the manager has the others. */
+/** Returns the resources that block a move and those that move with it. */
 export function moveEffects(store: ClusterStore, sid: string, node: string): MoveEffects {
   const { together, apart } = compiled(store);
   const services = store.managerStatus?.service_status ?? {};
@@ -24,7 +24,7 @@ export function moveEffects(store: ClusterStore, sid: string, node: string): Mov
   };
 }
 
-/** Resources that go wherever this one goes. */
+/** Returns the resources that are kept together with this one. */
 export function dependentResources(store: ClusterStore, sid: string): string[] {
   return [...(compiled(store).together.get(sid) ?? [])].sort();
 }

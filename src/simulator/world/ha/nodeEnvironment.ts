@@ -32,24 +32,24 @@ import {
 } from '../model.ts';
 import { ruleOfSection, sectionOfGroup, sectionOfRule } from './configSections.ts';
 
-/** What the daemons of all nodes of a cluster share. */
+/** The state that the HA daemons of all nodes share. */
 export interface HaHost {
   readonly cluster: ClusterWorld;
   readonly jobs: GuestJobs;
   readonly locks: ClusterLocks;
   readonly watchdogs: Watchdogs;
-  /** Orders that wait for the manager. */
+  /** Commands queued for the manager. */
   readonly queue: string[];
   /** Wall time, milliseconds. */
   readonly nowMs: number;
-  /** Time of the HA stack, seconds: runs faster than the wall's by the world's speed. */
+  /** HA time in seconds, which is wall-clock time multiplied by the simulation speed. */
   readonly nowS: number;
   log(source: string, event: string, fields: HaEventFields): void;
 }
 
 /**
- * What one HA daemon of one node sees of a simulated cluster. A node that was cut off reads what it last saw of the
- * cluster filesystem and can write nothing there.
+ * The environment of one HA daemon in a simulated cluster. An isolated node reads its last copy of the cluster file
+ * system and cannot write.
  */
 export class NodeEnvironment implements HaEnvironment {
   readonly node: string;
@@ -120,7 +120,7 @@ export class NodeEnvironment implements HaEnvironment {
     });
   }
 
-  /** A resource whose guest does not exist is not among them, as with Proxmox. */
+  /** Omits resources whose guest does not exist, as Proxmox does. */
   readServices(): Readonly<Record<string, ServiceConfig>> {
     const store = this.#seen;
     const services: Record<string, ServiceConfig> = {};
@@ -162,7 +162,7 @@ export class NodeEnvironment implements HaEnvironment {
     if (guest !== undefined) guest.lock = null;
   }
 
-  /** Takes a guest over from a node that is surely off, so it does not run any more. */
+  /** Takes a guest from a fenced node, where it is known to be stopped. */
   moveService(sid: string, from: string, to: string): void {
     const store = this.#writable;
     const guest = guestOfSid(this.#cluster, sid);
@@ -262,7 +262,7 @@ export class NodeEnvironment implements HaEnvironment {
     this.#begin(sid, (guest) => this.#host.jobs.stop(guest, this.#host.nowMs));
   }
 
-  /** Running machines move live; everything else is stopped, moved, and started by the local manager there. */
+  /** Running VMs migrate live. Other guests are stopped, moved, and started by the target's LRM. */
   transferService(sid: string, target: string, mode: 'migrate' | 'relocate'): boolean {
     return this.#begin(sid, (guest) => {
       const isLive = mode === 'migrate' && guest.type === 'qemu' && guest.startedAtMs !== null;
@@ -302,7 +302,7 @@ export class NodeEnvironment implements HaEnvironment {
     return this.#seen.resources.has(sid) ? guestOfSid(this.#cluster, sid) : undefined;
   }
 
-  /** A locked guest refuses; one that something is done to already is waited for. */
+  /** Fails for a locked guest, and waits for one that is busy. */
   #begin(sid: string, action: (guest: NonNullable<ReturnType<typeof guestOfSid>>) => void): boolean {
     const guest = guestOfSid(this.#cluster, sid);
     if (guest === undefined) return false;

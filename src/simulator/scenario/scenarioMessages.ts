@@ -1,0 +1,50 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Titles, descriptions and progress reports of the demo scenarios. */
+export const scenarioMessages = defineMessages('scenario', {
+  groupMigrationTitle: 'Group Migration',
+  groupMigrationDescription:
+    'Adds an HA group, as left by an upgrade to Proxmox VE 9. The HA manager migrates it to a rule within a minute.',
+  groupCreated: '{resources} are in the HA group "{group}", as before an upgrade.',
+  groupMigrated: 'The HA manager has migrated the group to the rule "ha-group-{group}".',
+  migratedRuleRemoved: 'The rule has been removed.',
+
+  nodeFailureTitle: 'Node Failure',
+  nodeFailureDescription:
+    'The busiest node other than the HA master loses power. It is fenced after one minute, its guests are recovered after two, and it returns after six.',
+  powerLost: '{node} has lost power.',
+  fencing: "The HA manager is fencing {node} and waiting for the node's lock to expire.",
+  recovered: 'The guests of {node} have been recovered on other nodes.',
+  powerRestored: 'Power to {node} has been restored.',
+  nodeReturned: '{node} is back online, and the guests that prefer it have returned.',
+
+  rollingRebootTitle: 'Rolling Reboot',
+  rollingRebootDescription:
+    'Puts each node into maintenance mode, reboots it once its HA guests have moved, and returns it to service.',
+  rollingRebootCompleted: 'All nodes that could be drained have been rebooted.',
+  draining: '{node} is in maintenance mode. HA is migrating its guests.',
+  nodeSkipped: '{node} is skipped because {count} HA {count:guest has|guests have} no eligible node.',
+  rebooting: '{node} has been drained and is rebooting.',
+  leavingMaintenance: '{node} is leaving maintenance mode.',
+
+  ruleConflictTitle: 'Conflicting Rules',
+  ruleConflictDescription:
+    'Adds a rule that keeps together resources that another rule keeps apart. Proxmox ignores both until one is removed.',
+  conflictAdded: 'A new rule keeps {resources} together, although "{rule}" keeps them apart.',
+  conflictRemoved: 'The conflicting rule has been removed, and "{rule}" is active again.',
+
+  splitTitle: 'Network Partition',
+  splitDescription:
+    'Isolates a minority that includes the HA master. Its nodes lose quorum and self-fence, and the majority takes over after two minutes.',
+  isolated: 'The network connection of {nodes} has been cut.',
+  selfFencing: 'Nodes with HA resources are self-fencing because they have no quorum.',
+  newMaster: '{node} is the new HA master.',
+  newUnnamedMaster: 'Another node is the new HA master.',
+  reconnected: 'The network has been restored.',
+  settled: 'All nodes are online, and no HA actions are pending.',
+
+  alreadyRunning: "The scenario '{id}' is still running. Stop it first.",
+  unknownScenario: "There is no scenario '{id}'.",
+  noSuitableCluster: "No simulated cluster is suitable for the scenario '{id}'.",
+  unsuitableCluster: "The cluster '{cluster}' is not suitable for the scenario '{id}'.",
+});

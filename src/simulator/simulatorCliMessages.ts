@@ -1,0 +1,27 @@
+import { defineMessages } from '../base/messageCatalog.ts';
+
+/** Help texts and errors of the simulator's command line. */
+export const simulatorCliMessages = defineMessages('simulatorCli', {
+  description: 'Simulates Proxmox VE clusters for demos and tests. Prints one JSON line when it is ready.',
+  port: 'port of the first cluster; the others use the following ports (default: free ports)',
+  adminPort: 'port of the admin API',
+  clusters: 'number of clusters, or their comma-separated names',
+  nodes: 'nodes per cluster; generates the clusters',
+  guests: 'guests per cluster; generates the clusters',
+  ha: 'HA resources per cluster; generates the clusters',
+  releases: 'Proxmox VE releases to assign to generated clusters in turn, such as 9.2,8.4',
+  listenersPerCluster: 'API listeners per cluster, each acting as a different node (default: 1)',
+  ownAddresses: 'give each node its own loopback address (Linux only)',
+  latencyMs: 'delay of every response',
+  unauthorizedDelayMs: 'delay of 401 responses (default: 3000, like a real node)',
+  seed: 'random seed; the same seed produces the same clusters (default: 1)',
+  speed: 'speed up simulated activity by this factor (default: 1)',
+  calm: 'disable spontaneous guest migrations',
+  scenario: 'run a scenario: {scenarios}',
+  hostileNames: 'add guests whose names test the escaping in clients',
+  http: 'serve plain HTTP instead of HTTPS',
+  exitWithParent: 'exit when standard input closes',
+  version: 'print the version',
+  help: 'show this help',
+  startFailed: 'Failed to start: {reason}',
+});
