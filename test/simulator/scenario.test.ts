@@ -157,8 +157,8 @@ describe('scripted scenarios', () => {
     runner.start('split');
     assert.equal(runner.state?.cluster, 'prod');
     assert.throws(
-      () => runner.start(messagePattern(scenarioMessages.alreadyRunning, { id: 'split' })),
-      /still plays/,
+      () => runner.start('node-failure'),
+      messagePattern(scenarioMessages.alreadyRunning, { id: 'split' }),
     );
   });
 });
