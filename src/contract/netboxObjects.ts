@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { lenientRows, lenientText } from './lenient.ts';
 
-/** A cluster, node or guest as NetBox has it. Names are those that people gave in NetBox; `null`: none is set. */
+/** A cluster, node or guest in NetBox. The values are NetBox's display names, or `null` if not set. */
 export const netboxObjectSchema = z.object({
-  /** Which one it is: `cluster:prod`, `device:prod/pve1`, `vm:prod/105`. */
+  /** Its key: `cluster:prod`, `device:prod/pve1` or `vm:prod/105`. */
   subject: z.string(),
   netboxId: z.number(),
   /** Its page in NetBox. */

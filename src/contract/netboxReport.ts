@@ -1,48 +1,51 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
+import { netboxContractMessages } from './netboxContractMessages.ts';
 
-/** One object that is made, changed or removed in NetBox. */
+/** The creation, update or removal of one NetBox object. */
 export const netboxChangeSchema = z.object({
   action: openEnum(['create', 'update', 'remove']),
-  /** For people: `virtual machine`. */
+  /** Display name of the object type, such as `virtual machine`. */
   kind: z.string(),
   object: z.string(),
-  /** Key of the cluster; `null` for what all clusters share. */
+  /** The cluster's key, or `null` for an object that all clusters share. */
   cluster: lenientText,
-  /** Names the cluster, node or guest that it is a part of: `vm:prod/105`. */
+  /** Key of the cluster, node or guest that the object belongs to, such as `vm:prod/105`. */
   subject: lenientText,
-  /** Number in NetBox; `null` for an object that is not there. */
+  /** The NetBox ID, or `null` if the object does not exist yet. */
   netboxId: lenientNumber,
   /** Its page in NetBox. */
   url: lenientText,
   reason: z.string(),
-  /** Values as text for people; `before` is `null` for an object that is made. */
+  /** True if the change marks or deletes an orphaned VM. */
+  isSweep: z.boolean().catch(false).optional(),
+  /** Values as display text. `before` is `null` for a new object. */
   fields: lenientRows(z.object({ field: z.string(), before: lenientText, after: z.string() })),
 });
 export type NetBoxChange = z.infer<typeof netboxChangeSchema>;
 
-/** An object in NetBox that seems to be one of Proxmox, which somebody has to say. */
+/** A NetBox object that probably represents a Proxmox object. The user decides whether to adopt it. */
 export const netboxQuestionSchema = z.object({
-  /** What says that it is the same: `prod/105`. */
+  /** The name to pass when adopting it, such as `prod/105`. */
   name: z.string(),
-  /** As `subject` of a change names it, for an update of this one alone: `vm:prod/105`. */
+  /** Its key, for syncing only this object, such as `vm:prod/105`. */
   subject: z.string(),
   object: z.string(),
   netboxId: z.number(),
   url: lenientText,
-  /** How it got there, in words. */
-  origin: z.string().catch('entered by hand'),
-  /** Parts that wait for the answer. */
+  /** Display text about the object's origin. */
+  origin: z.string().catch(netboxContractMessages.defaultOrigin()),
+  /** The number of objects that depend on the answer. */
   waiting: z.number().catch(0),
   /** `name` of a question that has to be answered first, or together with this one. */
   after: lenientText.optional(),
-  /** What adopting would write. */
+  /** The changes that adopting would cause. */
   changes: lenientRows(netboxChangeSchema).optional(),
 });
 
 export type NetBoxQuestion = z.infer<typeof netboxQuestionSchema>;
 
-/** A virtual machine in NetBox whose guest is gone from Proxmox. */
+/** A NetBox VM whose guest no longer exists in Proxmox. */
 export const netboxGoneSchema = z.object({
   netboxId: z.number(),
   url: lenientText,
@@ -50,7 +53,7 @@ export const netboxGoneSchema = z.object({
   vmid: z.number(),
   object: z.string(),
   status: z.string(),
-  /** Whether an earlier run marked it as gone. */
+  /** Whether an earlier sweep marked it. */
   isMarked: z.boolean().catch(false),
   /** Everything that NetBox would delete along with it. In dry runs, and for marked VMs. */
   deletes: z.array(z.string()).catch([]).optional(),
@@ -60,28 +63,28 @@ export const netboxGoneSchema = z.object({
 
 export type NetBoxGone = z.infer<typeof netboxGoneSchema>;
 
-/** What a comparison with NetBox found, or what an update wrote. */
+/** The result of a comparison with NetBox, or of a sync. */
 export const netboxReportSchema = z.object({
-  /** Names the run in NetBox's change log. */
+  /** Identifies the run in NetBox's change log. */
   run: z.string(),
-  /** True when nothing was to be written. */
+  /** True if the run only compared. */
   dryRun: z.boolean(),
   /** `host:port` of NetBox. */
   netbox: z.string(),
   netboxVersion: z.string(),
-  /** Branch of NetBox that it is about; `null` for NetBox itself. */
+  /** The NetBox branch, or `null` for the main schema. */
   branch: lenientText,
   endedAtMs: z.number(),
   changes: lenientRows(netboxChangeSchema),
-  /** Objects that were as they should be. */
+  /** The number of objects that were up to date. */
   unchanged: z.number(),
-  /** Objects that NetBox refused, that cannot be written or were not read, each with a sentence; `cluster` is `null` for all. */
+  /** Objects that could not be read or written, each with the reason. `cluster` is `null` for shared objects. */
   failed: lenientRows(z.object({ object: z.string(), cluster: lenientText, why: z.string() })),
   questions: lenientRows(netboxQuestionSchema),
   gone: lenientRows(netboxGoneSchema),
-  /** Names exactly the guests that are gone, for a sweep; `null` when there are none. */
+  /** Identifies exactly these orphaned VMs for a sweep. `null` if there are none. */
   sweepCode: lenientText,
-  /** Clusters that were left out. */
+  /** Clusters that were skipped. */
   unreadClusters: lenientRows(z.object({ cluster: z.string(), why: z.string() })),
   remarks: z.array(z.string()).catch([]),
   requests: z.object({ reads: z.number(), writes: z.number() }),

@@ -6,25 +6,25 @@ import { noParams, noQuery, route } from './routes.ts';
 
 /** Body of `GET /netbox`. */
 export const netboxStateSchema = z.object({
-  /** Address of NetBox, for links. */
+  /** NetBox's URL, for links. */
   url: z.string().regex(/^https?:\/\//i),
-  /** The update that runs now. */
+  /** The sync that is currently running. */
   running: z
     .object({
       step: openEnum(['waiting', 'clusters', 'guests', 'netbox', 'writing']),
       done: z.number(),
-      /** `null` while nobody knows how much there is. */
+      /** The total, or `null` while it is unknown. */
       of: lenientNumber,
     })
     .nullable()
     .catch(null),
-  /** What the last update wrote; `null` before the first. */
+  /** The result of the last sync, or `null` before the first. */
   lastUpdate: netboxReportSchema.nullable().catch(null),
-  /** Why the last update ended early; `null` when it did not. */
+  /** The error that ended the last sync, or `null` if it completed. */
   lastError: lenientText,
   /** Epoch milliseconds; `null` without a schedule. */
   nextUpdateAtMs: lenientNumber,
-  /** When NetBox's plugin last had this server write something, once its job is over; epoch milliseconds. */
+  /** When the last finished plugin job wrote to NetBox, in epoch milliseconds. */
   pluginWroteAtMs: lenientNumber.optional(),
 });
 export type NetBoxState = z.infer<typeof netboxStateSchema>;
@@ -32,22 +32,22 @@ export type NetBoxState = z.infer<typeof netboxStateSchema>;
 const nameList = z.array(z.string().min(1).max(200)).max(10_000);
 
 export const netboxUpdateSchema = z.strictObject({
-  /** Clusters, nodes and guests to write, as `subject` of a change names them. Left out: all. */
+  /** The clusters, nodes and guests to write, by the `subject` of their changes. Default: all. */
   subjects: nameList.optional(),
-  /** Objects that people entered and that are the same, as `name` of a question names them. */
+  /** The objects to adopt, by the `name` of their questions. */
   adopt: nameList.optional(),
-  /** Marks the guests that are gone, in place of writing the difference. */
+  /** Marks or deletes the orphaned VMs instead of writing the difference. */
   sweep: z.strictObject({ code: z.string().max(64), delete: z.boolean().default(false) }).optional(),
 });
 export type NetBoxUpdate = z.infer<typeof netboxUpdateSchema>;
 
-/** Routes of an aggregator that keeps a NetBox. */
+/** The routes of an aggregator that syncs to NetBox. */
 export const netboxRoutes = {
   netboxState: route({
     method: 'GET',
     path: '/netbox',
     keyless: false,
-    summary: 'The NetBox that is kept up to date: the update that runs, the last one and the next',
+    summary: 'Returns the state of the running, last and next NetBox sync',
     params: noParams,
     query: noQuery,
     reply: netboxStateSchema,
@@ -56,7 +56,7 @@ export const netboxRoutes = {
     method: 'GET',
     path: '/netbox/difference',
     keyless: false,
-    summary: 'Compares Proxmox with NetBox now and tells what an update would write; writes nothing',
+    summary: 'Compares Proxmox with NetBox and returns the changes that a sync would write',
     params: noParams,
     query: noQuery,
     reply: netboxReportSchema,
@@ -65,8 +65,7 @@ export const netboxRoutes = {
     method: 'GET',
     path: '/netbox/objects',
     keyless: false,
-    summary:
-      'What NetBox says of the clusters, nodes and guests that are kept there: page, site, tenant and role',
+    summary: 'Lists the synced clusters, nodes and guests with their NetBox page, site, tenant and role',
     params: noParams,
     query: noQuery,
     reply: netboxObjectsSchema,
@@ -76,7 +75,7 @@ export const netboxRoutes = {
     path: '/netbox/updates',
     keyless: false,
     permission: 'update_netbox',
-    summary: 'Starts writing the difference, or a part of it',
+    summary: 'Starts a full or partial NetBox sync',
     params: noParams,
     query: noQuery,
     body: netboxUpdateSchema,

@@ -2,6 +2,8 @@ import { hostOf } from './addressObjects.ts';
 import { isBetween, parseNetwork } from './ipNetworks.ts';
 import { found, type Match, missing } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
 import { assigneeOf, fieldOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import { VrfChoice, type VrfId, vrfOf } from './vrfChoice.ts';
@@ -50,12 +52,12 @@ export class AddressMatching {
     return match;
   }
 
-  /** The VRF that an address is to be in; `undefined` when that stays as it is. */
+  /** Returns the VRF selected for an address, or `undefined` if its VRF does not change. */
   vrfOf(key: string): VrfId | undefined {
     return this.#chosen.get(key);
   }
 
-  /** The address with its VRF, and without a short host name where NetBox has the fully qualified one. */
+  /** Returns the address with its VRF. A short host name is omitted if NetBox has the fully qualified one. */
   resolved(address: WantedObject, object: PresentObject | null): WantedObject {
     const vrf = this.#chosen.get(address.key);
     const { dns_name: dnsName, ...fields } = address.fields;
@@ -70,7 +72,10 @@ export class AddressMatching {
     };
   }
 
-  /** An address of the sync in the global table moves to a VRF that was configured later, unless that has it already. */
+  /**
+   * Matches an address that is already on its interface. It moves from the global table to a VRF that was configured
+   * later, unless that VRF already contains it.
+   */
   #inPlace(address: WantedObject, object: PresentObject, existing: readonly PresentObject[]): Match {
     const vrf = vrfOf(object) === null ? this.#vrfs.configured(address) : undefined;
     if (typeof vrf === 'number' && !existing.some((other) => vrfOf(other) === vrf))
@@ -78,7 +83,10 @@ export class AddressMatching {
     return this.#matching.linked(address, object);
   }
 
-  /** For an address that NetBox, or this plan, already has somewhere else in the same VRF; `null` for a new one. */
+  /**
+   * Matches an address that NetBox or this plan already has elsewhere in the same VRF. Returns `null` for a new
+   * address.
+   */
   #elsewhere(
     address: WantedObject,
     twins: readonly PresentObject[],
@@ -89,24 +97,27 @@ export class AddressMatching {
         sharedRoles.includes(fieldOf(object, 'role')) ||
         fieldOf(object, 'assigned_object_type') === 'ipam.fhrpgroup',
     );
-    if (shared !== undefined)
-      return { state: 'skipped', why: 'is a shared address in NetBox and stays as it is' };
+    if (shared !== undefined) return { state: 'skipped', why: netboxFindingMessages.sharedAddress.message() };
     const free = holder === undefined ? twins.find((object) => this.#isFree(object)) : undefined;
     if (free !== undefined) return this.#take(address, free);
     const [twin] = twins;
     if (twin === undefined && holder === undefined) return null;
     const assignee = twin === undefined ? null : assigneeOf(twin);
-    const why = `is not added: NetBox has it on ${holder ?? assignee?.name ?? 'another object'}`;
+    const ownerName = holder ?? assignee?.name;
+    const why =
+      ownerName === undefined
+        ? netboxFindingMessages.addressAssignedElsewhere.message()
+        : netboxFindingMessages.addressAssigned.message({ owner: ownerName });
     const card = this.#matching.objectOf(address.parent);
     const isOnSameOwner =
       assignee !== null &&
       this.#matching.keyOf(assignee.kind, assignee.id) === this.#wanted.subjectOf(address.key);
     const host = hostOf(String(address.fields.address?.value));
     const wasAttempted = card !== null && recordedOwnership(card)?.attempted?.includes(host) === true;
-    // NetBox's API does not reveal whether it enforces unique addresses, so it is asked once.
+    // NetBox's API does not reveal whether it enforces unique addresses, so the write is attempted once.
     return isOnSameOwner || (wasAttempted && !this.#matching.options.adopts(address.key, false))
       ? { state: 'skipped', why }
-      : { state: 'missing', ifRefused: why };
+      : { state: 'missing', ifRefused: why.text };
   }
 
   /** Whether an address is unassigned, or was assigned by the sync to an interface that no longer has it. */
@@ -127,7 +138,10 @@ export class AddressMatching {
     return this.#wanted.get(ownerKey ?? '')?.whole.includes('vmInterface') === true;
   }
 
-  /** Takes a free address if it is the sync's alone, or if its assignment was handed over; otherwise asks. */
+  /**
+   * Claims an available address that has no user data or was adopted earlier. Any other address needs an adoption
+   * decision.
+   */
   #take(address: WantedObject, object: PresentObject): Match {
     const { origin } = this.#matching.ownership(object);
     const isAssigned = fieldOf(object, 'assigned_object_id') !== null;
@@ -137,7 +151,14 @@ export class AddressMatching {
     )
       return found(object);
     const details = [textOf(object, 'status'), textOf(object, 'dns_name'), textOf(object, 'description')];
-    const why = `${origin === 'created' ? 'edited' : 'entered'} by hand as ${textOf(object, 'address')} (${details.filter((text) => text !== '').join(', ')})`;
+    const format =
+      origin === 'created'
+        ? netboxChangeMessages.originAddressEdited
+        : netboxChangeMessages.originAddressEntered;
+    const why = format({
+      address: textOf(object, 'address'),
+      details: details.filter((text) => text !== '').join(', '),
+    });
     return this.#matching.options.adopts(address.key, true)
       ? { state: 'found', object, isAdopted: true, answered: why }
       : { state: 'question', object, why };
@@ -162,7 +183,9 @@ export class AddressMatching {
       ? missing
       : {
           state: 'skipped',
-          why: `is not added: it is in the IP range that starts at ${textOf(range, 'start_address')}, which is marked as populated`,
+          why: netboxFindingMessages.addressInPopulatedRange.message({
+            start: textOf(range, 'start_address'),
+          }),
         };
   }
 }

@@ -3,22 +3,26 @@ import type { NetBoxSettings } from './settings.ts';
 import { markTag } from './sharedObjects.ts';
 import { fact, owned, type Ref, unlessKept, type WantedObjects } from './wanted.ts';
 
+/** An IP address that a node or guest reports on one of its interfaces. */
 export interface WantedAddress {
-  /** With its prefix length. */
+  /** Includes the prefix length. */
   readonly address: string;
   readonly owner: Ref;
   readonly ownerType: 'dcim.interface' | 'virtualization.vminterface';
   readonly cluster: string;
   readonly label: string;
-  /** `null`: nobody reported; what stands in NetBox stays. */
+  /** `null` if no host name was reported, which leaves the value in NetBox unchanged. */
   readonly dnsName: string | null;
-  /** `null` keeps nothing up to date that people may have written. */
+  /** `null` turns off all overwrite flags. */
   readonly overwrite: OverwriteFlags | null;
   /** See {@link configuredVrf}. */
   readonly vrfName: string | null | undefined;
 }
 
-/** The VRF that the configuration names for a VLAN, else for its cluster: `null` for the global table, `undefined` for no entry. */
+/**
+ * Returns the configured VRF of a VLAN or its cluster: `null` for the global table, `undefined` if none is
+ * configured.
+ */
 export function configuredVrf(
   { vrfs = {} }: NetBoxSettings,
   cluster: string,
@@ -28,7 +32,7 @@ export function configuredVrf(
   return key === undefined ? undefined : vrfs[key];
 }
 
-/** Puts an address on an interface. */
+/** Adds a desired IP address and assigns it to an interface. */
 export function addAddress(
   objects: WantedObjects,
   wanted: WantedAddress,
@@ -55,12 +59,12 @@ export function addAddress(
   return { ref, host, isV6: host.includes(':') };
 }
 
-/** The address without its prefix length, in the form that NetBox answers. */
+/** Returns the address in lower case and without its prefix length. */
 export function hostOf(address: string): string {
   return (address.split('/')[0] ?? '').toLowerCase();
 }
 
-/** A host name in the form that NetBox takes for an address, or `null` when it cannot be one. */
+/** Converts a host name to a DNS name that NetBox accepts, or returns `null` if that is not possible. */
 export function dnsNameOf(hostName: string): string | null {
   const name = hostName.trim().toLowerCase().replace(/\.$/, '');
   return name.length <= 255 && /^(?:[0-9a-z_-]+|\*)(?:\.[0-9a-z_-]+)*$/.test(name) ? name : null;

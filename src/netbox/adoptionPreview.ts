@@ -3,10 +3,10 @@ import type { AdoptionQuestion, Change, NetBoxPlan } from './plan.ts';
 import type { WantedObjects } from './wanted.ts';
 
 /**
- * Adds to a plan what adopting would do: the questions that follow from the open ones, and the changes that each answer causes.
+ * Adds an adoption preview to a plan: the follow-up questions, and the changes that each answer would cause.
  *
  * @param questions every question that `--adopt all` would answer
- * @param changes the plan in that case
+ * @param changes the changes that `--adopt all` would cause
  */
 export function withAdoptionPreview(
   plan: NetBoxPlan,
@@ -25,7 +25,8 @@ export function withAdoptionPreview(
   const caused = new MultiMap<string | undefined, Change>();
   const listed = [...all.values()];
   for (const change of changes.filter((one) => !planned.has(signatureOf(one)))) {
-    // A change can also follow from a question beside it, as a VM's primary address or a new cluster's site does.
+    // A change can also result from a question about a related object, as with a VM's primary address or a new
+    // cluster's site.
     const cause =
       enclosing(change.key) ??
       enclosing(change.subject) ??

@@ -1,6 +1,7 @@
 import type { Cluster } from '../contract/model/cluster.ts';
 import type { ClusterNode } from '../contract/model/node.ts';
 import { addAddress, configuredVrf } from './addressObjects.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { NetBoxSettings, PluginEndpoint } from './settings.ts';
 import { markTag, type SharedObjects } from './sharedObjects.ts';
 import { slugOf } from './slug.ts';
@@ -16,14 +17,14 @@ import {
   whereEmpty,
 } from './wanted.ts';
 
-/** A cluster with its nodes, on the way to their NetBox objects. */
+/** References to the desired objects of a cluster and its nodes. */
 export interface ClusterInPlan extends VlanPlace {
   readonly cluster: Cluster;
   /** Devices by the name of their node. */
   readonly devices: ReadonlyMap<string, Ref>;
 }
 
-/** The wanted objects of a cluster and its nodes. */
+/** Adds the desired objects of a cluster and its nodes. */
 export function addCluster(
   cluster: Cluster,
   source: FleetSource,
@@ -38,7 +39,7 @@ export function addCluster(
   const siteSlug = settings.sites.get(cluster.key) ?? endpoint?.siteSlug ?? undefined;
   const site = siteSlug === undefined ? shared.defaultSite(cluster.name) : shared.expectedSite(siteSlug);
   const isStandalone = cluster.mode === 'standalone';
-  // Of tags that are one in NetBox the first counts.
+  // If several tags have the same slug, the first one determines the color.
   const colors = [...(source.tagColors.get(cluster.key) ?? [])]
     .map(([tag, color]) => [slugOf(tag), color] as const)
     .reverse();
@@ -84,7 +85,7 @@ export function addCluster(
   return { cluster, key: cluster.key, ref, site, owner, devices };
 }
 
-/** What the plugin's template makes of a node's name; `null` where none is known. */
+/** Applies the plugin's name template to a node. Returns `null` if the template is unknown. */
 function deviceName(
   node: ClusterNode,
   cluster: Cluster,
@@ -119,7 +120,11 @@ function addNode(
   const interfaces = source.nodes.get(node.id);
   const isRead = interfaces !== undefined && !('unread' in interfaces);
   if (interfaces !== undefined && 'unread' in interfaces)
-    objects.problem(node.cluster, node.name, `interfaces were not read: ${interfaces.unread}`);
+    objects.problem(
+      node.cluster,
+      node.name,
+      netboxFindingMessages.nodeInterfacesUnreadable.message({ reason: interfaces.unread }),
+    );
   const addresses = isRead
     ? interfaces.flatMap((card) =>
         addInterface(card, node, addVlan(card.vlan, place, objects), objects, settings),
@@ -143,7 +148,7 @@ function addNode(
       role: unlessKept(overwrite.device_role, shared.nodeRole()),
       site: atFirst(place.site),
       cluster: fact(place.ref),
-      // Nobody reported whether it is there: what stands in NetBox stays.
+      // An unknown node state leaves the status in NetBox unchanged.
       status:
         node.online === null
           ? atFirst('offline')
@@ -154,7 +159,7 @@ function addNode(
   });
 }
 
-/** Proxmox's words for interfaces in those of NetBox. */
+/** NetBox interface types by Proxmox interface type. */
 const interfaceTypes: Readonly<Record<string, string>> = {
   bridge: 'bridge',
   OVSBridge: 'bridge',

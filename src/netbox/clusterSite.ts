@@ -1,5 +1,6 @@
 import { held, type Match } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { fieldOf, type PresentObject } from './present.ts';
 import type { SubjectMatching } from './subjectMatching.ts';
 import {
@@ -12,12 +13,12 @@ import {
   type WantedObjects,
 } from './wanted.ts';
 
-/** An existing site by its ID, or a wanted one. */
+/** The ID of an existing site, or a reference to a desired one. */
 type Site = number | Ref;
 
 /**
- * The site that a cluster is scoped to; `null` for none. A new cluster without a configured site takes the site of its nodes' devices,
- * unless those are in several sites or only one of several nodes has a device.
+ * Returns the site that a cluster is scoped to, or `null` for none. A new cluster without a configured site gets the
+ * site of its nodes' devices, unless they are in several sites or only one of several nodes has a device.
  */
 export function clusterSite(key: string, wanted: WantedObjects, matching: MatchResults): Site | null {
   const cluster = matching.objectOf(key);
@@ -29,9 +30,9 @@ export function clusterSite(key: string, wanted: WantedObjects, matching: MatchR
     : commonSite(key, wanted, matching);
 }
 
-/** The site for a new device of a cluster. */
+/** Returns the site for a new device in a cluster. */
 export function memberSite(key: string, wanted: WantedObjects, matching: MatchResults): Site | null {
-  // In a cluster that is scoped to a location or region, NetBox refuses devices from a site elsewhere.
+  // If a cluster is scoped to a location or region, NetBox rejects devices from sites outside it.
   const cluster = matching.objectOf(key);
   const isScoped = cluster !== null && fieldOf(cluster, 'scope_type') !== null;
   return (
@@ -42,7 +43,7 @@ export function memberSite(key: string, wanted: WantedObjects, matching: MatchRe
   );
 }
 
-/** A cluster, device or VM with the site and tenant that follow from what NetBox has. */
+/** Returns a cluster, device or VM with the site and tenant that the existing NetBox objects imply. */
 export function placed(
   object: WantedObject,
   found: PresentObject | null,
@@ -68,7 +69,7 @@ export function placed(
   };
 }
 
-/** Holds back new clusters and devices whose site depends on a device that is still asked about. */
+/** Defers new clusters and devices whose site depends on a device with an open adoption question. */
 export function withoutUndecidedSites(wanted: WantedObjects, subjects: SubjectMatching): Map<string, Match> {
   const matches = new Map<string, Match>();
   for (const { key } of wanted.ofKind('cluster')) {
@@ -84,7 +85,7 @@ export function withoutUndecidedSites(wanted: WantedObjects, subjects: SubjectMa
     if (match.state === 'missing')
       matches.set(key, {
         state: 'skipped',
-        why: 'is not created yet, because its site depends on its devices. Answer all questions about them in one run',
+        why: netboxFindingMessages.siteUndecided.message(),
       });
     for (const node of nodes) {
       const own = subjects.of(node.key);
@@ -95,7 +96,7 @@ export function withoutUndecidedSites(wanted: WantedObjects, subjects: SubjectMa
   return matches;
 }
 
-/** NetBox refuses a VM whose site or device does not belong to its new cluster or device. */
+/** Returns the site and device of a VM that moves. NetBox rejects values that conflict with the new cluster or device. */
 function movedFields(
   vm: WantedObject,
   found: PresentObject | null,

@@ -2,10 +2,12 @@ import { kindFacts, pluginKinds } from './kinds.ts';
 import { addressesByInterface, hasUnreadAddresses } from './leftovers.ts';
 import type { Matching } from './matching.ts';
 import { MultiMap } from './multiMap.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { DeletionPreview } from './plan.ts';
 import { fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 
-/** Lists what NetBox deletes along with a VM, and the addresses that have to be unassigned first so that they stay. */
+/** Lists the objects that NetBox deletes along with a VM, and the addresses that must be unassigned first to be kept. */
 export class DeletionPreviews {
   readonly #present: PresentObjects;
   readonly #matching: Matching;
@@ -38,15 +40,15 @@ export class DeletionPreviews {
     return {
       deletes: [
         ...[...disks, ...cards].map((part) => this.#describe(part)),
-        ...cards.flatMap(macsOf).map((mac) => `MAC address ${mac}`),
+        ...cards.flatMap(macsOf).map((mac) => netboxChangeMessages.macAddress({ address: mac })),
         ...addresses
           .filter((address) => !kept.includes(address))
-          .map((address) => `IP address ${textOf(address, 'address')}`),
+          .map((address) => netboxChangeMessages.ipAddress({ address: textOf(address, 'address') })),
         ...this.#present.dependentsOf(vm),
-        ...(records.length === 0 ? [] : ["the plugin's records of it (links, snapshots, backups, tasks)"]),
+        ...(records.length === 0 ? [] : [netboxChangeMessages.pluginRecords()]),
         ...[...this.#present.unreadDependents]
           .sort()
-          .map((noun) => `any ${noun} (the token cannot list them)`),
+          .map((noun) => netboxChangeMessages.unlistedDependents({ kind: noun })),
       ],
       keeps: kept.map((address) => ({ id: address.id, address: textOf(address, 'address') })),
       releases: (['primary_ip4', 'primary_ip6'] as const).flatMap((field) =>
@@ -54,16 +56,14 @@ export class DeletionPreviews {
           .filter(({ id }) => id === fieldOf(vm, field))
           .map(({ id }) => ({ kind: 'vm' as const, id: vm.id, field, addressId: id })),
       ),
-      refusal: isComplete
-        ? null
-        : 'is not deleted: the token cannot see all of its interfaces, disks and addresses. Delete it in NetBox, or allow the token to view them',
+      refusal: isComplete ? null : netboxFindingMessages.deletionUnsafe.message(),
     };
   }
 
   #describe(part: PresentObject): string {
     const isUsers = this.#matching.ownership(part).origin !== 'created';
     const userData = isUsers
-      ? ['entered by hand', ...this.#present.dependentsOf(part)]
+      ? [netboxChangeMessages.originManual(), ...this.#present.dependentsOf(part)]
       : this.#matching.userData(part);
     return `${kindFacts[part.kind].noun} ${textOf(part, 'name')}${userData.length === 0 ? '' : ` (${userData.join(', ')})`}`;
   }

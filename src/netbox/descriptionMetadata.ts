@@ -1,3 +1,4 @@
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { splitNotes } from './notes.ts';
 import { isRecord } from './present.ts';
 
@@ -5,7 +6,7 @@ import { isRecord } from './present.ts';
 export interface DescriptionMetadata {
   /** NetBox IDs by field of the virtual machine. */
   readonly ids: ReadonlyMap<string, number>;
-  /** What is wrong with the block. Entries that are valid still count. */
+  /** Parse errors. Valid entries still apply. */
   readonly errors: readonly string[];
 }
 
@@ -13,13 +14,13 @@ export interface DescriptionMetadata {
 export function parseDescriptionMetadata(notes: string | null): DescriptionMetadata {
   const { metadata, isUnclosed } = splitNotes(notes);
   const ids = new Map<string, number>();
-  const errors = isUnclosed ? ['it is not closed by a line with three backticks'] : [];
+  const errors = isUnclosed ? [netboxFindingMessages.metadataUnclosed()] : [];
   if (metadata === null) return { ids, errors };
   const block = parseJson(metadata);
-  if (!isRecord(block)) return { ids, errors: [...errors, 'it is not a JSON object'] };
+  if (!isRecord(block)) return { ids, errors: [...errors, netboxFindingMessages.metadataNotObject()] };
   for (const [key, value] of Object.entries(block)) {
     if (typeof value === 'number' && Number.isSafeInteger(value) && value > 0) ids.set(key, value);
-    else errors.push(`"${key.slice(0, 40)}" is not a positive integer`);
+    else errors.push(netboxFindingMessages.metadataNotId({ key: key.slice(0, 40) }));
   }
   return { ids, errors };
 }

@@ -11,7 +11,10 @@ import {
   textOf,
 } from './present.ts';
 
-/** Indexes the traits by which a device or VM in NetBox can be recognized. Parts name their owner even when the token cannot see it. */
+/**
+ * Indexes NetBox devices and VMs by name, MAC address and IP address. Disks and interfaces identify their owner even
+ * when the token cannot see it.
+ */
 export class Evidence {
   readonly #byShortName = new MultiMap<string, PresentObject>();
   readonly #byMac = new MultiMap<string, Assignee>();
@@ -39,7 +42,7 @@ export class Evidence {
       this.#byHost.add(hostOf(textOf(address, 'address')), address);
   }
 
-  /** Objects whose name differs from this one at most in case and domain. */
+  /** Returns the objects with this name, ignoring case and domain. */
   named(kind: string, name: string): readonly PresentObject[] {
     return this.#byShortName.get(`${kind}:${shortName(name)}`);
   }
@@ -68,7 +71,7 @@ export class Evidence {
     return this.#syncedOwners.get(`${kind}:${name.toLowerCase()}`);
   }
 
-  /** Whether an object without a note was created by a sync, rather than entered by a user who chose the `proxbox` tag. */
+  /** Whether an object without source info was created by a sync, rather than by a user who added the `proxbox` tag. */
   looksSynced(object: PresentObject): boolean {
     return (
       isMarked(object) &&

@@ -1,6 +1,8 @@
 import { DeletionPreviews } from './deletionPreview.ts';
 import { addressRecordsByMachine, removalOf } from './insideLeftovers.ts';
 import type { Matching } from './matching.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change, GoneGuest, NetBoxPlan } from './plan.ts';
 import { fieldOf, type PresentObjects, tagsOf, textOf } from './present.ts';
 import { goneSlug, goneTag, goneTagFields } from './sharedObjects.ts';
@@ -8,12 +10,9 @@ import type { Remark } from './wanted.ts';
 
 const goneStatus = 'decommissioning';
 
-/** Why a sweep changes a machine. */
-export const goneReason = 'is gone from Proxmox';
-
 /**
- * Virtual machines that we keep for guests that their cluster does not name any more. Before anything is done about one, ask the
- * cluster whether its number is free: a list leaves out what our token may not see.
+ * Returns the synced VMs whose guests are missing from their cluster's list. That list omits guests that the token
+ * cannot see, so callers must confirm that the VMID is free before acting.
  */
 export function goneGuests(present: PresentObjects, matching: Matching): GoneGuest[] {
   const goneId = present.all('tag').find((tag) => textOf(tag, 'slug') === goneSlug)?.id;
@@ -28,7 +27,7 @@ export function goneGuests(present: PresentObjects, matching: Matching): GoneGue
     const isMarked = status === goneStatus && goneId !== undefined && tags.includes(goneId);
     const owner = { cluster: guest.cluster, subject: `vm:${guest.cluster}/${guest.vmid}` };
     const obstacles = (addressRecords.get(vm.id) ?? []).map((record) =>
-      removalOf(record, owner, 'its guest is gone from Proxmox'),
+      removalOf(record, owner, netboxChangeMessages.guestDeleted()),
     );
     const label = textOf(vm, 'name');
     const { isReplaced } = gone;
@@ -48,25 +47,30 @@ export function goneGuests(present: PresentObjects, matching: Matching): GoneGue
   });
 }
 
-/** Names the devices of nodes that have left their cluster. The hardware may still exist, so no sweep touches them. */
+/**
+ * Reports the devices of nodes that have left their cluster. The hardware may still exist, so a sweep never changes
+ * them.
+ */
 export function goneNodes(present: PresentObjects, matching: Matching): Remark[] {
   return present.all('device').flatMap((device): Remark[] => {
     const gone = matching.subjects.gone(device);
     if (gone === null || fieldOf(device, 'cluster') === null) return [];
-    const why = gone.isReplaced ? `was replaced by another device for the node ${gone.name}` : goneReason;
+    const message = gone.isReplaced
+      ? netboxFindingMessages.deviceReplaced.message({ node: gone.name, id: device.id })
+      : netboxFindingMessages.nodeRemoved.message({ id: device.id });
     return [
       {
         cluster: gone.cluster,
         label: textOf(device, 'name'),
-        text: `${why}. Delete device ${device.id} in NetBox or remove it from the cluster`,
+        ...message,
       },
     ];
   });
 }
 
 /**
- * What is done about guests that are gone: marked at first, and those that were marked before deleted when that is wanted. The
- * changes stand in place of those of the plan that the guests are from.
+ * Returns a plan that marks orphaned VMs and, if requested, deletes those that were already marked. Its changes
+ * replace those of the given plan.
  */
 export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: NetBoxPlan): NetBoxPlan {
   const due = gone.filter(({ isMarked }) => deletes && isMarked);
@@ -79,7 +83,8 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
       cluster: guest.cluster,
       subject: `vm:${guest.cluster}/${guest.vmid}`,
       label: guest.label,
-      reason: goneReason,
+      reason: netboxChangeMessages.deletedInProxmox(),
+      isSweep: true,
     } as const;
     if (guest.isMarked) {
       if (!deleted.includes(guest)) return [];
@@ -106,7 +111,7 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
             field: 'tags',
             before: null,
             after: tags,
-            afterText: `with ${goneTagFields.name}`,
+            afterText: netboxChangeMessages.tagAdded({ tag: goneTagFields.name }),
             isLate: false,
           },
         ],
@@ -114,7 +119,7 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
     ];
   });
   const isTagNeeded = !plan.ids.has(goneTag) && changes.some(({ action }) => action === 'update');
-  // Already when it is marked: people may delete it in NetBox then.
+  // Blocking records are removed as soon as the VM is marked, so that a user can delete it in NetBox.
   const obstacles = gone.flatMap((guest) => guest.obstacles);
   return {
     ...plan,
@@ -123,7 +128,7 @@ export function sweepPlan(gone: readonly GoneGuest[], deletes: boolean, plan: Ne
     problems: [
       ...plan.problems,
       ...due.flatMap(({ cluster, label, deletion: { refusal } }) =>
-        refusal === null ? [] : [{ cluster, label, text: refusal }],
+        refusal === null ? [] : [{ cluster, label, ...refusal }],
       ),
     ],
   };
@@ -141,12 +146,12 @@ function unassignment(
     cluster,
     subject,
     label: address,
-    reason: 'has user data, and stays when its VM is deleted',
+    reason: netboxChangeMessages.addressPreserved(),
     fields: ['assigned_object_type', 'assigned_object_id'].map((field) => ({
       field,
       before: label,
       after: null,
-      afterText: 'nothing',
+      afterText: netboxChangeMessages.noValue(),
       isLate: false,
     })),
   };
@@ -160,7 +165,7 @@ const goneTagChange: Change = {
   cluster: null,
   subject: null,
   label: goneTagFields.name,
-  reason: 'is not in NetBox',
+  reason: netboxChangeMessages.notInNetBox(),
   fields: Object.entries(goneTagFields).map(([field, after]) => ({
     field,
     before: null,

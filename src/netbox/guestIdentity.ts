@@ -6,14 +6,18 @@ import type { WantedObject } from './wanted.ts';
 /** Whether a guest and a VM that the sync maintains are the same machine. */
 export type Verdict = 'same' | 'likely' | 'different';
 
-/** Which traits a guest and a VM share; `null` where one side is unknown. */
+/** Whether the UUID, MAC address and name of a guest and a VM match. `null` if either side is unknown. */
 export interface Resemblance {
   readonly uuid: boolean | null;
   readonly mac: boolean | null;
   readonly name: boolean;
 }
 
-/** @param macs MAC addresses of the VM's interfaces in NetBox */
+/**
+ * Compares a guest with a NetBox VM.
+ *
+ * @param macs MAC addresses of the VM's interfaces in NetBox
+ */
 export function resemblance(guest: WantedObject, vm: PresentObject, macs: readonly string[]): Resemblance {
   const { uuid = null, macs: own = [], isContainer = false } = guest.identity ?? {};
   const recorded = recordedOwnership(vm)?.uuid;
@@ -25,7 +29,7 @@ export function resemblance(guest: WantedObject, vm: PresentObject, macs: readon
   };
 }
 
-/** For a VM that has the guest's cluster and VMID. Proxmox offers the lowest free VMID, so a new guest often gets a used one. */
+/** Evaluates a VM with the guest's cluster and VMID. Proxmox suggests the lowest free VMID, so VMIDs are often reused. */
 export function verdictInPlace({ uuid, mac, name }: Resemblance): Verdict {
   if (uuid === null) return mac === false && !name ? 'different' : 'same';
   if (uuid) return 'same';
@@ -33,16 +37,16 @@ export function verdictInPlace({ uuid, mac, name }: Resemblance): Verdict {
   return mac === true || name ? 'likely' : 'different';
 }
 
-/** For a VM whose guest has left its cluster or VMID. */
+/** Evaluates a VM whose guest no longer exists under its cluster and VMID. */
 export function verdictAfterMove({ uuid, mac, name }: Resemblance): Verdict {
   if (uuid !== false && [uuid, mac, name].filter((trait) => trait === true).length >= 2) return 'same';
   return uuid === true || mac === true ? 'likely' : 'different';
 }
 
 /**
- * For a VM whose cluster was not read, so that the guest may have moved or may be a copy.
+ * Evaluates a VM whose cluster was not read, so the guest may have moved or may be a copy.
  *
- * @param hasSameVmid clusters built from one image share VMIDs and UUIDs, which then prove nothing without the name
+ * @param hasSameVmid clusters built from one image share VMIDs and UUIDs, so the name must match too
  */
 export function verdictOfUnreadCluster({ uuid, mac, name }: Resemblance, hasSameVmid: boolean): Verdict {
   const isAlike = uuid === true || (uuid === null && mac === true);

@@ -3,6 +3,7 @@ import type { Guest } from '../contract/model/guest.ts';
 import { addAddress, configuredVrf, dnsNameOf, hostOf } from './addressObjects.ts';
 import type { ClusterInPlan } from './clusterObjects.ts';
 import { namelessGuest } from './naming.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { descriptionWithoutNotes, notesOf } from './notes.ts';
 import { platformOf } from './platforms.ts';
 import type { NetBoxSettings } from './settings.ts';
@@ -21,7 +22,7 @@ import {
   whereEmpty,
 } from './wanted.ts';
 
-/** The wanted objects of a guest: a virtual machine, which it returns, with its disks, interfaces and addresses. */
+/** Adds the desired VM of a guest with its disks, interfaces and addresses. Returns a reference to the VM. */
 export function addGuest(
   guest: Guest,
   parts: GuestParts | Unread | undefined,
@@ -35,14 +36,18 @@ export function addGuest(
   const givenName = read?.name ?? guest.name;
   const name = givenName ?? namelessGuest(guest.vmid);
   if (kind === 'unknown') {
-    objects.remark(guest.cluster, name, 'is left out: it is neither a virtual machine nor a container');
+    objects.remark(guest.cluster, name, netboxFindingMessages.unknownGuestType.message());
     return null;
   }
   const { overwrite } = settings;
   const id = `${guest.cluster}/${guest.vmid}`;
   const key = `vm:${id}`;
   if (parts !== undefined && 'unread' in parts)
-    objects.problem(guest.cluster, name, `disks and interfaces were not read: ${parts.unread}`);
+    objects.problem(
+      guest.cluster,
+      name,
+      netboxFindingMessages.guestConfigUnreadable.message({ reason: parts.unread }),
+    );
   const device = guest.node === null ? undefined : place.devices.get(guest.node);
   const platform = platformOf(read?.osType ?? null);
   const proxmoxTags = overwrite.vm_proxmox_tags ? guest.tags : [];
@@ -89,9 +94,10 @@ function identityOf(nics: readonly GuestNic[]): Identity {
 }
 
 /**
- * Since NetBox has types, roles are what people say a machine is for: the plugin's default is for those of which they said nothing.
+ * Returns the VM's type and role. In NetBox versions with VM types, the role belongs to the user, and the plugin's
+ * default applies only if the user chose none.
  *
- * @param role number of that default
+ * @param role ID of the default role
  */
 function typeAndRole(
   kind: 'qemu' | 'lxc',
@@ -106,7 +112,7 @@ function typeAndRole(
   };
 }
 
-/** Running and not: NetBox has no word for the rest. What nobody reported leaves the status as it stands there. */
+/** Maps a guest's status to `active` or `offline`. An unknown status leaves the value in NetBox unchanged. */
 function statusOf({ status }: Guest): WantedField {
   if (status === 'running') return fact('active');
   return status === null || status === 'unknown' ? atFirst('offline') : fact('offline');
@@ -137,7 +143,7 @@ interface GuestWithParts {
   readonly parts: GuestParts;
 }
 
-/** Adds disks, interfaces and addresses; returns the fields of the machine that name them. */
+/** Adds a guest's disks, interfaces and addresses. Returns the VM's primary address fields. */
 function addParts(
   whole: GuestWithParts,
   objects: WantedObjects,
@@ -147,7 +153,7 @@ function addParts(
   const { guest, name, key, parts } = whole;
   const common = { cluster: guest.cluster, parent: key, tags: [markTag] };
   if (parts.disks === null)
-    objects.problem(guest.cluster, name, 'disks are left as they are: one of them could not be understood');
+    objects.problem(guest.cluster, name, netboxFindingMessages.disksUnparsable.message());
   for (const disk of parts.disks ?? [])
     objects.add({
       ...common,
@@ -166,7 +172,7 @@ function addParts(
     objects.remark(
       guest.cluster,
       name,
-      `its host name "${plainText(parts.hostName, 80)}" cannot be a DNS name`,
+      netboxFindingMessages.invalidHostName.message({ hostName: plainText(parts.hostName, 80) }),
     );
   const addresses = parts.nics.flatMap((nic) => {
     const owner = addNic(nic, whole, objects, overwrite.vm_interface_tags);
@@ -199,7 +205,7 @@ function descriptionOf({ storage, format }: GuestDisk): string {
   ].join(' | ');
 }
 
-/** An interface, its MAC address as an object of its own, and the link that makes it the interface's. */
+/** Adds an interface and its MAC address, which is a separate object in NetBox. */
 function addNic(
   nic: GuestNic,
   { guest, name, key, place }: GuestWithParts,

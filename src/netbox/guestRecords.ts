@@ -5,16 +5,16 @@ import type { NetBoxKind } from './kinds.ts';
 import type { GuestParts } from './source.ts';
 import { atFirst, fact, type Ref, unlessKept, type WantedObject, type WantedObjects } from './wanted.ts';
 
-/** Longest text of SSH keys that the plugin expects, characters. */
+/** Maximum length of the plugin's SSH key field, in characters. */
 const maxKeysLength = 10_240;
 
-/** The records that the plugin keeps of the parts of a guest, beside NetBox's own objects of them. */
+/** Builds the plugin's records for a guest's cloud-init settings, disks and interfaces. */
 export class GuestRecords {
   readonly #guest: Guest;
   readonly #vm: Ref;
   readonly #parts: GuestParts;
   readonly #objects: WantedObjects;
-  /** `prod/105`. */
+  /** Cluster and VMID, such as `prod/105`. */
   readonly #id: string;
 
   constructor(guest: Guest, vm: Ref, parts: GuestParts, objects: WantedObjects) {
@@ -25,7 +25,10 @@ export class GuestRecords {
     this.#id = `${guest.cluster}/${guest.vmid}`;
   }
 
-  /** What cloud-init is given. A record that has lost it all is emptied, since the plugin keeps more in it. */
+  /**
+   * Adds the cloud-init record. An obsolete record is emptied instead of deleted, because the plugin stores other
+   * data in it.
+   */
   addCloudInit({ vm_cloudinit: overwrites }: OverwriteFlags): void {
     if (this.#guest.kind !== 'qemu') return;
     const { cloudInit } = this.#parts;
@@ -44,7 +47,11 @@ export class GuestRecords {
     });
   }
 
-  /** Which storage each disk is on. @param storages their records, by name */
+  /**
+   * Links each disk to its storage.
+   *
+   * @param storages the storage records by name
+   */
   addStorages(storages: ReadonlyMap<string, Ref>): void {
     for (const { key, storage } of this.#parts.disks ?? []) {
       const disk = { ref: `disk:${this.#id}/${key}` };
@@ -57,7 +64,7 @@ export class GuestRecords {
     }
   }
 
-  /** Which interface of its node each card is plugged into; the name alone of one that the node does not list, such as a VNet. */
+  /** Links each NIC to its bridge. Only the name is stored for a bridge that the node does not list, such as a VNet. */
   addBridges({ vm_interface_custom_fields: overwrites }: OverwriteFlags): void {
     const { cluster, node } = this.#guest;
     for (const { name, bridge } of this.#parts.nics) {
@@ -77,8 +84,9 @@ export class GuestRecords {
   }
 
   /**
-   * The interfaces that the agent reports. The first with the MAC address of a card is that card; bridges and VLANs on it follow.
-   * None is made of those with neither a card nor an address, such as loopback and the ends of containers, which come and go.
+   * Adds the interfaces that the guest agent reports. The first one with a NIC's MAC address is linked to that NIC;
+   * later ones are bridges or VLANs on it. Interfaces with neither a NIC nor an address, such as loopback and
+   * short-lived veth devices, are not created.
    */
   addInside(): void {
     const claimed = new Set<string>();
@@ -97,7 +105,7 @@ export class GuestRecords {
           ...(card === null && addresses.length === 0 ? {} : { mac_address: fact(mac ?? '') }),
         },
       });
-      // Only the addresses of cards are in NetBox.
+      // NetBox has only the addresses of virtual NICs.
       for (const host of card === null
         ? []
         : addresses.map(hostOf).filter((one) => !this.#objects.isExcluded(one))) {

@@ -12,30 +12,31 @@ import {
 import { vmidField } from './sharedObjects.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
-/** Kinds of which it is noted which object of Proxmox each is. */
+/** The kinds whose NetBox objects store which Proxmox object they represent. */
 export const notedKinds = ['cluster', 'device', 'vm'] as const;
 export type NotedKind = (typeof notedKinds)[number];
 
-/** Ends the ID in the note of an object whose place in Proxmox now belongs to another object: `lab/110 (replaced)`. */
+/** Appended to the source ID of an object that another one has replaced in Proxmox: `lab/110 (replaced)`. */
 export const replacedSuffix = ' (replaced)';
 
+/** Whether an object is marked as replaced. */
 export function isReplaced(object: PresentObject): boolean {
   return memoryOf(object)?.id.endsWith(replacedSuffix) === true;
 }
 
-/** What an object is called within its cluster in Proxmox: the name of a node, the VMID of a guest. Of a cluster its key. */
+/** Returns the last part of a source ID: a node's name, a guest's VMID or a cluster's key. */
 export function ownName(id: string): string {
   return id.slice(id.lastIndexOf('/') + 1).replace(replacedSuffix, '');
 }
 
-/** Which objects of NetBox are which of Proxmox, by what was written down there: by us, by another backend of the plugin, by people. */
+/** Maps NetBox objects to Proxmox objects, using the links stored by the sync, by another plugin backend or by users. */
 export class Identities {
   readonly #present: PresentObjects;
   readonly #wanted: WantedObjects;
   readonly #noted = new MultiMap<string, PresentObject>();
-  /** Names within the cluster, by kind and number. */
+  /** Local names by kind and ID. */
   readonly #names = new Map<string, string>();
-  /** Devices and machines by kind, number of their cluster in NetBox, and name within it. */
+  /** Devices and VMs by kind, NetBox cluster ID and local name. */
   readonly #members = new MultiMap<string, PresentObject>();
 
   constructor(wanted: WantedObjects, present: PresentObjects) {
@@ -60,22 +61,25 @@ export class Identities {
       }
   }
 
-  /** The objects whose note names the wanted object of this key, oldest first. */
+  /** Returns the objects whose source info has this key, oldest first. */
   noted(key: string): readonly PresentObject[] {
     return this.#noted.get(key);
   }
 
-  /** The devices or machines of that name in a cluster of NetBox, whoever noted it and whatever the cluster was called there. */
+  /**
+   * Returns the devices or VMs with this local name in a NetBox cluster, regardless of which backend or configuration
+   * synced them.
+   */
   members(kind: NotedKind, clusterId: number, name: string): readonly PresentObject[] {
     return this.#members.get(`${kind}:${clusterId}/${name}`);
   }
 
-  /** See {@link ownName}; `null` when nobody wrote it down. */
+  /** Returns an object's {@link ownName}, or `null` if none is stored. */
   nameOf(object: PresentObject): string | null {
     return this.#names.get(`${object.kind}:${object.id}`) ?? null;
   }
 
-  /** The cluster or device that a record of the plugin links to the Proxmox one: people may do that as well. */
+  /** Returns the cluster or device that a plugin record links to. Users can set these links too. */
   linked({ kind, memory }: WantedObject): PresentObject | undefined {
     if (kind !== 'cluster' && kind !== 'device') return undefined;
     const id = linkedId(kind, memory?.id ?? '', this.#wanted, this.#present);
@@ -83,8 +87,8 @@ export class Identities {
   }
 
   /**
-   * Whether a cluster of NetBox that is noted under another name may be the wanted one: the configuration called it otherwise before,
-   * or somebody else's does. Most of its guests are the same then.
+   * Whether a NetBox cluster that was synced under another key may be this cluster, because most of its guests match.
+   * The key may have been renamed, or may come from another configuration.
    */
   mayBe(cluster: WantedObject, object: PresentObject): boolean {
     const theirs = this.#present
@@ -102,7 +106,7 @@ export class Identities {
   }
 }
 
-/** Number of the object that a record of the plugin links to the cluster or node of this id; `null` without such a link. */
+/** Returns the ID of the object that a plugin record links to this cluster or node, or `null` if there is no link. */
 export function linkedId(
   kind: 'cluster' | 'device',
   id: string,
@@ -120,7 +124,7 @@ export function linkedId(
   return typeof link === 'number' ? link : null;
 }
 
-/** Names that a backend of the plugin wrote down beside objects, by kind and number of these. */
+/** Returns the local names in the plugin's sync states, keyed by the kind and ID of their owner. */
 function namesIn(
   kind: 'deviceState' | 'vmState',
   owner: 'device' | 'virtual_machine',
@@ -134,7 +138,7 @@ function namesIn(
   });
 }
 
-/** Former versions of the plugin wrote the VMID on the machine itself. */
+/** Earlier versions of the plugin stored the VMID on the VM itself. */
 function vmidOn({ row }: PresentObject): string | undefined {
   const vmid = isRecord(row.custom_fields) ? row.custom_fields[vmidField] : null;
   return typeof vmid === 'number' ? String(vmid) : undefined;

@@ -1,4 +1,5 @@
 import type { Matching } from './matching.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
 import { fieldOf, isRecord, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import { isRenumbering } from './renumbering.ts';
@@ -7,10 +8,11 @@ import type { WantedObjects } from './wanted.ts';
 type Owner = Pick<Change, 'cluster' | 'subject'>;
 
 /**
- * The plugin's records of interfaces inside guests, and of their addresses, that are to go: those that the agent reports no more, and
- * those that name an address which goes or moves. NetBox deletes no address, interface or machine while such a record names it.
+ * Returns removals for the plugin's guest interface and guest address records that the agent no longer reports, or
+ * that refer to an address which is removed or moved. NetBox cannot delete an address, interface or VM while such a
+ * record refers to it.
  *
- * @param changes of NetBox's own objects
+ * @param changes the planned changes to NetBox's own objects
  */
 export function findInsideLeftovers(
   wanted: WantedObjects,
@@ -18,7 +20,7 @@ export function findInsideLeftovers(
   matching: Matching,
   changes: readonly Change[],
 ): Change[] {
-  // What could not be read was not looked for, which says nothing against it.
+  // If a kind could not be read, an unmatched record is not necessarily obsolete.
   const isComparable = (['vmInterface', 'ipAddress', 'guestInterface'] as const).every(
     (kind) => !present.unread.has(kind),
   );
@@ -34,16 +36,16 @@ export function findInsideLeftovers(
   return [
     ...left('guestAddress').flatMap((link) => {
       const owner = leaving.get(fieldOf(link, 'ip_address')) ?? reporter(cardOf(link, present));
-      return owner === undefined ? [] : [removalOf(link, owner, 'the guest no longer reports it there')];
+      return owner === undefined ? [] : [removalOf(link, owner, netboxChangeMessages.notReported())];
     }),
     ...left('guestInterface').flatMap((card) => {
       const owner = reporter(card);
-      return owner === undefined ? [] : [removalOf(card, owner, 'the guest no longer reports it so')];
+      return owner === undefined ? [] : [removalOf(card, owner, netboxChangeMessages.notReported())];
     }),
   ];
 }
 
-/** The records of addresses inside guests, by the number of their machine. */
+/** Groups the guest address records by the ID of their VM. */
 export function addressRecordsByMachine(
   present: PresentObjects,
 ): ReadonlyMap<unknown, readonly PresentObject[]> {
@@ -56,7 +58,7 @@ export function addressRecordsByMachine(
   return records;
 }
 
-/** The change that removes a record of an interface inside a guest, or of one of its addresses. */
+/** Returns the change that removes a guest interface or guest address record. */
 export function removalOf(record: PresentObject, { cluster, subject }: Owner, reason: string): Change {
   const { kind, id, row } = record;
   const label = isRecord(row.ip_address) ? String(row.ip_address.address) : textOf(record, 'name');
@@ -67,7 +69,7 @@ function cardOf(link: PresentObject, present: PresentObjects): PresentObject | u
   return present.get('guestInterface', Number(fieldOf(link, 'guest_interface')));
 }
 
-/** Changes by the number of the address that they move, renumber, or remove by itself or with its interface. */
+/** Returns the changes that move, renumber or remove an address (also with its interface), by address ID. */
 function leavingAddresses(present: PresentObjects, changes: readonly Change[]): ReadonlyMap<unknown, Owner> {
   const leaving = new Map<unknown, Owner>();
   const cards = new Map<unknown, Owner>();

@@ -4,13 +4,13 @@ import { fieldOf, isRecord, memoryOf, type PresentObject, type PresentObjects, t
 import type { SubjectMatching } from './subjectMatching.ts';
 import { fact, isRef, owned, type Ref, type WantedObject, type WantedObjects, whereEmpty } from './wanted.ts';
 
-/** Kinds of interfaces, with the field that names their owner and the kind of that. */
+/** Each interface kind with its owner field and the owner's kind. */
 const interfaceKinds = [
   ['vmInterface', 'virtual_machine', 'vm'],
   ['deviceInterface', 'device', 'device'],
 ] as const;
 
-/** Key of the VLAN that an interface is to be in, with its number; `null` for none. */
+/** Returns the desired VLAN of an interface, or `null` if it has none. */
 export function wantedVlan(
   card: WantedObject,
   wanted: WantedObjects,
@@ -19,13 +19,13 @@ export function wantedVlan(
   return isRef(ref) ? { ref, vid: Number(wanted.get(ref.ref)?.fields.vid?.value) } : null;
 }
 
-/** Number of the VLAN that an interface has in NetBox; `null` for none. */
+/** Returns the VID of an interface's untagged VLAN in NetBox, or `null` if it has none. */
 export function vidOf(card: PresentObject | null): unknown {
   const vlan = card?.row.untagged_vlan;
   return isRecord(vlan) ? vlan.vid : null;
 }
 
-/** Numbers of the VLANs that are to be looked for: none as long as every interface is in one of the wanted number. */
+/** Returns the VIDs to query. The list is empty if every interface already has its desired VID. */
 export function vidsToLookFor(
   wanted: WantedObjects,
   present: PresentObjects,
@@ -52,18 +52,21 @@ export function vidsToLookFor(
   return isDue ? [...vids] : [];
 }
 
-/** An interface in a VLAN. A mode that a user chose stays, because NetBox drops tagged VLANs with it. */
+/**
+ * Assigns an interface to a VLAN. A mode that a user chose is kept, because changing it makes NetBox drop the tagged
+ * VLANs.
+ */
 export function inVlan(card: WantedObject, vlan: Ref): WantedObject {
   return { ...card, fields: { ...card.fields, mode: whereEmpty('access'), untagged_vlan: fact(vlan) } };
 }
 
-/** An interface whose VLAN is left as it is. */
+/** Returns the interface without its VLAN field, which leaves the value in NetBox unchanged. */
 export function withoutVlan(card: WantedObject): WantedObject {
   const { untagged_vlan: _vlan, ...fields } = card.fields;
   return { ...card, fields };
 }
 
-/** An interface that has no tag in Proxmox. It leaves a VLAN that it had from there, and stays in one that people put it in. */
+/** Clears the VLAN of an interface that has no tag in Proxmox, unless a user assigned that VLAN. */
 export function untagged(card: WantedObject, found: PresentObject, ownership: Ownership): WantedObject {
   if (!ownsField(ownership, found, 'untagged_vlan')) return card;
   return { ...card, fields: { ...card.fields, mode: owned(null), untagged_vlan: owned(null) } };

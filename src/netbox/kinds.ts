@@ -1,20 +1,23 @@
-/** What is known of a kind of NetBox object. */
+/** Describes one kind of NetBox object. */
 export interface KindFacts {
   /** Route below `/api`. */
   readonly path: string;
-  /** For people: `a virtual machine`. */
+  /** Display name, such as `virtual machine`. */
   readonly noun: string;
-  /** Fields that are compared or matched by; lists are asked for these alone. */
+  /** The fields that are compared or used for matching. List requests ask only for these. */
   readonly reads: readonly string[];
-  /** Fields without which NetBox does not take a new one. */
+  /** The relations that NetBox requires for a new object. */
   readonly needs?: readonly string[];
-  /** True for a kind that is only consulted, so that a token may lack the permission to view it. */
+  /** True for a read-only kind that the token does not need permission to view. */
   readonly isOptional?: boolean;
-  /** Of a record of the plugin: the fields that say which one it is. */
+  /** For a plugin record: the fields that identify it. */
   readonly by?: readonly string[];
 }
 
-/** What the record of a guest says beside which one it is and where, without which the plugin's buttons would not find it. */
+/**
+ * The fields of a VM's sync state that an overwrite flag can protect. The plugin's buttons need the other fields to
+ * find the guest.
+ */
 export const guestTraits: readonly string[] = [
   'proxmox_vm_name',
   'proxmox_start_at_boot',
@@ -24,10 +27,7 @@ export const guestTraits: readonly string[] = [
   'proxmox_search_domain',
 ];
 
-/**
- * The kinds that are kept, in the order in which they are written: what others name comes first. Field names are those of
- * NetBox's REST API.
- */
+/** The synced kinds in write order, with referenced kinds first. Field names are those of NetBox's REST API. */
 export const kindFacts = {
   tag: {
     path: '/extras/tags/',
@@ -90,7 +90,7 @@ export const kindFacts = {
     ],
     needs: ['device_type', 'role', 'site'],
   },
-  // Never written: it tells where its VLANs are.
+  // Read only to determine the scope of its VLANs.
   vlanGroup: { path: '/ipam/vlan-groups/', noun: 'VLAN group', reads: ['name', 'scope_type', 'scope_id'] },
   vlan: {
     path: '/ipam/vlans/',
@@ -319,7 +319,7 @@ export const kindFacts = {
   }),
 } as const satisfies Readonly<Record<string, KindFacts>>;
 
-/** A kind of record that the plugin netbox-proxbox adds to NetBox. */
+/** Defines a kind of record that the netbox-proxbox plugin adds to NetBox. */
 function record(
   path: string,
   noun: string,
@@ -342,6 +342,7 @@ export const objectTypes = {
   ipAddress: 'ipam.ipaddress',
 } as const satisfies Partial<Record<NetBoxKind, string>>;
 
+/** Whether objects of this kind store an ownership record. */
 export function hasOwnershipRecord(kind: NetBoxKind): kind is keyof typeof objectTypes {
   return kind in objectTypes;
 }
@@ -349,12 +350,13 @@ export function hasOwnershipRecord(kind: NetBoxKind): kind is keyof typeof objec
 /** All kinds, parents first. */
 export const netBoxKinds = Object.keys(kindFacts) as NetBoxKind[];
 
-/** Kinds that only a NetBox with the plugin has. */
+/** The kinds that exist only if the plugin is installed. */
 export const pluginKinds = netBoxKinds.filter((kind) => 'by' in kindFacts[kind]);
 
-/** Kinds that are removed before anything is written, in this order: one may stand in the way of its successor, or of a removal. */
+/** The kinds whose removals run first, in this order, because they can block their replacements or other removals. */
 export const firstRemovedKinds: readonly NetBoxKind[] = ['guestAddress', 'guestInterface'];
 
+/** Returns a kind's position in the write order. */
 export function rankOf(kind: NetBoxKind): number {
   return netBoxKinds.indexOf(kind);
 }

@@ -1,20 +1,22 @@
 import type { MatchResults } from './matchResults.ts';
 import { MultiMap } from './multiMap.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change } from './plan.ts';
 import { fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { Remark, WantedObject, WantedObjects } from './wanted.ts';
 
-/** Parts that can be left over, children first, and what names their owner. */
+/** The parts that can become obsolete, children first, with their owner field. */
 const parts = {
-  ipAddress: { owner: 'assigned_object_id', reason: 'the guest no longer reports it' },
-  disk: { owner: 'virtual_machine', reason: 'is no longer in the configuration of the guest' },
-  vmInterface: { owner: 'virtual_machine', reason: 'is no longer in the configuration of the guest' },
+  ipAddress: { owner: 'assigned_object_id', reason: netboxChangeMessages.notReported() },
+  disk: { owner: 'virtual_machine', reason: netboxChangeMessages.notConfigured() },
+  vmInterface: { owner: 'virtual_machine', reason: netboxChangeMessages.notConfigured() },
 } as const;
 type PartKind = keyof typeof parts;
 
 export interface Leftovers {
   readonly removals: readonly Change[];
-  /** About parts that stay although Proxmox does not have them. */
+  /** Remarks about parts that are kept although Proxmox does not have them. */
   readonly remarks: readonly Remark[];
 }
 
@@ -39,7 +41,7 @@ export function findLeftovers(
           remarks.push({
             cluster,
             label,
-            text: "is a disk that Proxmox does not have; NetBox counts it in the VM's disk size",
+            ...netboxFindingMessages.diskNotInProxmox.message(),
           });
         continue;
       }
@@ -51,7 +53,7 @@ export function findLeftovers(
         remarks.push({
           cluster,
           label,
-          text: `is no longer in Proxmox and stays because it has user data (${userData.join(', ')})`,
+          ...netboxFindingMessages.preservedForUserData.message({ userData: userData.join(', ') }),
         });
       else
         removals.push({
@@ -69,7 +71,7 @@ export function findLeftovers(
   return { removals, remarks };
 }
 
-/** The addresses of VM interfaces, by the ID of the interface. */
+/** Groups the addresses of VM interfaces by interface ID. */
 export function addressesByInterface(present: PresentObjects): MultiMap<unknown, PresentObject> {
   const addresses = new MultiMap<unknown, PresentObject>();
   for (const address of present.all('ipAddress'))
@@ -78,7 +80,7 @@ export function addressesByInterface(present: PresentObjects): MultiMap<unknown,
   return addresses;
 }
 
-/** Whether an interface has addresses that were not read, which deleting it would delete unseen. */
+/** Whether an interface has addresses that were not read. Deleting the interface would delete them without a preview. */
 export function hasUnreadAddresses(card: PresentObject, read: readonly PresentObject[]): boolean {
   const count = fieldOf(card, 'count_ipaddresses');
   return typeof count !== 'number' || count > read.length;
@@ -91,7 +93,10 @@ function ownerOf(kind: PartKind, object: PresentObject, wanted: WantedObjects, m
   return wanted.get(matching.keyOf(kind === 'ipAddress' ? 'vmInterface' : 'vm', id) ?? '');
 }
 
-/** A guest that reports no address of a family may be waiting for DHCP or a router advertisement, which counts as no answer. */
+/**
+ * A guest that reports no address of a family may be waiting for DHCP or a router advertisement, so that family is
+ * treated as unknown.
+ */
 function isKnownCompletely(
   kind: PartKind,
   object: PresentObject,
@@ -106,7 +111,7 @@ function isKnownCompletely(
   );
 }
 
-/** User data that NetBox would delete or unlink together with an interface. */
+/** Lists the user data that NetBox would delete or unlink together with an interface. */
 function attachedData(
   card: PresentObject,
   addresses: readonly PresentObject[],
@@ -123,7 +128,10 @@ function attachedData(
   const isNamed = present
     .all('vmInterface')
     .some((other) => fieldOf(other, 'parent') === card.id || fieldOf(other, 'bridge') === card.id);
-  return [...(hasUserAddress ? ['IP addresses'] : []), ...(isNamed ? ['child interfaces'] : [])];
+  return [
+    ...(hasUserAddress ? [netboxChangeMessages.ipAddresses()] : []),
+    ...(isNamed ? [netboxChangeMessages.childInterfaces()] : []),
+  ];
 }
 
 function cascadeOf(
@@ -138,5 +146,5 @@ function cascadeOf(
       .filter(({ id }) => matching.keyOf('ipAddress', id) === null)
       .map((address) => textOf(address, 'address')),
   ];
-  return names.length === 0 ? [] : [`NetBox also deletes ${names.join(', ')}`];
+  return names.length === 0 ? [] : [netboxChangeMessages.alsoDeletes({ objects: names.join(', ') })];
 }

@@ -15,8 +15,9 @@ import { slugOf } from './slug.ts';
 import { fingerprintOf } from './valueFingerprint.ts';
 
 /**
- * Ownership of an object without a record, from the marks that release 0.2.0 and other backends of the plugin left. An upgrade
- * therefore writes nothing: the record is stored with the object's next change. Where the marks leave doubt, the value is the user's.
+ * Infers the ownership of an object without an ownership record from the data that release 0.2.0 or another plugin
+ * backend wrote. An upgrade therefore writes nothing: the record is stored with the object's next change. In case of
+ * doubt, a value belongs to the user.
  */
 export function inferredOwnership(object: PresentObject, dnsNames: ReadonlySet<unknown>): Ownership {
   const memory = memoryOf(object);

@@ -1,14 +1,15 @@
 import type { Evidence } from './evidence.ts';
 import { isSameName } from './hostNames.ts';
 import type { Identities } from './identities.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { assigneeOf, fieldOf, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
-/** One way to find NetBox objects that are probably the wanted one. */
+/** A rule that finds NetBox objects which probably represent a desired object. */
 export interface Clue {
-  /** Completes "entered by hand"; empty for the plain case of an equal name. */
-  readonly detail: string;
-  /** @param clusterId NetBox cluster of the wanted device or VM; `null` when that does not exist yet */
+  /** Describes the origin of a match that has a different name in NetBox. */
+  readonly describe: (params: { readonly name: string }) => string;
+  /** @param clusterId the NetBox cluster of the desired device or VM, or `null` if it does not exist yet */
   find(wanted: WantedObject, clusterId: number | null): readonly PresentObject[];
 }
 
@@ -19,7 +20,7 @@ interface Sources {
   readonly identities: Identities;
 }
 
-/** The clues for a kind, strongest first: stable identity, then names. */
+/** Returns the match rules for a kind, strongest first: stable identifiers, then names. */
 export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): Clue[] {
   const { present, evidence } = sources;
   const named = (isExact: boolean): Clue['find'] => {
@@ -31,15 +32,18 @@ export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): C
         .filter((object) => isUnnoted(object) && (kind === 'cluster' || isNear(object, clusterId)))
         .sort((a, b) => Number(fieldOf(a, 'cluster') === null) - Number(fieldOf(b, 'cluster') === null));
   };
-  const byName = { detail: '', find: named(true) };
-  const byShortName = { detail: ', with the same name apart from the domain', find: named(false) };
+  const byName = { describe: netboxChangeMessages.originManualAs, find: named(true) };
+  const byShortName = { describe: netboxChangeMessages.originSameShortName, find: named(false) };
   if (kind === 'cluster')
     return [
-      { detail: ', with the same nodes or guests', find: (cluster) => clustersWithMembers(cluster, sources) },
+      {
+        describe: netboxChangeMessages.originSameMembers,
+        find: (cluster) => clustersWithMembers(cluster, sources),
+      },
       byName,
       byShortName,
       {
-        detail: '',
+        describe: netboxChangeMessages.originManualAs,
         find: (cluster) =>
           evidence
             .named(kind, cluster.label)
@@ -47,23 +51,26 @@ export function cluesFor(kind: 'cluster' | 'device' | 'vm', sources: Sources): C
       },
     ];
   const byAddress: Clue = {
-    detail: ', with the same IP address',
+    describe: netboxChangeMessages.originSameIp,
     find: (wanted, clusterId) => ownersOfAddresses(wanted, clusterId, sources),
   };
   if (kind === 'device') return [byAddress, byName, byShortName];
   const byMac: Clue = {
-    detail: ', with the same MAC address',
+    describe: netboxChangeMessages.originSameMac,
     find: ({ identity }) =>
       evidence
         .withMacs(identity?.macs ?? [])
         .flatMap(({ id }) => present.get('vm', id) ?? [])
         .filter(isUnnoted),
   };
-  // Guests share addresses and get them from DHCP, so a name says more than an address.
+  // Guests share addresses and get them from DHCP, so a name is stronger evidence than an address.
   return [byMac, byName, byShortName, byAddress];
 }
 
-/** The names under which a user may have entered an object. A standalone node's cluster is often named as in the configuration. */
+/**
+ * Returns the names under which a user may have entered an object. A standalone node's cluster is often named as in
+ * the configuration.
+ */
 export function namesOf({ kind, label, memory }: WantedObject): string[] {
   const other = kind === 'cluster' ? memory?.id : memory?.name;
   return other === undefined || other === '' || other === label ? [label] : [label, other];
@@ -78,7 +85,10 @@ function isNear(object: PresentObject, clusterId: number | null): boolean {
   return cluster === null || cluster === clusterId;
 }
 
-/** Devices that have a node's address, or VMs nearby whose primary address a guest reports. */
+/**
+ * Returns the devices that have a node's address, or the VMs (in this cluster or in none) whose primary address a
+ * guest reports.
+ */
 function ownersOfAddresses(
   { kind, identity }: WantedObject,
   clusterId: number | null,
@@ -98,7 +108,7 @@ function ownersOfAddresses(
     });
 }
 
-/** Clusters entered by hand that contain most of the nodes, or most of the guests and at least two. */
+/** Returns the manually entered clusters that contain most of the nodes, or most of the guests and at least two. */
 function clustersWithMembers(cluster: WantedObject, sources: Sources): PresentObject[] {
   const { wanted, present, evidence } = sources;
   return (['device', 'vm'] as const).flatMap((kind) => {

@@ -7,7 +7,11 @@ import { assigneeOf, fieldOf, memoryOf, type PresentObjects, textOf } from './pr
 import type { SubjectMatching } from './subjectMatching.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
-/** Numbers of the clusters in NetBox that may be ours: noted so, linked by the plugin, or of the same name. */
+/** Decides which further NetBox objects a comparison has to read. */
+/**
+ * Returns the IDs of the NetBox clusters that are synced, are linked by the plugin, or have the name of a desired
+ * cluster.
+ */
 export function clusterIds(wanted: WantedObjects, present: PresentObjects): number[] {
   const clusters = wanted.ofKind('cluster');
   const linked = new Set(linkedIds('cluster', wanted, present));
@@ -22,7 +26,7 @@ export function clusterIds(wanted: WantedObjects, present: PresentObjects): numb
     .map(({ id }) => id);
 }
 
-/** Numbers of the clusters or devices that the plugin links to those which are not noted so far. */
+/** Returns the IDs that the plugin links to clusters or nodes that are not tracked yet. */
 export function linkedIds(
   kind: 'cluster' | 'device',
   wanted: WantedObjects,
@@ -33,7 +37,7 @@ export function linkedIds(
   );
 }
 
-/** IDs of the objects that are matched with wanted ones, or asked about. */
+/** Returns the IDs of the objects that are matched or await an adoption decision. */
 export function matchedIds(kind: NotedKind, wanted: WantedObjects, subjects: SubjectMatching): number[] {
   return wanted.ofKind(kind).flatMap(({ key }) => {
     const match = subjects.of(key);
@@ -41,7 +45,7 @@ export function matchedIds(kind: NotedKind, wanted: WantedObjects, subjects: Sub
   });
 }
 
-/** Wanted objects that no object read so far is noted to be. Users may have entered them anywhere, under any name. */
+/** Returns the desired objects without a tracked match so far. Users may have entered them anywhere, under any name. */
 export function unidentified(
   kind: NotedKind,
   wanted: WantedObjects,
@@ -53,7 +57,7 @@ export function unidentified(
   });
 }
 
-/** IDs of unread devices or VMs that addresses and interfaces point to as a wanted one. */
+/** Returns the IDs of unread devices or VMs whose addresses or interfaces match a desired object. */
 export function hintedIds(
   kind: 'device' | 'vm',
   wanted: WantedObjects,
@@ -73,15 +77,15 @@ export function hintedIds(
   ];
 }
 
-/** Wanted objects that no note in NetBox names. */
+/** Returns the desired objects that no source info in NetBox refers to. */
 export function unnoted(kind: NotedKind, wanted: WantedObjects, present: PresentObjects): WantedObject[] {
   const noted = new Set(present.all(kind).map((object) => memoryOf(object)?.id));
   return wanted.ofKind(kind).filter(({ memory }) => !noted.has(memory?.id));
 }
 
 /**
- * Whether manufacturers, sites, platforms and types of clusters matter: they are named by what is made, and by what is there only
- * when somebody asked for that.
+ * Whether manufacturers, sites, platforms and cluster types must be read. Only new objects and overwritten fields
+ * refer to them.
  */
 export function namesNewThings(
   wanted: WantedObjects,
@@ -95,7 +99,7 @@ export function namesNewThings(
   );
 }
 
-/** Wanted addresses that were not found on their device or VM so far. */
+/** Returns the desired addresses that have not been found on their device or VM. */
 export function addressesToLookFor(
   wanted: WantedObjects,
   present: PresentObjects,
@@ -116,7 +120,10 @@ export function addressesToLookFor(
   });
 }
 
-/** Records of the plugin that are a part of an object of NetBox, by the kind of that. The others belong to a Proxmox endpoint. */
+/**
+ * The owner kind of each plugin record that belongs to a NetBox object. The other records belong to a Proxmox
+ * endpoint.
+ */
 const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
   clusterState: 'cluster',
   pluginStorage: 'cluster',
@@ -133,13 +140,13 @@ const recordOwners: Partial<Record<NetBoxKind, NotedKind>> = {
   replication: 'vm',
 };
 
-/** Kinds of the plugin's records that were not asked for so far, and of which there may be any: none is without its owner. */
+/** Returns the kinds of plugin records that have not been requested yet. Kinds whose owners do not exist are skipped. */
 export function recordsToLookFor(wanted: WantedObjects, present: PresentObjects): NetBoxKind[] {
   if (wanted.ofKind('pluginCluster').length === 0) return [];
   const hasClusters = clusterIds(wanted, present).length > 0 || present.wasAsked('vmInterface');
   const mayBeThere = (owner: NotedKind | undefined): boolean =>
     owner === undefined || hasClusters || (owner !== 'cluster' && present.all(owner).length > 0);
-  // The longest list of all, and of no use to a token that sees no backups in Proxmox.
+  // The backup list is the longest, and is not needed if the Proxmox token cannot list backups.
   const seesBackups =
     wanted.ofKind('backup').length > 0 ||
     wanted.ofKind('pluginCluster').some(({ whole }) => whole.includes('backup'));
@@ -148,14 +155,14 @@ export function recordsToLookFor(wanted: WantedObjects, present: PresentObjects)
   );
 }
 
-/** What tells how many parts an object has, and by which field they name it. */
+/** For each kind of part: its owner's kind, the owner's count field, and the part's owner field. */
 const counts = {
   disk: { ownerKind: 'vm', count: 'virtual_disk_count', owner: 'virtual_machine' },
   vmInterface: { ownerKind: 'vm', count: 'interface_count', owner: 'virtual_machine' },
   deviceInterface: { ownerKind: 'device', count: 'interface_count', owner: 'device' },
 } as const satisfies Partial<Record<NetBoxKind, unknown>>;
 
-/** Numbers of the objects of which fewer parts were read than NetBox counts: some do not carry our tag. */
+/** Returns the IDs of the owners that have more parts than were read, because some parts lack the sync tag. */
 export function ownersOfUnreadParts(
   kind: keyof typeof counts,
   owners: Readonly<Record<'device' | 'vm', readonly number[]>>,

@@ -1,32 +1,34 @@
+import type { Message } from '../base/messageCatalog.ts';
 import type { PresentObject } from './present.ts';
 
-/** The result of looking for a wanted object in NetBox. */
+/** The result of searching NetBox for a desired object. */
 export type Match =
   | {
       readonly state: 'found';
       readonly object: PresentObject;
-      /** True when a user entered it and hands it over in this run. */
+      /** True if a user entered the object and adopts it in this run. */
       readonly isAdopted: boolean;
-      /** The question that the user answered to get this match. */
+      /** The object's origin, if the match results from an adoption decision. */
       readonly answered?: string;
     }
   | {
       readonly state: 'missing';
-      /** Set when NetBox may rightly refuse the new object: the remark to report in that case. */
+      /** The remark to report instead of a failure if NetBox rejects the new object as a duplicate. */
       readonly ifRefused?: string;
     }
   /** NetBox has a likely match. Nothing is written or derived until a user decides. */
   | { readonly state: 'question'; readonly object: PresentObject; readonly why: string }
-  /** It cannot be written, and a user has to act. */
-  | { readonly state: 'blocked'; readonly why: string }
-  /** It is not written because NetBox is right as it is; reported as a remark. */
-  | { readonly state: 'skipped'; readonly why: string }
-  /** It depends on an object that is not written now. */
+  /** The object cannot be written until a user resolves the problem. */
+  | { readonly state: 'blocked'; readonly why: Message }
+  /** The object is intentionally not written, and is reported in a remark. */
+  | { readonly state: 'skipped'; readonly why: Message }
+  /** The object depends on another one that is not written in this run. */
   | { readonly state: 'held' };
 
 export const missing: Match = { state: 'missing' };
 export const held: Match = { state: 'held' };
 
+/** Returns the match for an object, or {@link missing} if there is none. */
 export function found(object: PresentObject | undefined, isAdopted = false): Match {
   return object === undefined ? missing : { state: 'found', object, isAdopted };
 }
@@ -36,22 +38,22 @@ export function isWritable({ state }: Match): boolean {
   return state === 'found' || state === 'missing';
 }
 
-/** Whether an object is created and no refusal is expected. */
+/** Whether an object will be created and NetBox is expected to accept it. */
 export function isCertainlyNew(match: Match): boolean {
   return match.state === 'missing' && match.ifRefused === undefined;
 }
 
 /**
- * Whether the user hands over the NetBox object for the wanted object of this key.
+ * Returns whether the user adopts the NetBox object that matches this key.
  *
- * @param isAsked false for an object that no question is asked about, which only its own name hands over
+ * @param isAsked false if the object has no adoption question, in which case it must be adopted by name
  */
 export type Adopts = (key: string, isAsked: boolean) => boolean;
 
 /** The value of a mapping that rejects every likely match. */
 export const newObject = 'new';
 
-/** What the user decided, and what the run knows of Proxmox. */
+/** The user's decisions, and the scope of the run. */
 export interface MatchOptions {
   readonly adopts: Adopts;
   /** ID or name of the NetBox object, or {@link newObject}, by the name of a cluster, node or guest (`prod/pve1`). */
@@ -60,7 +62,7 @@ export interface MatchOptions {
   readonly readClusters: ReadonlySet<string>;
 }
 
-/** The name that users give for a key of a plan: `prod/105`, `prod/105/scsi0`, `prod/105/net0/10.0.0.5`. */
+/** Converts a plan key to the name that users type: `prod/105`, `prod/105/scsi0` or `prod/105/net0/10.0.0.5`. */
 export function nameOfKey(key: string): string {
   const name = key.slice(key.indexOf(':') + 1);
   const at = key.startsWith('ipAddress:') ? name.indexOf('@') : -1;

@@ -4,6 +4,7 @@ import { type KindFacts, kindFacts, type NetBoxKind } from './kinds.ts';
 import { found, held, isWritable, type Match, type MatchOptions, missing } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { isInUse } from './nestedObjects.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { ownershipOf, ownsField } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import { PartMatching } from './partMatching.ts';
@@ -15,7 +16,7 @@ import { isRef, type WantedObject, type WantedObjects } from './wanted.ts';
 
 export type { Adopts } from './match.ts';
 
-/** Finds wanted objects among those of NetBox, parents first. */
+/** Matches desired objects with NetBox objects, parents first. */
 export class Matching implements MatchResults {
   readonly options: MatchOptions;
   readonly subjects: SubjectMatching;
@@ -23,11 +24,11 @@ export class Matching implements MatchResults {
   readonly #parts: PartMatching;
   readonly #present: PresentObjects;
   readonly #matches: Map<string, Match>;
-  /** Keys of the wanted objects by kind and number of what was found for them. */
+  /** Keys of the desired objects, by the kind and ID of their match. */
   readonly #taken = new Map<string, string>();
   readonly #asked = new Set<PresentObject>();
   readonly #records = new Map<NetBoxKind, ReadonlyMap<string, PresentObject>>();
-  /** Objects by kind and field, then by what stands there in small letters. */
+  /** Objects by kind and field, then by the field's lower-case value. */
   readonly #texts = new Map<string, ReadonlyMap<string, readonly PresentObject[]>>();
   readonly #dnsNames: ReadonlySet<unknown>;
 
@@ -42,9 +43,9 @@ export class Matching implements MatchResults {
   }
 
   /**
-   * Looks for an object; those that it names as its parent must have been looked for before.
+   * Searches for an object. Its parent must have been searched for already.
    *
-   * @param search for kinds that have rules of their own
+   * @param search the search function for kinds that have their own rules
    */
   find(object: WantedObject, search = (wanted: WantedObject): Match => this.#search(wanted)): Match {
     const known = this.#matches.get(object.key);
@@ -57,35 +58,35 @@ export class Matching implements MatchResults {
     return match;
   }
 
-  /** Has an object of NetBox stand for a wanted one that was not found. */
+  /** Assigns a NetBox object to a desired object that had no match. */
   take(key: string, object: PresentObject): void {
     this.#matches.set(key, found(object));
     this.#taken.set(`${object.kind}:${object.id}`, key);
   }
 
-  /** What was found for a key before. */
+  /** Returns the earlier result for a key. */
   of(key: string): Match {
     return this.#matches.get(key) ?? missing;
   }
 
-  /** Number in NetBox; `null` for what is not there. */
+  /** Returns the NetBox ID for a key, or `null` if the object does not exist. */
   idOf(key: string): number | null {
     const match = this.of(key);
     return match.state === 'found' ? match.object.id : null;
   }
 
-  /** Key of the wanted object that an object of NetBox was found for. */
+  /** Returns the key of the desired object that a NetBox object matches. */
   keyOf(kind: NetBoxKind, id: number): string | null {
     return this.#taken.get(`${kind}:${id}`) ?? null;
   }
 
-  /** The NetBox object that was found for a key. */
+  /** Returns the NetBox object that matches a key. */
   objectOf(key: string | null): PresentObject | null {
     const match = this.of(key ?? '');
     return match.state === 'found' ? match.object : null;
   }
 
-  /** Whether an object was found for a wanted one or is asked about. */
+  /** Whether an object is matched or awaits an adoption decision. */
   isClaimed(object: PresentObject): boolean {
     return this.keyOf(object.kind, object.id) !== null || this.#asked.has(object);
   }
@@ -99,7 +100,10 @@ export class Matching implements MatchResults {
     return userDataOf(object, this.ownership(object), this.#present);
   }
 
-  /** The match with a part that needs no question, because it stays the user's unless it is handed over by name. */
+  /**
+   * Returns the match for an existing part. It needs no question, because the part remains the user's unless it is
+   * adopted by name.
+   */
   linked({ key }: WantedObject, part: PresentObject): Match {
     return found(part, this.ownership(part).origin === 'linked' && this.options.adopts(key, false));
   }
@@ -129,13 +133,13 @@ export class Matching implements MatchResults {
     }
   }
 
-  /** Where we cannot note what an object is, the next run would make it again. */
+  /** Blocks an object whose source info cannot be stored, because the next run would create it again. */
   #withoutMemory(object: WantedObject): Match | null {
     const field = object.memory === null ? null : this.of(`customField:${memoryField}`);
     return field?.state === 'blocked' ? field : null;
   }
 
-  /** By slug, else by name: NetBox lets no two of a kind share either. */
+  /** Matches by slug, then by name. Both are unique within a kind. */
   #bySlug(wanted: WantedObject): Match {
     const field = wanted.kind === 'deviceType' ? 'model' : 'name';
     const slug = String(wanted.fields.slug?.value);
@@ -144,16 +148,16 @@ export class Matching implements MatchResults {
       this.#withText(wanted.kind, 'slug', slug).find((object) => textOf(object, 'slug') === slug) ??
         (typeof name === 'string' ? this.#withText(wanted.kind, field, name)[0] : undefined),
     );
-    // Sites are read only when something is made in one.
+    // Sites are read only when an object is created in one.
     return match.state === 'missing' && wanted.isExpected && this.#present.wasAsked(wanted.kind)
       ? {
           state: 'blocked',
-          why: `NetBox has no ${wanted.kind} with the slug ${slug}, which the configuration names`,
+          why: netboxFindingMessages.configuredObjectMissing.message({ kind: wanted.kind, slug }),
         }
       : match;
   }
 
-  /** Objects with a text in a field, whatever its case, by number. */
+  /** Returns the objects whose field has this value, ignoring case, ordered by ID. */
   #withText(kind: NetBoxKind, field: string, text: string): readonly PresentObject[] {
     let known = this.#texts.get(`${kind} ${field}`);
     if (known === undefined) {
@@ -170,17 +174,20 @@ export class Matching implements MatchResults {
     return known.get(text.toLowerCase()) ?? [];
   }
 
-  /** A record of the plugin, by what tells it from others. */
+  /** Matches a plugin record by its key fields. */
   #record(wanted: WantedObject, by: readonly string[]): Match {
     const named = by.map((field) => wanted.fields[field]?.value);
     if (named.some((value) => isRef(value) && this.of(value.ref).state === 'held')) return { state: 'held' };
     const values = named.map((value) => (isRef(value) ? this.idOf(value.ref) : value));
-    // What belongs to an object that is not there yet is not there either.
+    // A record cannot exist before its owner does.
     if (values.includes(null)) return missing;
     return found(this.#recordsOf(wanted.kind, by).get(JSON.stringify(values)));
   }
 
-  /** One that stands for another card is made anew: no two may name the same, so two that have swapped could not be changed. */
+  /**
+   * A guest interface whose NIC has changed is recreated. The link is unique, so two records could not swap their
+   * NICs.
+   */
   #guestInterface(wanted: WantedObject): Match {
     const match = this.#record(wanted, kindFacts.guestInterface.by);
     const standing = match.state === 'found' ? fieldOf(match.object, 'vm_interface') : null;
@@ -201,7 +208,7 @@ export class Matching implements MatchResults {
   }
 
   #customField(wanted: WantedObject): Match {
-    // Nothing names a custom field by its number.
+    // No field refers to a custom field by ID, so a placeholder is enough.
     if (!this.#present.wasAsked('customField') && isInUse(wanted, this.#present))
       return found({ kind: 'customField', id: 0, row: {} });
     const { name, type, object_types: types } = wanted.fields;
@@ -210,7 +217,10 @@ export class Matching implements MatchResults {
     if (fieldOf(object, 'type') !== type?.value)
       return {
         state: 'blocked',
-        why: `NetBox has a custom field ${String(name?.value)} of another type (${textOf(object, 'type')}); rename that one`,
+        why: netboxFindingMessages.customFieldWrongType.message({
+          name: String(name?.value),
+          type: textOf(object, 'type'),
+        }),
       };
     const present = fieldOf(object, 'object_types');
     const lacking = (Array.isArray(types?.value) ? types.value : []).filter(
@@ -220,11 +230,14 @@ export class Matching implements MatchResults {
       ? found(object)
       : {
           state: 'blocked',
-          why: `NetBox has a custom field ${String(name?.value)} that is not for ${lacking.map((objectType) => objectTypeNouns[objectType] ?? objectType).join(' and ')}; add them to its object types`,
+          why: netboxFindingMessages.customFieldNotAssigned.message({
+            name: String(name?.value),
+            types: lacking.map((objectType) => objectTypeNouns[objectType] ?? objectType).join(', '),
+          }),
         };
   }
 
-  /** The address that the interface has already, else its primary one if the sync set that, which changes then. */
+  /** Matches the interface's existing MAC address, or else the primary one that the sync set, which is then updated. */
   #macAddress(wanted: WantedObject): Match {
     const owner = this.of(wanted.parent ?? '');
     if (owner.state !== 'found') return missing;
@@ -243,13 +256,13 @@ export class Matching implements MatchResults {
   }
 }
 
-/** Objects that carry custom fields, by NetBox's name of their type. */
+/** Display names of the object types that have the sync's custom fields. */
 const objectTypeNouns: Readonly<Record<string, string>> = {
   'virtualization.cluster': 'clusters',
   'dcim.device': 'devices',
   'virtualization.virtualmachine': 'virtual machines',
-  'virtualization.vminterface': 'interfaces of virtual machines',
-  'dcim.interface': 'interfaces of devices',
+  'virtualization.vminterface': 'VM interfaces',
+  'dcim.interface': 'device interfaces',
   'virtualization.virtualdisk': 'virtual disks',
   'ipam.ipaddress': 'IP addresses',
 };

@@ -3,7 +3,7 @@ import type { Change, Release } from './plan.ts';
 import { fieldOf, type PresentObjects } from './present.ts';
 import type { WantedObjects } from './wanted.ts';
 
-/** Whether an address is found on another owner now than on the one that has this key. */
+/** Whether an address now belongs to an owner other than the one with this key. */
 export function movesAway(
   addressId: number,
   ownerKey: string,
@@ -15,7 +15,7 @@ export function movesAway(
   return card !== undefined && card.parent !== ownerKey;
 }
 
-/** Owners whose primary address this plan puts on something else. */
+/** Returns the primary addresses that must be cleared because the plan assigns them to another owner. */
 export function findReleases(
   wanted: WantedObjects,
   present: PresentObjects,

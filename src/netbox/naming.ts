@@ -1,27 +1,29 @@
+import type { Message } from '../base/messageCatalog.ts';
 import { isSameName } from './hostNames.ts';
 import type { Matching } from './matching.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { fieldOf, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import { isRef, type WantedObject } from './wanted.ts';
 
-/** Longest names that NetBox takes, characters. */
+/** Maximum name lengths in NetBox, in characters. */
 const maxLength = { cluster: 100, device: 64, vm: 64 } as const;
 type NamedKind = keyof typeof maxLength;
 
-/** What a guest without a name is called. */
+/** Returns the name for a guest that has none. */
 export function namelessGuest(vmid: number): string {
   return `vm-${vmid}`;
 }
 
-/** The name that an object gets in NetBox, and why it is not the one in Proxmox. */
+/** An object's name in NetBox, and the reason if it differs from the Proxmox name. */
 export interface GivenName {
   readonly name: string;
-  readonly why: string | null;
+  readonly why: Message | null;
 }
 
 /**
- * Gives names. NetBox wants them short, and unique where Proxmox lets guests share one: the second `web` becomes `web (2)`. A
- * name that stands is kept until the object is called otherwise in Proxmox or by the template, or the name that was taken has become free, and when
- * people changed it in NetBox, for good.
+ * Chooses NetBox names, which have a length limit and must be unique: the second `web` becomes `web (2)`. An existing
+ * name changes only when the Proxmox name or the template changes, or when the plain name becomes available. A name
+ * that a user changed in NetBox is always kept.
  */
 export class Naming {
   readonly #taken = new Map<string, Set<string>>();
@@ -38,10 +40,10 @@ export class Naming {
     if (present !== null) {
       const standing = textOf(present, 'name');
       const noted = memoryOf(present);
-      // The template that made the name is not known now.
+      // The template that produced the name is not available in this run.
       if (noted?.label !== undefined && wanted.memory?.label === undefined)
         return { name: standing, why: null };
-      // What was found by its name is called so.
+      // An object without source info was matched by its name.
       const last = noted?.label ?? noted?.name ?? wanted.memory?.name ?? '';
       const isCalledTheSame = proxmoxName === '' || last === proxmoxName;
       const limit = maxLength[wanted.kind];
@@ -68,15 +70,15 @@ export class Naming {
       taken.add(name.toLowerCase());
       const why =
         number > 1
-          ? `is called "${name}" in NetBox, where "${numbered(asked, 1, limit)}" is taken`
+          ? netboxFindingMessages.nameTaken.message({ name, takenName: numbered(asked, 1, limit) })
           : name === asked
             ? null
-            : `is called "${name}" in NetBox, which takes ${limit} characters`;
+            : netboxFindingMessages.nameTruncated.message({ name, limit });
       return { name, why };
     }
   }
 
-  /** Names that an object may not have: those of machines in its cluster, of devices in its site, of all clusters. */
+  /** Returns the names in use: VM names within the cluster, device names within the site, or all cluster names. */
   #namesBeside(wanted: WantedObject, present: PresentObject | null): Set<string> {
     const field = ({ vm: 'cluster', device: 'site' } as Readonly<Record<string, string>>)[wanted.kind];
     const place = field === undefined ? undefined : wanted.fields[field]?.value;
@@ -95,7 +97,7 @@ export class Naming {
   }
 }
 
-/** Cut so that the number still fits behind it. */
+/** Appends a number greater than 1 to a name, and truncates the name so that the result fits the limit. */
 function numbered(name: string, number: number, limit: number): string {
   const suffix = number === 1 ? '' : ` (${number})`;
   return `${[...name]
@@ -104,12 +106,12 @@ function numbered(name: string, number: number, limit: number): string {
     .trim()}${suffix}`;
 }
 
-/** Whether a machine in NetBox is called as a guest of this name would be there, which may be "web (2)" for `web`. */
+/** Whether a NetBox VM name corresponds to a guest's name, as `web (2)` does to `web`. */
 export function isNameOfGuest(standing: string, proxmoxName: string): boolean {
   return isMadeFrom(standing, proxmoxName, maxLength.vm);
 }
 
-/** Whether a name in NetBox is what we make of a name in Proxmox. */
+/** Whether a NetBox name is the Proxmox name, possibly truncated or numbered. */
 function isMadeFrom(standing: string, proxmoxName: string, limit: number): boolean {
   const number = Number(/ \((\d{1,4})\)$/.exec(standing)?.[1] ?? 1);
   return (

@@ -11,7 +11,7 @@ import {
 import { customFieldNames, discoveryTags, goneTag, noColor } from './sharedObjects.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
-/** Fields in which NetBox tells all that is compared of another object, by the kind of that. */
+/** The fields whose nested objects contain everything that the sync compares, by the nested object's kind. */
 const nestingFields = {
   tag: 'tags',
   deviceType: 'device_type',
@@ -19,15 +19,15 @@ const nestingFields = {
   vmType: 'virtual_machine_type',
 } as const satisfies Partial<Record<NetBoxKind, string>>;
 
-/** Kinds whose rows name tags, types and roles. */
+/** The kinds whose rows contain nested tags, types and roles. */
 const nestingKinds = ['cluster', 'device', 'vm', 'deviceInterface', 'vmInterface', 'disk'] as const;
 
-/** Kinds that carry our custom fields, by NetBox's name of their type. */
+/** The kinds that have the sync's custom fields, by NetBox object type. */
 const kindsOfTypes = new Map<string, NetBoxKind>(
   Object.entries(objectTypes).map(([kind, type]) => [type, kind as NetBoxKind]),
 );
 
-/** Takes tags, types and roles out of the rows that name them, which saves asking for their lists. */
+/** Collects nested tags, types and roles from the rows that were read, which avoids requesting their lists. */
 export function takeNestedObjects(present: PresentObjects): void {
   const rows = nestingKinds.flatMap((kind) => present.all(kind).map(({ row }) => row));
   for (const [kind, field] of Object.entries(nestingFields))
@@ -37,7 +37,7 @@ export function takeNestedObjects(present: PresentObjects): void {
     );
 }
 
-/** Whether the list of a kind is still to be read: something is wanted of it that no row has shown. */
+/** Whether the list of a kind must be read, because a desired object is not among the nested ones. */
 export function isListNeeded(
   kind: keyof typeof nestingFields | 'customField',
   wanted: WantedObjects,
@@ -47,7 +47,7 @@ export function isListNeeded(
   if (kind === 'customField')
     return hasForeignFields(present) || !wanted.ofKind(kind).every((field) => isInUse(field, present));
   if (kind === 'tag' && needsTagDetails(wanted, present)) return true;
-  // People are shown the name of a role that the plugin names by its number.
+  // The plugin refers to roles by ID, but the report shows their names.
   const isUnnamed = ({ fields: { role } }: WantedObject): boolean =>
     typeof role?.value === 'number' && present.get('role', role.value) === undefined;
   if (kind === 'role' && wanted.ofKind('vm').some(isUnnamed)) return true;
@@ -73,7 +73,10 @@ function hasForeignFields(present: PresentObjects): boolean {
   });
 }
 
-/** Rows do not show whether a tag is allowed on VMs, unless a VM has it, nor who created a gray one. */
+/**
+ * Nested tags do not show whether they are allowed on VMs (unless a VM has them), or whether the sync created a gray
+ * one.
+ */
 function needsTagDetails(wanted: WantedObjects, present: PresentObjects): boolean {
   const colors = new Map(
     present
@@ -88,7 +91,10 @@ function needsTagDetails(wanted: WantedObjects, present: PresentObjects): boolea
   });
 }
 
-/** Whether rows show that a custom field is as wanted: all of its types of objects have it, and one holds a value of its type. */
+/**
+ * Whether the rows show that a custom field is set up correctly: all of its object types have it, and one has a value
+ * of the right type.
+ */
 export function isInUse({ label, fields }: WantedObject, present: PresentObjects): boolean {
   const types = fields.object_types?.value;
   const values = (Array.isArray(types) ? types : []).map((type) => {
@@ -104,7 +110,7 @@ export function isInUse({ label, fields }: WantedObject, present: PresentObjects
 function mayHaveGoneGuests(wanted: WantedObjects, present: PresentObjects): boolean {
   const noted = present.all('cluster').map((cluster) => [cluster.id, memoryOf(cluster)?.id] as const);
   const keys = new Map<unknown, string | undefined>(noted);
-  // A cluster that is not noted so far may turn out to be any.
+  // A cluster that is not tracked yet could match any NetBox cluster.
   const areAllNoted = wanted
     .ofKind('cluster')
     .every(({ memory }) => noted.some(([, key]) => key === memory?.id));

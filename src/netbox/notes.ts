@@ -1,6 +1,6 @@
 import { plainText } from '../base/text.ts';
 
-/** Longest description that NetBox takes, characters. */
+/** Maximum length of a NetBox description, in characters. */
 const maxDescription = 200;
 
 /** A guest's notes, separated into their text and their fenced `netbox-metadata` block. */
@@ -25,7 +25,7 @@ export function splitNotes(notes: string | null): SplitNotes {
   return { text: [...text, ...(block ?? [])].join('\n').trim(), metadata, isUnclosed: block !== null };
 }
 
-/** The first line of a guest's notes, and the whole of them when there is more. Metadata blocks are left out of both. */
+/** Returns the first line of a guest's notes, and the full text if there is more. Both exclude metadata blocks. */
 export function notesOf(notes: string | null): { readonly title: string; readonly rest: string | null } {
   const whole = splitNotes(notes).text;
   const [firstLine = ''] = whole.split('\n', 1);
@@ -38,7 +38,7 @@ export function descriptionWithoutNotes(node: string | null): string {
   return `Synced from Proxmox node ${node ?? '?'}`;
 }
 
-/** Whether a description stands for notes that there are none of, whichever node the guest was on. */
+/** Whether a description is the placeholder for a guest without notes, for any node. */
 export function saysNoNotes(description: string): boolean {
   return /^Synced from Proxmox node \S+$/.test(description);
 }

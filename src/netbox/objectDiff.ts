@@ -2,6 +2,7 @@ import { hasOwnershipRecord, objectTypes, rankOf } from './kinds.ts';
 import { isCertainlyNew, isWritable, nameOfKey } from './match.ts';
 import type { Matching } from './matching.ts';
 import { movesAway } from './movedAddresses.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { isBlank, mayWrite, needsFingerprint } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { Change, FieldChange, WrittenValue } from './plan.ts';
@@ -30,7 +31,7 @@ import {
 type Fields = readonly (readonly [name: string, field: WantedField])[];
 type Values = Readonly<Record<string, unknown>>;
 
-/** Works out what is written to one object, as far as its ownership allows, together with the new ownership record. */
+/** Computes the field changes that an object's ownership allows, together with its new ownership record. */
 export class ObjectDiff {
   readonly remarks: Remark[] = [];
   readonly #wanted: WantedObjects;
@@ -51,7 +52,7 @@ export class ObjectDiff {
     this.#removed = new Set(removals.map(({ key }) => key));
   }
 
-  /** The fields of a new object. */
+  /** Returns the fields of a new object. */
   created(object: WantedObject): FieldChange[] {
     const fields = this.#writableFields(object);
     const tags = this.#allowedTags(object);
@@ -76,7 +77,7 @@ export class ObjectDiff {
     ];
   }
 
-  /** The fields of an existing object that differ and may be written. */
+  /** Returns the fields of an existing object that differ and may be written. */
   updated(object: WantedObject, present: PresentObject, isAdopted: boolean): FieldChange[] {
     const before = this.#matching.ownership(present);
     const ownership: Ownership = isAdopted ? { ...before, origin: 'adopted' } : before;
@@ -103,7 +104,8 @@ export class ObjectDiff {
       ...tags.changes,
     ];
     const record = this.#record(object, ownership, due, tags.owned);
-    // Only a decision is worth a write of its own. Everything else is recorded with the next change, so an upgrade writes nothing.
+    // Only a decision justifies a separate write. Everything else is recorded with the next change, so an upgrade
+    // writes nothing.
     const isDecision =
       record.origin !== before.origin ||
       (before.uuid !== undefined && record.uuid !== before.uuid) ||
@@ -115,7 +117,7 @@ export class ObjectDiff {
     return [...changes, this.#change(object, 'custom_fields', shown, Object.fromEntries(custom))];
   }
 
-  /** The wanted fields, without those that name an object which neither exists nor is created. */
+  /** Returns the desired fields, except references to objects that neither exist nor will be created. */
   #writableFields({ fields }: WantedObject): Fields {
     return Object.entries(fields).flatMap(([name, field]): Fields => {
       if (!isRef(field.value)) return [[name, field]];
@@ -136,7 +138,7 @@ export class ObjectDiff {
     return id === null || id !== before;
   }
 
-  /** Whether a primary address field becomes empty because this plan takes that address away. */
+  /** Whether a primary address field becomes empty because this plan removes or moves that address. */
   #losesAddress({ key }: WantedObject, { value, upkeep }: WantedField, before: unknown): boolean {
     if (upkeep !== 'ifEmpty' || !isRef(value) || this.#wanted.get(value.ref)?.kind !== 'ipAddress')
       return false;
@@ -162,22 +164,29 @@ export class ObjectDiff {
           isRecord(related) && name in naturalKeys
             ? related[naturalKeys[name] ?? '']
             : fieldOf(present, name);
-        return `${name} ${valueText(before, name, this.#present)}, Proxmox has ${String(this.#comparable(name, value))}`;
+        return netboxFindingMessages.valueDifference({
+          field: name,
+          netboxValue: valueText(before, name, this.#present),
+          proxmoxValue: String(this.#comparable(name, value)),
+        });
       });
     if (differences.length > 0)
       this.remarks.push({
         cluster,
         label,
-        text: `was entered by hand and keeps its values (${differences.join('; ')}). To follow Proxmox: --adopt ${nameOfKey(key)}`,
+        ...netboxFindingMessages.manualValuesPreserved.message({
+          differences: differences.join('; '),
+          name: nameOfKey(key),
+        }),
       });
   }
 
-  /** A wanted value as it is recorded; `undefined` for a relation without a natural key. */
+  /** Returns a desired value as it is recorded, or `undefined` for a relation without a natural key. */
   #comparable(name: string, value: WantedField['value']): unknown {
     return isRef(value) ? this.#wanted.get(value.ref)?.fields[naturalKeys[name] ?? '']?.value : value;
   }
 
-  /** The ownership record after these fields are written. */
+  /** Returns the ownership record after these fields are written. */
   #record(object: WantedObject, before: Ownership, written: Fields, tags: readonly string[]): Ownership {
     const fields = { ...before.fields };
     for (const [name, field] of written) {
@@ -203,7 +212,7 @@ export class ObjectDiff {
     };
   }
 
-  /** Addresses of an interface that NetBox is, or was, asked to store a second time. */
+  /** Returns the addresses of an interface that this or an earlier run tried to create as duplicates. */
   #attempted({ key, identity }: WantedObject): string[] {
     const present = this.#matching.objectOf(key);
     const before = present === null ? [] : (this.#matching.ownership(present).attempted ?? []);
@@ -237,7 +246,7 @@ export class ObjectDiff {
     };
   }
 
-  /** The wanted tags without those that NetBox restricts to other object types. */
+  /** Returns the desired tags, except those that NetBox restricts to other object types. */
   #allowedTags({ kind, tags, cluster, label }: WantedObject): string[] {
     return tags.filter((key) => {
       const tag = this.#matching.objectOf(key);
@@ -253,7 +262,7 @@ export class ObjectDiff {
       this.remarks.push({
         cluster,
         label,
-        text: `does not get the tag ${textOf(tag, 'name')}, which NetBox restricts to other object types`,
+        ...netboxFindingMessages.tagRestricted.message({ tag: textOf(tag, 'name') }),
       });
       return false;
     });
@@ -264,7 +273,7 @@ export class ObjectDiff {
     return this.#matching.keyOf('tag', id) ?? `tag:${tag === undefined ? id : textOf(tag, 'slug')}`;
   }
 
-  /** The wanted custom fields with the object's note, without fields that NetBox does not accept there. */
+  /** Returns the desired custom field values and the source info, except for fields that NetBox does not accept. */
   #customValues({ memory, customFields }: WantedObject, last: Memory | null, isAdopted: boolean): Values {
     const label = memory?.label ?? last?.label;
     const note = memory && {
@@ -310,10 +319,10 @@ function macText({ fields }: WantedObject): string {
   return String(fields.mac_address?.value);
 }
 
-/** Bounds the record of an interface that keeps getting addresses which NetBox has elsewhere. */
+/** Limits the size of the ownership record of an interface that keeps getting duplicate addresses. */
 const maxAttempts = 256;
 
-/** Equal as JSON, whatever the order of keys and the zone of times: NetBox has its own of both. */
+/** Compares JSON values, ignoring key order and time zones, both of which NetBox changes. */
 function isSame(a: unknown, b: unknown): boolean {
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((value, index) => isSame(value, b[index]));

@@ -8,7 +8,7 @@ import type { Scalar, WantedField } from './wanted.ts';
 
 const origins: readonly unknown[] = ['created', 'adopted', 'linked'] satisfies Origin[];
 
-/** The record stored on an object; `null` when there is none or it is unreadable. */
+/** Returns the ownership record stored on an object, or `null` if it is missing or invalid. */
 export function recordedOwnership(object: PresentObject): Ownership | null {
   const record = customValuesOf(object)[ownershipField];
   if (!isRecord(record) || !origins.includes(record.origin) || !isRecord(record.fields)) return null;
@@ -28,9 +28,9 @@ export function recordedOwnership(object: PresentObject): Ownership | null {
 }
 
 /**
- * What the sync owns of an object: its record, else what follows from the marks of earlier releases.
+ * Returns an object's ownership record, or infers one from the data of earlier releases.
  *
- * @param dnsNames host names that guests report now
+ * @param dnsNames the host names that guests currently report
  */
 export function ownershipOf(object: PresentObject, dnsNames: ReadonlySet<unknown> = new Set()): Ownership {
   if (!hasOwnershipRecord(object.kind)) return { origin: 'created', fields: {} };
@@ -79,7 +79,7 @@ export function mayWrite(
   }
 }
 
-/** Whether writing a field has to be recorded. Facts of objects that follow Proxmox anyway need no record. */
+/** Whether a write must be recorded. Authoritative fields that are always overwritten need no record. */
 export function needsFingerprint(origin: Origin, name: string, { upkeep, isFact }: WantedField): boolean {
   return origin === 'linked' || !isFact || upkeep !== 'always' || name in naturalKeys;
 }

@@ -1,15 +1,15 @@
 import type { Scalar } from './wanted.ts';
 
 /**
- * How an object came under the sync.
+ * How the sync came to manage an object.
  *
- * - `created`: the sync created it. Facts follow Proxmox, the overwrite flags apply, and it may be deleted.
- * - `adopted`: a user entered it and handed it over. Facts follow Proxmox; all other values stay.
- * - `linked`: a user entered it and did not hand it over. Only empty facts are filled in.
+ * - `created`: the sync created it. Authoritative fields and overwrite flags apply, and it may be deleted.
+ * - `adopted`: a user entered and adopted it. Only authoritative fields are updated.
+ * - `linked`: a user entered it and did not adopt it. Only empty authoritative fields are filled in.
  */
 export type Origin = 'created' | 'adopted' | 'linked';
 
-/** What the sync owns of one object. It is stored in a hidden custom field, in the same request as the values it describes. */
+/** The values that the sync owns on one object. Stored in a hidden custom field, in the same request as those values. */
 export interface Ownership {
   readonly origin: Origin;
   /** Fingerprints of the values that the sync wrote. A field is the sync's as long as it still holds that value. */
@@ -20,6 +20,6 @@ export interface Ownership {
   readonly uuid?: string;
   /** Proxmox's name for a disk or interface that has another name in NetBox. */
   readonly part?: string;
-  /** Addresses of an interface that NetBox had elsewhere and was already asked to store a second time. */
+  /** The addresses of an interface that the sync has already tried to create as duplicates. */
   readonly attempted?: readonly string[];
 }

@@ -3,12 +3,14 @@ import { addressesByInterface } from './leftovers.ts';
 import { type Match, missing, nameOfKey } from './match.ts';
 import type { MatchResults } from './matchResults.ts';
 import { MultiMap } from './multiMap.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { assigneeOf, fieldOf, macsOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /**
- * Matches disks and interfaces: by name, else among those that users entered under names of their own. An interface is recognized by
- * its MAC address or one of its IP addresses, a disk by its size. The only one on both sides is the same unless its MAC address differs.
+ * Matches disks and interfaces by name. Among manually entered ones with other names, an interface is matched by its
+ * MAC or IP address and a disk by its size. If both sides have exactly one, they match unless their MAC addresses
+ * differ.
  */
 export class PartMatching {
   readonly #wanted: WantedObjects;
@@ -89,7 +91,11 @@ export class PartMatching {
       return missing;
     return {
       state: 'skipped',
-      why: `is not added, because the disks entered in NetBox (${unmatched.map((disk) => textOf(disk, 'name')).join(', ')}) may describe the same storage. Rename one to ${nameOf(wanted)}, or add it with --adopt ${nameOfKey(wanted.key)}`,
+      why: netboxFindingMessages.diskMayExist.message({
+        disks: unmatched.map((disk) => textOf(disk, 'name')).join(', '),
+        disk: nameOf(wanted),
+        name: nameOfKey(wanted.key),
+      }),
     };
   }
 }

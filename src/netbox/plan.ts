@@ -1,58 +1,61 @@
+import type { Message } from '../base/messageCatalog.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { FieldValue, Ref, Remark } from './wanted.ts';
 
-/** A value on its way to NetBox: references in it become numbers when it is written. */
+/** A value to write to NetBox. References in it are replaced by IDs at write time. */
 export type WrittenValue = FieldValue | readonly (Ref | number)[] | Readonly<Record<string, unknown>>;
 
 export interface FieldChange {
   readonly field: string;
-  /** As NetBox has it, for people; `null` for an object that is made. */
+  /** The current value as display text, or `null` for a new object. */
   readonly before: string | null;
-  /** What is written. */
+  /** The value to write. */
   readonly after: WrittenValue;
-  /** The same for people. */
+  /** The value to write, as display text. */
   readonly afterText: string;
-  /** Names an object that is written after this one, and so is set when that is there. */
+  /** True if the value refers to an object that is written later, so the field is set afterward. */
   readonly isLate: boolean;
 }
 
-/** One object that is made, changed or removed. */
+/** The creation, update or removal of one object. */
 export interface Change {
   readonly action: 'create' | 'update' | 'remove';
   readonly kind: NetBoxKind;
   readonly key: string;
-  /** Number in NetBox; `null` for one that is made. */
+  /** The NetBox ID, or `null` for a new object. */
   readonly id: number | null;
   readonly cluster: string | null;
-  /** Key of the cluster, node or guest that the object is, or is a part of; `null` for what all share. */
+  /** Key of the cluster, node or guest that the object belongs to, or `null` for a shared object. */
   readonly subject: string | null;
   readonly label: string;
   readonly reason: string;
+  /** True if the change marks or deletes an orphaned VM. */
+  readonly isSweep?: boolean;
   readonly fields: readonly FieldChange[];
-  /** Set when NetBox may rightly refuse the change: the remark to report instead of a failure. */
+  /** The remark to report instead of a failure if NetBox rejects the object as a duplicate. */
   readonly ifRefused?: string;
   /** Keys of changes without which a removal would lose data. */
   readonly requires?: readonly string[];
 }
 
-/** An object that seems to be one of Proxmox, and that we have not noted to be it. */
+/** A NetBox object that probably represents a Proxmox object. The user decides whether to adopt it. */
 export interface AdoptionQuestion {
   readonly kind: NetBoxKind;
   readonly key: string;
   readonly id: number;
   readonly cluster: string | null;
   readonly label: string;
-  /** How it got there, for people: `entered by hand`. */
+  /** Display text about the object's origin, such as `entered manually`. */
   readonly origin: string;
-  /** How many objects wait for the answer beside this one. */
+  /** The number of other objects that depend on the answer. */
   readonly waiting: number;
   /** Key of a question that has to be answered first. */
   readonly after: string | null;
-  /** What adopting would write. */
+  /** The changes that adopting would cause. */
   readonly changes: readonly Change[];
 }
 
-/** A virtual machine of ours whose guest is not in Proxmox any more. */
+/** A synced VM whose guest no longer exists in Proxmox. */
 export interface GoneGuest {
   readonly id: number;
   readonly cluster: string;
@@ -60,50 +63,50 @@ export interface GoneGuest {
   readonly label: string;
   /** Status in NetBox. */
   readonly status: string;
-  /** Numbers of the tags that it carries. */
+  /** IDs of its tags. */
   readonly tags: readonly number[];
-  /** Whether an earlier run marked it as gone, and nobody said otherwise since. */
+  /** Whether it still has the status and tag that an earlier sweep set. */
   readonly isMarked: boolean;
-  /** Removals of the plugin's records that would keep NetBox from deleting it. */
+  /** Removals of the plugin's records that would prevent NetBox from deleting it. */
   readonly obstacles: readonly Change[];
   /** True when its VMID now belongs to another guest. */
   readonly isReplaced: boolean;
   readonly deletion: DeletionPreview;
 }
 
-/** What deleting a VM from NetBox does. */
+/** The effects of deleting a VM from NetBox. */
 export interface DeletionPreview {
   /** Everything that NetBox deletes along with it. */
   readonly deletes: readonly string[];
-  /** Addresses with user data, which are unassigned first and stay. */
+  /** Addresses with user data, which are unassigned first and kept. */
   readonly keeps: readonly { readonly id: number; readonly address: string }[];
   readonly releases: readonly Release[];
-  /** Why it cannot be deleted safely; `null` when it can. */
-  readonly refusal: string | null;
+  /** The reason why the VM cannot be deleted safely, or `null` if it can. */
+  readonly refusal: Message | null;
 }
 
-/** An address that moves to another owner, which NetBox only lets go once it is nobody's primary one. */
+/** A primary address field to clear. NetBox does not reassign an address while it is a primary address. */
 export interface Release {
   readonly kind: 'device' | 'vm';
   readonly id: number;
   readonly field: 'primary_ip4' | 'primary_ip6';
-  /** Number of the address. */
+  /** ID of the address. */
   readonly addressId: number;
 }
 
 /** The difference between Proxmox and NetBox. The same input gives the same plan, in the same order. */
 export interface NetBoxPlan {
   readonly changes: readonly Change[];
-  /** Done before all changes. */
+  /** Applied before all changes. */
   readonly releases: readonly Release[];
   readonly questions: readonly AdoptionQuestion[];
   readonly gone: readonly GoneGuest[];
   /** Objects that cannot be compared or written, and why. */
   readonly problems: readonly Remark[];
-  /** What else people should know. */
+  /** Informational findings that need no action. */
   readonly remarks: readonly Remark[];
-  /** Numbers in NetBox of all objects that are there, by key: what changes may name. */
+  /** NetBox IDs of the existing objects by key, for resolving references. */
   readonly ids: ReadonlyMap<string, number>;
-  /** Objects that are as they should be. */
+  /** The number of objects that are up to date. */
   readonly unchanged: number;
 }

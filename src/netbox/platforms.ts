@@ -1,4 +1,4 @@
-/** Names of operating systems by Proxmox's word for them (`ostype`); what is not here says nothing of the system. */
+/** Platform names by Proxmox `ostype`. Other values do not identify an operating system. */
 const platforms: Readonly<Record<string, string>> = {
   l24: 'Linux 2.4',
   l26: 'Linux',
@@ -24,6 +24,7 @@ const platforms: Readonly<Record<string, string>> = {
   ubuntu: 'Ubuntu',
 };
 
+/** Returns the NetBox platform name for a Proxmox `ostype`, or `null` if there is none. */
 export function platformOf(osType: string | null): string | null {
   return osType === null ? null : (platforms[osType] ?? null);
 }

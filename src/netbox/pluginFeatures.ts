@@ -1,4 +1,6 @@
+import type { Message } from '../base/messageCatalog.ts';
 import { syncModes } from '../contract/plugin/stageRoutes.ts';
+import { pluginSettingMessages } from './pluginSettingMessages.ts';
 import { isRecord } from './present.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -18,24 +20,27 @@ export interface PluginFeatures {
   readonly parsesMetadata: boolean;
   readonly discoversHardware: boolean;
   readonly discoversMacs: boolean;
-  /** One sentence for each setting that is set and has no effect here. */
-  readonly unsupported: readonly string[];
+  /** One warning for each unsupported setting that differs from its default. */
+  readonly unsupported: readonly Message[];
 }
 
-/** Settings that the aggregator does not follow: the value that matches its behavior, and that behavior. */
+/**
+ * Unsupported settings, each with the value that matches the aggregator's behavior and a description of that
+ * behavior.
+ */
 const fixedSettings: Readonly<Record<string, readonly [value: unknown, behavior: string]>> = {
-  vm_interface_sync_strategy: ['guest_os_model', 'Interfaces keep their Proxmox names.'],
-  ignore_ipv6_link_local_addresses: [true, 'Link-local addresses are left out.'],
-  primary_ip_preference: ['ipv4', "Both primary addresses are set, and NetBox's PREFER_IPV4 chooses."],
-  ensure_netbox_objects: [true, 'Missing roles, types, tags and custom fields are created.'],
-  sync_mode_sdn: ['disabled', 'SDN is not synced.'],
-  sync_mode_sdn_bgp: ['disabled', 'SDN is not synced.'],
-  overwrite_device_custom_fields: [true, 'The sync state of devices is kept up to date.'],
-  overwrite_cluster_custom_fields: [true, 'The sync state of clusters is kept up to date.'],
-  overwrite_node_interface_custom_fields: [true, 'Hardware discovery updates the sync state of interfaces.'],
-  allow_private_ips: [true, "Use a firewall to limit the aggregator's connections."],
-  explicitly_blocked_ip_ranges: ['', "Use a firewall to limit the aggregator's connections."],
-  cloud_network_lock_enabled: [false, 'Cloud provisioning is not available.'],
+  vm_interface_sync_strategy: ['guest_os_model', pluginSettingMessages.interfaceNames()],
+  ignore_ipv6_link_local_addresses: [true, pluginSettingMessages.linkLocal()],
+  primary_ip_preference: ['ipv4', pluginSettingMessages.primaryIp()],
+  ensure_netbox_objects: [true, pluginSettingMessages.missingObjects()],
+  sync_mode_sdn: ['disabled', pluginSettingMessages.sdn()],
+  sync_mode_sdn_bgp: ['disabled', pluginSettingMessages.sdn()],
+  overwrite_device_custom_fields: [true, pluginSettingMessages.deviceState()],
+  overwrite_cluster_custom_fields: [true, pluginSettingMessages.clusterState()],
+  overwrite_node_interface_custom_fields: [true, pluginSettingMessages.interfaceState()],
+  allow_private_ips: [true, pluginSettingMessages.firewall()],
+  explicitly_blocked_ip_ranges: ['', pluginSettingMessages.firewall()],
+  cloud_network_lock_enabled: [false, pluginSettingMessages.cloud()],
 };
 
 /** Settings that tune proxbox-api, with their defaults. */
@@ -124,13 +129,13 @@ export function featuresOf(endpoint: Row, general: Row): PluginFeatures {
     discoversMacs: setting('hardware_discovery_sync_nic_macs') === true,
     unsupported: [
       ...Object.entries(fixedSettings).flatMap(([name, [usual, behavior]]) =>
-        differs(name, usual) ? `${name} is not supported. ${behavior}` : [],
+        differs(name, usual) ? pluginSettingMessages.unsupported.message({ name, behavior }) : [],
       ),
       ...modes
         .filter((name) => setting(name) === 'bootstrap_only')
-        .map((name) => `${name} is bootstrap_only, which is not supported. These objects are always synced.`),
-      ...tuned.map(
-        (name) => `${name} is not supported. It tunes proxbox-api and has no effect on the aggregator.`,
+        .map((name) => pluginSettingMessages.bootstrapOnly.message({ name })),
+      ...tuned.map((name) =>
+        pluginSettingMessages.unsupported.message({ name, behavior: pluginSettingMessages.tuning() }),
       ),
     ],
   };

@@ -4,19 +4,20 @@ import type { OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { ClusterInPlan } from './clusterObjects.ts';
 import { GuestRecords } from './guestRecords.ts';
 import { guestTraits, type NetBoxKind } from './kinds.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { markTag } from './sharedObjects.ts';
 import type { ClusterExtras, FleetSource, GuestParts, Seconds } from './source.ts';
 import { atFirst, type FieldValue, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
 
 /**
- * The records that the plugin netbox-proxbox keeps of a cluster beside NetBox's own objects. They link the two, which its pages
- * and buttons go by.
+ * Builds the netbox-proxbox plugin's records for a cluster. They link Proxmox objects to NetBox objects, and the
+ * plugin's pages and buttons depend on them.
  */
 export class PluginRecords {
   readonly #objects: WantedObjects;
   readonly #place: ClusterInPlan;
   readonly #cluster: Cluster;
-  /** Number of the cluster's Proxmox endpoint in the plugin. */
+  /** ID of the cluster's Proxmox endpoint in the plugin. */
   readonly #endpoint: number;
   readonly #overwrite: OverwriteFlags;
   /** Names of the nodes whose interfaces were read. */
@@ -33,7 +34,7 @@ export class PluginRecords {
     this.#endpoint = endpoint;
   }
 
-  /** The cluster, its nodes and storages. */
+  /** Adds the records of the cluster, its nodes and its storages. */
   addCluster(source: FleetSource): void {
     const { key, name, mode, quorum } = this.#cluster;
     const nodes = source.records.nodes.filter((node) => node.cluster === key);
@@ -56,7 +57,7 @@ export class PluginRecords {
         netbox_cluster: this.#place.ref,
         mode: mode === 'standalone' ? 'standalone' : 'cluster',
         nodes_count: nodes.length,
-        // The plugin knows no third state, and what is not known must not stand there as good.
+        // The plugin has no unknown state, and an unknown quorum must not appear healthy.
         quorate: quorum.state === 'quorate' || quorum.state === 'standalone',
       },
       whole,
@@ -69,7 +70,7 @@ export class PluginRecords {
     for (const node of nodes) {
       if (Array.isArray(source.nodes.get(node.id))) this.#readNodes.add(node.name);
       const device = this.#place.devices.get(node.name);
-      // The plugin takes no node without an address.
+      // The plugin requires an address for each node.
       if (device === undefined || node.ip === null) continue;
       const ref = this.#add('pluginNode', node.name, node.name, device, {
         endpoint: this.#endpoint,
@@ -100,7 +101,7 @@ export class PluginRecords {
       );
   }
 
-  /** What a virtual machine is in Proxmox, the records of its parts, and its snapshots. */
+  /** Adds a VM's sync state, the records of its parts, and its snapshots. */
   addGuest(guest: Guest, vm: Ref, parts: GuestParts | null): void {
     const { vmid, node, kind, status } = guest;
     const name = parts?.name ?? guest.name;
@@ -153,7 +154,7 @@ export class PluginRecords {
       });
   }
 
-  /** Backups, finished tasks and jobs; after all guests. */
+  /** Adds backups, finished tasks and jobs. Call this after adding all guests. */
   addJobs({ storages, backups, tasks, replications, backupJobs }: ClusterExtras): void {
     for (const { volume, storage, vmid, atS, sizeBytes, format, subtype, notes, verification } of backups) {
       const owner = this.#guests.get(vmid);
@@ -194,20 +195,26 @@ export class PluginRecords {
     for (const { id, vmid, number, target, source, schedule, comment, isOff } of replications ?? []) {
       const owner = this.#guests.get(vmid);
       if (owner === undefined) continue;
-      this.#add('replication', id, `${labelOf(owner.guest)} to ${target}`, owner.ref, {
-        endpoint: this.#endpoint,
-        replication_id: id,
-        virtual_machine: owner.ref,
-        proxmox_node: this.#nodes.get(target) ?? null,
-        guest: vmid,
-        target,
-        jobnum: number,
-        source,
-        schedule: schedule ?? '*/15',
-        comment: comment ?? '',
-        disable: isOff,
-        status: 'active',
-      });
+      this.#add(
+        'replication',
+        id,
+        netboxChangeMessages.replication({ guest: labelOf(owner.guest), target }),
+        owner.ref,
+        {
+          endpoint: this.#endpoint,
+          replication_id: id,
+          virtual_machine: owner.ref,
+          proxmox_node: this.#nodes.get(target) ?? null,
+          guest: vmid,
+          target,
+          jobnum: number,
+          source,
+          schedule: schedule ?? '*/15',
+          comment: comment ?? '',
+          disable: isOff,
+          status: 'active',
+        },
+      );
     }
     for (const { id, isOn, schedule, storage, node, selection, comment } of backupJobs ?? [])
       this.#add('backupJob', id, id, this.#place.ref, {
@@ -216,16 +223,16 @@ export class PluginRecords {
         enabled: isOn,
         schedule: schedule ?? '',
         node: this.#nodes.get(node ?? '') ?? null,
-        // Without the list of storages nobody knows which one is meant.
+        // The storage cannot be resolved if the storage list was not read.
         storage: this.#storages.get(storage ?? '') ?? (storages === null ? undefined : null),
-        // The plugin takes no empty selection.
+        // The plugin rejects an empty selection.
         selection,
         comment: comment ?? '',
         status: 'active',
       });
   }
 
-  /** The guest in Proxmox's own pages. NetBox takes no link to a host without a domain. */
+  /** Returns the guest's URL in the Proxmox web interface. NetBox rejects links to host names without a domain. */
   #linkTo({ kind, vmid }: Guest): string | undefined {
     const endpoint = this.#cluster.endpoints.find(({ url }) =>
       /\/\/(?:[\d.]+|\[[\da-f:]+\]|(?:[a-z\d-]+\.)+[a-z]{2,})(?::\d+)?$/i.test(url),
@@ -233,7 +240,7 @@ export class PluginRecords {
     return endpoint === undefined ? undefined : `${endpoint.url}/#v1:0:=${kind}%2F${vmid}`;
   }
 
-  /** What is not known is left as it is (`undefined`); what Proxmox has no more is taken out (`null`). */
+  /** Adds a record. An `undefined` value leaves its field unchanged, and `null` clears it. */
   #add(
     kind: NetBoxKind,
     name: string,
@@ -262,7 +269,7 @@ export class PluginRecords {
   }
 }
 
-/** The plugin's words for Proxmox's formats of backups. It has none for the others, and refuses a backup with one it does not know. */
+/** The plugin's backup formats by Proxmox format. The plugin rejects any other value. */
 const backupFormats: ReadonlyMap<string, string> = new Map([
   ...['pbs-vm', 'pbs-ct', 'tar', 'tgz'].map((format) => [format, format] as const),
   ['vma.zst', 'zst'],
@@ -275,7 +282,7 @@ function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): Wa
   // Each configuration may reach the cluster at another address.
   if (name === 'proxmox_link') return atFirst(value);
   if (guestTraits.includes(name) && !overwrite.vm_custom_fields) return atFirst(value);
-  // NetBox keeps no space around a text, and Proxmox ends descriptions with a line break.
+  // NetBox trims text, and Proxmox ends descriptions with a line break.
   return fact(typeof value === 'string' ? value.trim() : value);
 }
 
@@ -283,7 +290,7 @@ function labelOf({ vmid, name }: Guest): string {
   return name ?? String(vmid);
 }
 
-/** Epoch seconds as NetBox answers times. */
+/** Formats epoch seconds as NetBox formats times. */
 function timeText(seconds: Seconds): string | undefined {
   return seconds === null ? undefined : `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`;
 }

@@ -2,14 +2,14 @@ import type { NetBoxKind } from './kinds.ts';
 import { markSlug, memoryField } from './sharedObjects.ts';
 import type { Memory } from './wanted.ts';
 
-/** An object as NetBox's REST API answers it. */
+/** An object as NetBox's REST API returns it. */
 export interface PresentObject {
   readonly kind: NetBoxKind;
   readonly id: number;
   readonly row: Readonly<Record<string, unknown>>;
 }
 
-/** What was read of NetBox, by kind and number. */
+/** The objects that were read from NetBox, by kind and ID. */
 export class PresentObjects {
   readonly #kinds = new Map<NetBoxKind, Map<number, PresentObject>>();
   readonly #sorted = new Map<NetBoxKind, readonly PresentObject[]>();
@@ -17,18 +17,18 @@ export class PresentObjects {
   /** Objects that were requested by ID, by kind and ID. */
   readonly #requested = new Set<string>();
   readonly #dependents = new Map<string, string[]>();
-  /** Nouns of the dependent objects that NetBox did not list. */
+  /** Display names of the dependent kinds that could not be listed. */
   readonly unreadDependents = new Set<string>();
-  /** Kinds that could not be read, and why. Nothing is written of them: it might be there. */
+  /** Errors of the kinds that could not be read. These kinds are not written, because their objects may already exist. */
   readonly unread = new Map<NetBoxKind, string>();
 
-  /** Adds rows of a list; what has no number is left out, and what is there already is replaced. */
+  /** Adds the rows of a list, replacing earlier rows with the same ID. Rows without an ID are skipped. */
   add(kind: NetBoxKind, rows: readonly unknown[]): void {
     this.#asked.add(kind);
     this.#take(kind, rows, true);
   }
 
-  /** Adds objects that are not all there are, such as those that rows of other kinds tell of. What a list has said stays. */
+  /** Adds objects that were nested in other rows. They do not replace rows from a list. */
   addNested(kind: NetBoxKind, rows: readonly unknown[]): void {
     this.#take(kind, rows, false);
   }
@@ -42,7 +42,7 @@ export class PresentObjects {
         objects.set(row.id, { kind, id: row.id, row });
   }
 
-  /** Whether NetBox was asked for objects of a kind, whatever it answered. */
+  /** Whether the list of a kind was requested, even if the request failed. */
   wasAsked(kind: NetBoxKind): boolean {
     return this.#asked.has(kind) || this.unread.has(kind);
   }
@@ -51,7 +51,7 @@ export class PresentObjects {
     return this.#kinds.get(kind)?.get(id);
   }
 
-  /** By number, so that the same objects give the same plan whatever order they were read in. */
+  /** Returns the objects ordered by ID, so that the plan does not depend on the order in which they were read. */
   all(kind: NetBoxKind): readonly PresentObject[] {
     const objects =
       this.#sorted.get(kind) ?? [...(this.#kinds.get(kind)?.values() ?? [])].sort((a, b) => a.id - b.id);
@@ -79,15 +79,12 @@ export class PresentObjects {
   }
 }
 
-/**
- * A field in the form in which it is written: relations as their number, choices as their value, lists of relations as
- * numbers.
- */
+/** Returns a field in the form that NetBox accepts for writing: relations as IDs and choices as their value. */
 export function fieldOf({ row }: PresentObject, name: string): unknown {
   return written(row[name]);
 }
 
-/** A value of a row in the form in which it is written. */
+/** Converts a value from a row to the form that NetBox accepts for writing. */
 export function written(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(written);
   if (!isRecord(value)) return value ?? null;
@@ -95,23 +92,24 @@ export function written(value: unknown): unknown {
   return typeof value.id === 'number' ? value.id : value;
 }
 
+/** Returns a text field, or an empty string if it is not set. */
 export function textOf(object: PresentObject, name: string): string {
   const value = fieldOf(object, name);
   return typeof value === 'string' ? value : '';
 }
 
-/** Numbers of the tags that an object carries. */
+/** Returns the IDs of an object's tags. */
 export function tagsOf(object: PresentObject): readonly number[] {
   const tags = fieldOf(object, 'tags');
   return Array.isArray(tags) ? tags.filter((tag) => typeof tag === 'number') : [];
 }
 
-/** Whether we made an object, or took it over, by the tag that all of them carry. */
+/** Whether an object has the `proxbox` tag, which the sync adds to the objects that it creates or adopts. */
 export function isMarked({ row }: PresentObject): boolean {
   return Array.isArray(row.tags) && row.tags.some((tag) => isRecord(tag) && tag.slug === markSlug);
 }
 
-/** What we noted on the object, see {@link Memory}; `null` on objects that are not ours, or whose note is unreadable. */
+/** Returns the {@link Memory} stored on an object, or `null` if it is missing or invalid. */
 export function memoryOf(object: PresentObject): Memory | null {
   const memory = customValuesOf(object)[memoryField];
   if (!isRecord(memory) || typeof memory.id !== 'string' || typeof memory.name !== 'string') return null;
@@ -124,6 +122,7 @@ export function memoryOf(object: PresentObject): Memory | null {
   };
 }
 
+/** Returns an object's custom field values. */
 export function customValuesOf({ row }: PresentObject): Readonly<Record<string, unknown>> {
   return isRecord(row.custom_fields) ? row.custom_fields : {};
 }
@@ -135,7 +134,7 @@ export interface Assignee {
   readonly name: string;
 }
 
-/** The owner of a disk, an interface, or a MAC or IP address; `null` when it has none, or one of another kind. */
+/** Returns the device or VM of a disk, interface, MAC address or IP address, or `null` if it belongs to neither. */
 export function assigneeOf({ row }: PresentObject): Assignee | null {
   const part = isRecord(row.assigned_object) ? row.assigned_object : row;
   const kind = isRecord(part.virtual_machine) ? 'vm' : 'device';
@@ -157,6 +156,7 @@ function textsOf(record: Readonly<Record<string, unknown>>): Record<string, stri
   );
 }
 
+/** Whether a value is an object other than an array. */
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,3 +1,4 @@
+import type { Message } from '../base/messageCatalog.ts';
 import { withAdoptionPreview } from './adoptionPreview.ts';
 import { placed } from './clusterSite.ts';
 import { goneGuests, goneNodes } from './gone.ts';
@@ -9,6 +10,8 @@ import { isWritable, type Match, type MatchOptions } from './match.ts';
 import { Matching } from './matching.ts';
 import { findReleases } from './movedAddresses.ts';
 import { Naming } from './naming.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { ObjectDiff } from './objectDiff.ts';
 import { ownsField } from './ownership.ts';
 import type { AdoptionQuestion, Change, FieldChange, NetBoxPlan } from './plan.ts';
@@ -21,7 +24,7 @@ import { withFollowedColor, withNotedColors } from './tagColors.ts';
 import { VlanMatching } from './vlanMatching.ts';
 import { isRef, type Remark, type WantedObject, type WantedObjects } from './wanted.ts';
 
-/** Compares what is wanted with what NetBox has. Each question comes with the changes that adopting would cause. */
+/** Compares the desired objects with NetBox. Each adoption question includes the changes that adopting would cause. */
 export function reconcile(wanted: WantedObjects, present: PresentObjects, options: MatchOptions): NetBoxPlan {
   const plan = new Reconciler(wanted, present, options).plan();
   if (plan.questions.length === 0) return plan;
@@ -60,14 +63,14 @@ class Reconciler {
       if ((kindFacts[kind] as KindFacts).isOptional !== true)
         this.#problems.push({
           cluster: null,
-          label: `every ${kindFacts[kind].noun}`,
-          text: `is left out: ${why}`,
+          label: netboxFindingMessages.allOfKind({ kind: kindFacts[kind].noun }),
+          ...netboxFindingMessages.kindSkipped.message({ reason: why }),
         });
   }
 
   plan(): NetBoxPlan {
     const ranked = netBoxKinds.flatMap((kind) => this.#wanted.ofKind(kind));
-    // All are looked for before any is compared: a field may name an object of a later kind.
+    // All objects are matched before any is compared, because a field may refer to an object of a later kind.
     for (const kind of netBoxKinds) {
       for (const object of this.#wanted.ofKind(kind))
         this.#matching.find(object, kind === 'vlan' ? (vlan) => this.#vlans.search(vlan) : undefined);
@@ -76,7 +79,7 @@ class Reconciler {
     const { removals: leftovers, remarks } = findLeftovers(this.#wanted, this.#present, this.#matching);
     const diff = new ObjectDiff(this.#wanted, this.#present, this.#matching, leftovers);
     for (const object of ranked) this.#compare(object, diff);
-    // Shared objects are made only when something that is written names them.
+    // Shared objects are created only if another change refers to them.
     const changes = keepNeeded(
       this.#changes,
       ({ action, key }) => action !== 'create' || this.#wanted.get(key)?.isSupport !== true,
@@ -106,18 +109,18 @@ class Reconciler {
 
   #compare(wanted: WantedObject, diff: ObjectDiff): void {
     const match = this.#matching.of(wanted.key);
-    // Why a VLAN cannot be named is said of the interfaces that lack it.
+    // VLAN problems are reported on the affected interfaces.
     if (wanted.kind === 'vlan' && match.state !== 'missing') return;
     if (match.state === 'found') this.#update(this.#resolved(wanted, match.object), match, diff);
     else if (match.state === 'missing') this.#create(this.#resolved(wanted, null), match.ifRefused, diff);
     else if (match.state === 'blocked') this.#noteProblem(wanted, match.why);
     else if (match.state === 'skipped')
-      this.#remarks.push({ cluster: wanted.cluster, label: wanted.label, text: match.why });
+      this.#remarks.push({ cluster: wanted.cluster, label: wanted.label, ...match.why });
     else if (match.state === 'held') this.#noteHeld(wanted);
     else this.#questions.set(wanted.key, toQuestion(wanted, match.object, match.why));
   }
 
-  /** The object with the values that depend on NetBox's contents: name, site, tenant, VLAN, VRF and color. */
+  /** Returns the object with the values that depend on NetBox's contents: name, site, tenant, VLAN, VRF and color. */
   #resolved(wanted: WantedObject, present: PresentObject | null): WantedObject {
     switch (wanted.kind) {
       case 'tag':
@@ -128,7 +131,7 @@ class Reconciler {
         const noted = wanted.kind === 'cluster' ? withNotedColors(wanted, present, this.#wanted) : wanted;
         const object = placed(noted, present, this.#wanted, this.#matching);
         const { name, why } = this.#naming.nameFor({ ...object, kind: wanted.kind }, present);
-        if (why !== null) this.#remarks.push({ cluster: object.cluster, label: object.label, text: why });
+        if (why !== null) this.#remarks.push({ cluster: object.cluster, label: object.label, ...why });
         const field = object.fields.name;
         return field === undefined
           ? object
@@ -168,7 +171,7 @@ class Reconciler {
     );
   }
 
-  /** Counts a held object with the question that it waits for, if it does. */
+  /** Counts a deferred object on each adoption question that it depends on. */
   #noteHeld(object: WantedObject): void {
     for (let key = object.parent; key !== null; key = this.#wanted.get(key)?.parent ?? null) {
       const question = this.#questions.get(key);
@@ -176,8 +179,8 @@ class Reconciler {
     }
   }
 
-  #noteProblem(object: WantedObject, why: string): void {
-    this.#problems.push({ cluster: object.cluster, label: object.label, text: why });
+  #noteProblem(object: WantedObject, why: Message): void {
+    this.#problems.push({ cluster: object.cluster, label: object.label, ...why });
   }
 
   #create(object: WantedObject, ifRefused: string | undefined, diff: ObjectDiff): void {
@@ -185,17 +188,15 @@ class Reconciler {
       const value = object.fields[field]?.value;
       return isRef(value) && !isWritable(this.#matching.of(value.ref));
     });
-    if (lacking !== undefined) this.#noteProblem(object, `cannot be made: its ${lacking} is not there`);
+    if (lacking !== undefined)
+      this.#noteProblem(object, netboxFindingMessages.requiredFieldMissing.message({ field: lacking }));
     else if (ifRefused === undefined)
-      this.#changes.push(this.#change(object, null, 'is not in NetBox', diff.created(object)));
+      this.#changes.push(
+        this.#change(object, null, netboxChangeMessages.notInNetBox(), diff.created(object)),
+      );
     else
       this.#changes.push({
-        ...this.#change(
-          object,
-          null,
-          'is elsewhere in NetBox, and is added only if NetBox allows duplicates',
-          diff.created(object),
-        ),
+        ...this.#change(object, null, netboxChangeMessages.duplicateAddress(), diff.created(object)),
         ifRefused,
       });
   }
@@ -230,9 +231,11 @@ function toQuestion(
 }
 
 function reasonOf({ memory }: WantedObject, present: PresentObject, isAdopted: boolean): string {
-  if (isAdopted) return 'was entered by hand, and is adopted';
+  if (isAdopted) return netboxChangeMessages.adopted();
   const noted = memoryOf(present);
-  if (memory === null) return 'differs';
-  if (noted === null) return 'is recognised by its name';
-  return noted.id === memory.id ? 'differs' : `was ${noted.id} before`;
+  if (memory === null) return netboxChangeMessages.differs();
+  if (noted === null) return netboxChangeMessages.matchedByName();
+  return noted.id === memory.id
+    ? netboxChangeMessages.differs()
+    : netboxChangeMessages.moved({ id: noted.id });
 }

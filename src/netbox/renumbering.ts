@@ -8,10 +8,10 @@ import { vrfOf } from './vrfChoice.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
 /**
- * Takes an address that would be removed from a card for one that would be made there. That is one write instead of five: what
- * names the address, as the machine's primary one or inside the guest, goes on naming it.
+ * Reuses an address object that would be removed from an interface for a new address on the same interface. This
+ * takes one write instead of five, because the primary address field and the plugin's records keep referring to it.
  *
- * All addresses must have been looked for before, since one that has moved to another guest is not free.
+ * All addresses must be matched first, because one that moved to another guest is not available.
  */
 export function matchRenumbered(wanted: WantedObjects, present: PresentObjects, matching: Matching): void {
   const fresh = wanted
@@ -38,12 +38,12 @@ export function matchRenumbered(wanted: WantedObjects, present: PresentObjects, 
   }
 }
 
-/** Whether a change gives an address another host, not only another length of its prefix. */
+/** Whether a change alters the host part of an address, rather than only its prefix length. */
 export function isRenumbering({ field, before, afterText }: FieldChange): boolean {
   return field === 'address' && before !== null && hostOf(before) !== hostOf(afterText);
 }
 
-/** Of the same family, and with nothing on it that a new address would not have. */
+/** Whether an old address has the same family as the new one, and no status or DNS name that would carry over. */
 function canBecome(former: PresentObject, { fields }: WantedObject): boolean {
   return (
     textOf(former, 'address').includes(':') === String(fields.address?.value).includes(':') &&

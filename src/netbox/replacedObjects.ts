@@ -2,14 +2,16 @@ import { replacedSuffix } from './identities.ts';
 import { kindFacts } from './kinds.ts';
 import { isWritable, nameOfKey } from './match.ts';
 import type { Matching } from './matching.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import type { Change, FieldChange, WrittenValue } from './plan.ts';
 import { customValuesOf, fieldOf, isRecord, type PresentObjects, textOf } from './present.ts';
 import { memoryField, vmidField } from './sharedObjects.ts';
 import type { Remark } from './wanted.ts';
 
 /**
- * Detaches objects from a place in Proxmox that now belongs to something else. A VM loses its VMID in the custom field and in the
- * plugin's link, because the plugin's buttons would otherwise start and stop the new guest.
+ * Detaches NetBox objects whose node name or VMID now belongs to something else. A VM's VMID is cleared in the custom
+ * field and in the plugin's sync state, because the plugin's buttons would otherwise start and stop the new guest.
  */
 export function retirements(present: PresentObjects, matching: Matching): Change[] {
   return matching.subjects.displaced().flatMap(({ object, wanted, isReplaced }): Change[] => {
@@ -20,7 +22,7 @@ export function retirements(present: PresentObjects, matching: Matching): Change
       cluster: wanted.cluster,
       subject: wanted.key,
       label,
-      reason: `is no longer ${nameOfKey(wanted.key)}`,
+      reason: netboxChangeMessages.replaced({ name: nameOfKey(wanted.key) }),
     } as const;
     const stored = customValuesOf(object);
     const note = {
@@ -53,10 +55,10 @@ export function retirements(present: PresentObjects, matching: Matching): Change
 }
 
 function cleared(field: string, after: WrittenValue): FieldChange {
-  return { field, before: null, after, afterText: 'nothing', isLate: false };
+  return { field, before: null, after, afterText: netboxChangeMessages.noValue(), isLate: false };
 }
 
-/** Names second records of one cluster, node or guest. Only a user can decide which to keep. */
+/** Reports duplicate records of a cluster, node or guest. Only a user can decide which to keep. */
 export function duplicateProblems(matching: Matching): Remark[] {
   return matching.subjects.displaced().flatMap(({ object, wanted, isReplaced }) => {
     const kept = matching.objectOf(wanted.key);
@@ -65,7 +67,13 @@ export function duplicateProblems(matching: Matching): Remark[] {
     return {
       cluster: wanted.cluster,
       label: wanted.label,
-      text: `is in NetBox twice: ${noun} ${kept.id} (${textOf(kept, 'name')}) is updated, ${noun} ${object.id} (${textOf(object, 'name')}) is not. Delete one of them`,
+      ...netboxFindingMessages.duplicateObject.message({
+        kind: noun,
+        syncedId: kept.id,
+        syncedName: textOf(kept, 'name'),
+        otherId: object.id,
+        otherName: textOf(object, 'name'),
+      }),
     };
   });
 }

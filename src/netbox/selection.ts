@@ -4,11 +4,11 @@ import { discoveryTags, markTag } from './sharedObjects.ts';
 import { isRef } from './wanted.ts';
 
 /**
- * The part of a plan that is about these clusters, nodes or guests (keys such as `vm:prod/105`), with the objects that they
- * cannot do without.
+ * Restricts a plan to these clusters, nodes or guests (keys such as `vm:prod/105`) and the objects that they depend
+ * on.
  */
 export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): NetBoxPlan {
-  // A question about an address names the address, whose guest is then written.
+  // Selecting an address, as its adoption question does, selects its guest.
   const selected = new Set([
     ...subjects,
     ...plan.changes.flatMap(({ key, subject }) => (subjects.has(key) ? (subject ?? []) : [])),
@@ -20,12 +20,13 @@ export function selectChanges(plan: NetBoxPlan, subjects: ReadonlySet<string>): 
 }
 
 /**
- * Changes that are wanted, and those of which they name the object. Changes stand in the order of writing, so that what is named
- * comes before.
+ * Returns the selected changes and the creations that they refer to. The changes must be in write order, with
+ * dependencies first.
  */
 export function keepNeeded(changes: readonly Change[], isWanted: (change: Change) => boolean): Change[] {
   const needed = new Set<string>();
-  // A cluster notes the colours of tags, after which a former colour would be taken for one that people chose.
+  // Tag updates go with the cluster, which records the tag colors. Otherwise an old color would later look like a
+  // user's choice.
   let hasCluster = false;
   const kept = [...changes].reverse().filter((change) => {
     const isNeeded =

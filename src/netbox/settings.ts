@@ -1,48 +1,48 @@
 import type { NetBoxConfig, OverwriteFlags } from '../contract/netboxConfig.ts';
 import type { PluginFeatures } from './pluginFeatures.ts';
 
-/** What people let the plugin write of a cluster. */
+/** The plugin's overwrite flags and sync modes for a cluster. */
 export interface PluginChoices {
   readonly overwrite: Partial<OverwriteFlags>;
-  /** Names of the modes (`sync_mode_mac`) that are switched off. */
+  /** Names of the disabled sync modes, such as `sync_mode_mac`. */
   readonly off: readonly string[];
 }
 
-/** Numbers of the roles that guests get, by their kind. */
+/** IDs of the default roles by guest type. */
 export type DefaultRoles = Readonly<Record<'qemu' | 'lxc', number | null>>;
 
-/** A Proxmox endpoint of the plugin, with what people set there for the objects of its cluster. */
+/** A Proxmox endpoint in the plugin, with its settings for the cluster's objects. */
 export interface PluginEndpoint {
   readonly id: number;
   readonly name: string;
   readonly siteSlug: string | null;
   readonly tenantId: number | null;
-  /** Name of a node's device, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}` in it; `null`: not known. */
+  /** The device name template, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}`. `null` if it is unknown. */
   readonly deviceName: string | null;
   readonly roles: DefaultRoles;
-  /** Those that come first on a node, by its name. */
+  /** Default roles by node name. They take precedence over the endpoint's. */
   readonly nodeRoles: ReadonlyMap<string, DefaultRoles>;
-  /** Why the plugin's general settings, which stand in for what is not set here, were not read; `null` when they were. */
+  /** The error from reading the plugin's global settings, which supply the defaults. `null` if they were read. */
   readonly unreadSettings: string | null;
-  /** Whether its jobs may mark machines whose guest is gone. */
+  /** Whether the plugin's jobs may mark orphaned VMs. */
   readonly isSweepOn: boolean;
   readonly features?: PluginFeatures;
-  /** Left out where the configuration decides. */
+  /** Omitted if the aggregator's configuration applies instead. */
   readonly choices?: PluginChoices;
 }
 
-/** What the wanted objects depend on beside the fleet. */
+/** The settings that the desired objects depend on. */
 export interface NetBoxSettings
   extends Partial<Pick<NetBoxConfig, 'vrfs' | 'excludePrefixes' | 'includeTemplates'>> {
-  /** ID of the configured tenant by the key of its cluster; a text says why it is unknown. */
+  /** The configured tenant's ID by cluster key, or an error message if the lookup failed. */
   readonly tenants?: ReadonlyMap<string, number | string>;
   readonly overwrite: OverwriteFlags;
-  /** Slug of the site by the key of its cluster; clusters that are missing get that of their endpoint, else one of their own. */
+  /** Site slugs by cluster key. Other clusters get their endpoint's site, or else a default site. */
   readonly sites: ReadonlyMap<string, string>;
-  /** Whether NetBox knows types of virtual machines (4.6 and later); before that a guest's kind is its role. */
+  /** Whether NetBox has VM types (4.6 and later). In earlier versions, the role holds the guest type. */
   readonly hasVmTypes: boolean;
   /** Each cluster's Proxmox endpoint in the plugin; `null` where NetBox has no plugin. */
   readonly endpoints: ReadonlyMap<string, PluginEndpoint> | null;
-  /** Whether the plugin's own records are wanted, where it has an endpoint. */
+  /** Whether to sync the plugin's records for clusters that have an endpoint. */
   readonly withRecords: boolean;
 }

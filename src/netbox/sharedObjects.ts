@@ -2,20 +2,20 @@ import { objectTypes } from './kinds.ts';
 import { slugOf } from './slug.ts';
 import { atFirst, type Ref, type WantedObjects } from './wanted.ts';
 
-/** Carried by everything that we make, which is how it is found again. */
+/** The tag on every object that the sync creates. List requests filter by it. */
 export const markTag = 'tag:proxbox';
 export const markSlug = 'proxbox';
 
-/** Carried by virtual machines whose guest is gone from Proxmox. */
+/** The tag on orphaned VMs. */
 export const goneTag = 'tag:proxbox-soft-deleted';
 export const goneSlug = 'proxbox-soft-deleted';
 
 const discoverySlug = 'proxbox-discovered-';
 
-/** Keys of the tags that the plugin's usual backend provides. They are made along with {@link markTag}, and put on nothing. */
+/** Keys of the tags that proxbox-api provides. They are created along with {@link markTag} but never assigned. */
 export const discoveryTags = ['qemu', 'lxc', 'cluster', 'node'].map((kind) => `tag:${discoverySlug}${kind}`);
 
-/** Whether a tag, by its name or slug, is one that a sync gives what it keeps in NetBox, and that no guest has for that. */
+/** Whether a tag name or slug belongs to the sync rather than to a guest or a user. */
 export function isOwnTag(tag: string): boolean {
   const slug = tag.toLowerCase();
   return slug === markSlug || slug === goneSlug || slug.startsWith(discoverySlug);
@@ -28,7 +28,7 @@ export const goneTagFields = {
   description: 'The guest is not in Proxmox any more',
 } as const;
 
-/** Custom field in which an object remembers where it comes from, see `Memory`. */
+/** The custom field that records which Proxmox object a NetBox object represents. */
 export const memoryField = 'proxbox';
 export const vmidField = 'proxmox_vm_id';
 /** Custom field that records what the sync owns of an object, see `Ownership`. */
@@ -40,24 +40,24 @@ export const customFieldNames: readonly string[] = [memoryField, vmidField, owne
 /** Description of the tags that the sync creates, which distinguishes them from users' tags. */
 export const tagDescription = 'Tag of guests in Proxmox';
 
-/** The grey of a tag for which nobody chose a colour. */
+/** NetBox's default tag color, gray. */
 export const noColor = '9e9e9e';
 
-/** Key of the tag that stands for one of Proxmox. Tags that differ in signs only are one in NetBox. */
+/** Returns the key of the NetBox tag for a Proxmox tag. Tags that differ only in case or punctuation share a key. */
 export function tagKey(name: string): string {
   return `tag:${slugOf(name)}`;
 }
 
-/** What the clusters' objects have in common: types, roles, tags. Made only when something names them. */
+/** Builds the types, roles and tags that all clusters share. Each is created only if another object refers to it. */
 export class SharedObjects {
   readonly #objects: WantedObjects;
   readonly #colors: ReadonlyMap<string, string>;
 
-  /** @param colors of Proxmox's tags; where clusters differ the first counts */
+  /** @param colors the colors of Proxmox tags; if clusters disagree, the first one applies */
   constructor(objects: WantedObjects, colors: readonly (readonly [tag: string, color: string])[]) {
     this.#objects = objects;
     this.#colors = new Map(colors.map(([tag, color]) => [tagKey(tag), color] as const).reverse());
-    // Before the tag that they come with, as what is needed stands before what needs it.
+    // These precede the sync tag because dependencies must come first.
     for (const key of discoveryTags) {
       const slug = key.slice('tag:'.length);
       const fields = { name: atFirst(slug), slug: atFirst(slug) };
@@ -113,7 +113,7 @@ export class SharedObjects {
     });
   }
 
-  /** A tag that guests carry in Proxmox. All of NetBox shares it, so a colour that people gave it there stays. */
+  /** Adds a Proxmox tag. Tags are global in NetBox, so a color that a user chose is kept. */
   tag(name: string): Ref {
     const color = this.#colors.get(tagKey(name));
     return this.#objects.add({
@@ -161,14 +161,14 @@ export class SharedObjects {
       : this.#named('clusterType', 'cluster', 'Cluster', { description: 'Proxmox cluster' });
   }
 
-  /** What a guest is, since NetBox 4.6. */
+  /** Adds the VM type for a guest type (NetBox 4.6 and later). */
   vmType(kind: 'qemu' | 'lxc'): Ref {
     return kind === 'qemu'
       ? this.#named('vmType', 'qemu-virtual-machine', 'QEMU Virtual Machine')
       : this.#named('vmType', 'lxc-container', 'LXC Container');
   }
 
-  /** What a guest is, before NetBox 4.6. */
+  /** Adds the role for a guest type (before NetBox 4.6). */
   guestRole(kind: 'qemu' | 'lxc'): Ref {
     return kind === 'qemu'
       ? this.#named('role', 'virtual-machine-qemu', 'Virtual Machine (QEMU)', { color: '00ffff' })
@@ -179,7 +179,10 @@ export class SharedObjects {
     return this.#named('platform', slugOf(name), name);
   }
 
-  /** The site that a cluster gets when nobody named one. Proxmox knows no sites, and NetBox wants one for each device. */
+  /**
+   * Adds the site for a cluster without a configured one. Proxmox has no sites, but NetBox requires one for each
+   * device.
+   */
   defaultSite(clusterName: string): Ref {
     return this.#named(
       'site',
@@ -188,7 +191,7 @@ export class SharedObjects {
     );
   }
 
-  /** A site that the configuration names by its slug. */
+  /** Adds a reference to an existing site that the configuration names by slug. */
   expectedSite(slug: string): Ref {
     return this.#objects.add({
       kind: 'site',

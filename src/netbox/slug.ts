@@ -1,6 +1,6 @@
 /**
- * A slug as NetBox takes it (`^[-a-zA-Z0-9_]+$`, 100 characters at most), made from any text. What has no Latin letter or
- * digit is spelled by its code points, so that two names never become one slug by losing all they consist of.
+ * Converts any text to a NetBox slug (`^[-a-zA-Z0-9_]+$`, at most 100 characters). A text without Latin letters or
+ * digits is spelled out as code points, so that such names do not all get the same empty slug.
  */
 export function slugOf(text: string): string {
   const latin = text

@@ -1,81 +1,82 @@
 import type { FleetRecords } from '../contract/model/fleet.ts';
 
-/** A disk of a guest as its configuration names it. CD-ROM and cloud-init drives are none. */
+/** The Proxmox data from which the desired NetBox objects are built. */
+/** A disk in a guest's configuration. CD-ROM and cloud-init drives are excluded. */
 export interface GuestDisk {
   /** Configuration key: `scsi0`, `rootfs`, … */
   readonly key: string;
   readonly sizeBytes: number;
-  /** `null` for a path of the node. */
+  /** `null` for a host path. */
   readonly storage: string | null;
-  /** `qcow2`, `raw`, …; `null` where the configuration does not tell. */
+  /** `qcow2`, `raw` and so on, or `null` if the configuration does not specify it. */
   readonly format: string | null;
 }
 
-/** A network card of a guest. */
+/** A guest's virtual NIC. */
 export interface GuestNic {
-  /** Name in NetBox: the configuration key of a VM's card (`net0`), the name inside a container (`eth0`). */
+  /** The name in NetBox: a VM's configuration key (`net0`), or the name inside a container (`eth0`). */
   readonly name: string;
-  /** Upper-case pairs parted by colons; `null` when the configuration names none. */
+  /** Upper case and colon-separated, or `null` if none is configured. */
   readonly mac: string | null;
-  /** False when the cable is pulled out in Proxmox (`link_down`). */
+  /** False if the NIC is disconnected in Proxmox (`link_down`). */
   readonly enabled: boolean;
-  /** What it is plugged into: an interface of its node, or a VNet. */
+  /** The node interface or VNet that it is connected to. */
   readonly bridge: string | null;
   /** Its VLAN tag. */
   readonly vlan: number | null;
   /**
-   * Addresses with their prefix length, as the guest reports them or its configuration fixes them, link-local ones left out.
-   * `null`: nobody reported, which is not the same as none.
+   * The reported or statically configured addresses with their prefix length, excluding link-local ones. `null` means
+   * unknown, which differs from an empty list.
    */
   readonly addresses: readonly string[] | null;
 }
 
-/** An interface as a guest itself knows it. */
+/** An interface as the guest agent reports it. */
 export interface InsideInterface {
   readonly name: string;
   readonly mac: string | null;
-  /** With their prefix length; loopback and link-local ones left out. */
+  /** With their prefix length, excluding loopback and link-local addresses. */
   readonly addresses: readonly string[];
 }
 
-/** What cloud-init is given. */
+/** A guest's cloud-init settings. */
 export interface CloudInit {
   readonly user: string | null;
   /** Public keys, one on each line. */
   readonly sshKeys: string | null;
-  /** Of the first card: `ip=dhcp`. */
+  /** The first NIC's setting, such as `ip=dhcp`. */
   readonly ipConfig: string | null;
 }
 
-/** What of a guest is read beside the fleet's records: its configuration and what its agent reports. */
+/** A guest's configuration and agent data, which the fleet's records do not contain. */
 export interface GuestParts {
-  /** As configured. Lists of Proxmox know a name some seconds later. `null`: the configuration gives none. */
+  /** The configured name, or `null`. Proxmox's lists show a new name a few seconds later. */
   readonly name: string | null;
   /** SMBIOS UUID of a VM, in lower case. */
   readonly uuid?: string | null;
-  /** `null` when a disk of the configuration could not be understood: the others are not the whole then. */
+  /** `null` if any disk could not be parsed, because the list would be incomplete. */
   readonly disks: readonly GuestDisk[] | null;
   readonly nics: readonly GuestNic[];
-  /** What the agent of a machine reports; `null` when it did not. */
+  /** The interfaces that a VM's agent reports, or `null` if it did not respond. */
   readonly inside: readonly InsideInterface[] | null;
   readonly cloudInit: CloudInit | null;
   readonly searchDomain: string | null;
-  /** Name that the guest gives itself; `null` when nobody reported. */
+  /** The guest's host name, or `null` if it was not reported. */
   readonly hostName: string | null;
-  /** Proxmox's word for the operating system (`l26`, `win11`, `debian`, …). */
+  /** Proxmox's `ostype`, such as `l26`, `win11` or `debian`. */
   readonly osType: string | null;
   readonly startsOnBoot: boolean;
-  /** Machines only: whether their agent is switched on. */
+  /** VMs only: whether the guest agent is enabled. */
   readonly hasAgent: boolean;
   /** Containers only. */
   readonly isUnprivileged: boolean;
-  /** Notes of the guest, as written there. */
+  /** The guest's notes, unmodified. */
   readonly notes: string | null;
-  /** `null`: were not read. */
+  /** `null` if they were not read. */
   readonly snapshots: readonly GuestSnapshot[] | null;
 }
 
-/** Epoch seconds; `null`: nobody reported. */
+/** Epoch seconds, or `null` if not reported. */
 export type Seconds = number | null;
 
 export interface GuestSnapshot {
@@ -86,18 +87,18 @@ export interface GuestSnapshot {
 }
 
 /**
- * What only the plugin keeps of a cluster. `null`: was not read. Names of a storage's settings are those of Proxmox, but for
- * `storage_type`, and with `_` for `-`.
+ * Cluster data that only the plugin stores. A list is `null` if it was not read. Storage settings have their Proxmox
+ * names with `_` for `-`, except for `storage_type`.
  */
 export interface ClusterExtras {
   readonly storages:
     | readonly ({ readonly name: string } & Readonly<Record<string, string | number | boolean | null>>)[]
     | null;
-  /** Those that could be seen. */
+  /** The backups that the token can see. */
   readonly backups: readonly GuestBackup[];
-  /** Whether there are no others. */
+  /** Whether that list is complete. */
   readonly hasAllBackups: boolean;
-  /** The last ones that have ended. */
+  /** The most recent finished tasks. */
   readonly tasks: readonly GuestTask[] | null;
   readonly replications: readonly ReplicationJob[] | null;
   readonly backupJobs: readonly BackupJob[] | null;
@@ -123,7 +124,7 @@ export interface GuestTask {
   readonly user: string;
   readonly startS: number;
   readonly endS: Seconds;
-  /** `OK`, or what went wrong. */
+  /** `OK`, or the error message. */
   readonly result: string;
 }
 
@@ -152,29 +153,29 @@ export interface BackupJob {
 /** A network interface of a node (`/nodes/{node}/network`). */
 export interface NodeInterface {
   readonly name: string;
-  /** Proxmox's word: `eth`, `bridge`, `bond`, `vlan`, `OVSBridge`, … */
+  /** The Proxmox type, such as `eth`, `bridge`, `bond`, `vlan` or `OVSBridge`. */
   readonly type: string;
   readonly active: boolean;
-  /** Number of the VLAN that it is in. */
+  /** Its VLAN ID. */
   readonly vlan: number | null;
   /** With their prefix length. */
   readonly addresses: readonly string[];
 }
 
-/** Something that was to be read and could not be, in a sentence for people. */
+/** The reason why data could not be read. */
 export interface Unread {
   readonly unread: string;
 }
 
-/** Everything the wanted NetBox objects are made from. */
+/** The input for building the desired objects. */
 export interface FleetSource {
   readonly records: FleetRecords;
   /** By id of the guest's record. */
   readonly guests: ReadonlyMap<string, GuestParts | Unread>;
   /** By id of the node's record. */
   readonly nodes: ReadonlyMap<string, readonly NodeInterface[] | Unread>;
-  /** By key of the cluster; nothing where no plugin asks for it. */
+  /** By cluster key. Empty if the plugin is not installed. */
   readonly extras: ReadonlyMap<string, ClusterExtras>;
-  /** Colours (`rrggbb`) that people chose for tags: by key of the cluster, then by tag. */
+  /** Configured tag colors (`rrggbb`), by cluster key and then by tag. */
   readonly tagColors: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }

@@ -1,10 +1,11 @@
 import type { NetBoxKind } from './kinds.ts';
 import type { Matching } from './matching.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import type { Change } from './plan.ts';
 import { fieldOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
-/** Records that can be left over: what they are called by, and what names their owner. */
+/** The plugin records that can become stale, with their name field and owner field. */
 const leftRecords = {
   snapshot: { name: 'name', ownerField: 'virtual_machine' },
   backup: { name: 'volume_id', ownerField: 'virtual_machine' },
@@ -13,8 +14,8 @@ const leftRecords = {
 } as const satisfies Partial<Record<NetBoxKind, unknown>>;
 
 /**
- * Records of the plugin that stand for something that Proxmox has no more, where the whole of what there is was read. Those that
- * have a status for it become stale, as the plugin has it; a backup has none and goes.
+ * Returns changes for plugin records whose Proxmox objects no longer exist, provided that the Proxmox list was read
+ * completely. Records are marked as stale, as the plugin does. Backups have no status and are removed.
  */
 export function findStaleRecords(
   wanted: WantedObjects,
@@ -46,7 +47,7 @@ export function findStaleRecords(
           cluster: owner.cluster,
           subject: wanted.subjectOf(owner.key),
           label: textOf(object, leftRecords[kind].name),
-          reason: 'is no longer in Proxmox',
+          reason: netboxChangeMessages.deletedInProxmox(),
           fields: isRemoved
             ? []
             : [{ field: 'status', before: 'active', after: 'stale', afterText: 'stale', isLate: false }],

@@ -9,7 +9,7 @@ import {
 import { isSameName } from './hostNames.ts';
 import { Identities, isReplaced, type NotedKind, notedKinds, ownName } from './identities.ts';
 import { kindFacts } from './kinds.ts';
-import { cluesFor } from './likelyMatches.ts';
+import { type Clue, cluesFor } from './likelyMatches.ts';
 import {
   found,
   held,
@@ -21,21 +21,24 @@ import {
   newObject,
 } from './match.ts';
 import { MultiMap } from './multiMap.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { recordedOwnership } from './ownership.ts';
 import { fieldOf, isMarked, memoryOf, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { WantedObject, WantedObjects } from './wanted.ts';
 
-/** A NetBox object whose note names a wanted object, although another object is the match. */
+/** A NetBox object whose source info refers to a desired object that another NetBox object matches. */
 export interface Displaced {
   readonly object: PresentObject;
   readonly wanted: WantedObject;
-  /** True when it is known to be something else, false when it is a second record of the same thing. */
+  /** True if it represents something else, false if it is a duplicate. */
   readonly isReplaced: boolean;
 }
 
 /**
- * Matches clusters, nodes and guests. Each step runs for all objects of a kind before the next, so that weak evidence never takes an
- * object for which there is stronger evidence: mappings, notes and links, moved guests, then likely matches.
+ * Matches clusters, nodes and guests by mappings, then source info and links, then moved guests, then likely matches.
+ * Each step runs for all objects of a kind before the next, so that a weak match never claims an object that has a
+ * stronger one.
  */
 export class SubjectMatching {
   readonly identities: Identities;
@@ -44,7 +47,7 @@ export class SubjectMatching {
   readonly #present: PresentObjects;
   readonly #options: MatchOptions;
   readonly #matches = new Map<string, Match>();
-  /** Objects that are matched or asked about. */
+  /** Objects that are matched or await an adoption decision. */
   readonly #claimed = new Set<PresentObject>();
   readonly #displaced = new Map<PresentObject, Displaced>();
 
@@ -71,7 +74,7 @@ export class SubjectMatching {
         evidence: this.evidence,
         identities: this.identities,
       }))
-        step((object) => this.#likely(object, clue.find(object, this.#idOf(object.parent)), clue.detail));
+        step((object) => this.#likely(object, clue.find(object, this.#idOf(object.parent)), clue.describe));
     }
   }
 
@@ -79,12 +82,15 @@ export class SubjectMatching {
     return this.#matches.get(key ?? '') ?? missing;
   }
 
-  /** Objects that lost their place and were not matched elsewhere. */
+  /** Returns the displaced objects that were not matched elsewhere. */
   displaced(): Displaced[] {
     return [...this.#displaced.values()].filter(({ object }) => !this.#claimed.has(object));
   }
 
-  /** The node or guest that an object was synced from, when its cluster was read completely and no longer has it; else `null`. */
+  /**
+   * Returns the node or guest that an object was synced from, if its cluster was read completely and no longer has
+   * it. Otherwise returns `null`.
+   */
   gone(
     object: PresentObject,
   ): { readonly cluster: string; readonly name: string; readonly isReplaced: boolean } | null {
@@ -97,7 +103,7 @@ export class SubjectMatching {
       : { cluster, name, isReplaced: wasReplaced };
   }
 
-  /** Keys of the cluster that an object's note names, and of the cluster that contains it in NetBox. */
+  /** Returns the keys of the cluster in an object's source info and of the cluster that contains it in NetBox. */
   #clustersOf(object: PresentObject): string[] {
     const id = fieldOf(object, 'cluster');
     const containing = this.#wanted
@@ -125,7 +131,7 @@ export class SubjectMatching {
     return this.#options.mappings.get(nameOfKey(key));
   }
 
-  /** Whether an object is, as far as is known, none of the other wanted ones. */
+  /** Whether an object is not known to belong to another desired object. */
   #isFree(object: PresentObject): boolean {
     const id = memoryOf(object)?.id;
     return (
@@ -147,21 +153,21 @@ export class SubjectMatching {
     // A mapping by name still holds after the object was renamed.
     if (object === undefined && typeof target === 'string' && noted.some((one) => memoryOf(one)?.adopted))
       return null;
-    const subject = `is mapped to the ${kindFacts[kind].noun} ${JSON.stringify(target)}`;
+    const params = { kind: kindFacts[kind].noun, target: JSON.stringify(target) };
     if (object === undefined)
-      return { state: 'blocked', why: `${subject}, which NetBox does not list. Correct the mapping` };
+      return { state: 'blocked', why: netboxFindingMessages.mappingNotFound.message(params) };
     if (other !== undefined)
-      return { state: 'blocked', why: `${subject}, but NetBox has several. Map it by ID` };
+      return { state: 'blocked', why: netboxFindingMessages.mappingAmbiguous.message(params) };
     if (!noted.includes(object) && !this.#isFree(object))
       return {
         state: 'blocked',
-        why: `${subject}, which belongs to another Proxmox object. Correct the mapping`,
+        why: netboxFindingMessages.mappingInUse.message(params),
       };
     for (const former of noted) this.#displaced.set(former, { object: former, wanted, isReplaced: true });
     return found(object, memoryOf(object) === null && !this.evidence.looksSynced(object));
   }
 
-  /** By the note on the object, or by a link of the plugin. */
+  /** Matches by the object's source info, or by a link in the plugin. */
   #identified(kind: NotedKind, wanted: WantedObject): Match | null {
     const clusterId = this.#idOf(wanted.parent);
     const noted = this.identities.noted(wanted.key);
@@ -184,8 +190,8 @@ export class SubjectMatching {
     const object = candidates[index];
     if (object === undefined) return null;
     if (verdicts[index] === 'likely')
-      return this.#ask(wanted, object, 'synced from a guest with this VMID and another UUID');
-    // Without the guest's configuration, a new name may as well be a new guest.
+      return this.#ask(wanted, object, netboxChangeMessages.originOtherUuid());
+    // Without the guest's configuration, a new name could also indicate a new guest.
     if (
       kind === 'vm' &&
       wanted.identity === null &&
@@ -196,7 +202,7 @@ export class SubjectMatching {
     return found(object, memoryOf(object) === null && !isMarked(object));
   }
 
-  /** Guests that were synced before under another cluster or VMID. */
+  /** Matches guests that were previously synced under another cluster or VMID. */
   #matchMoved(step: (search: (guest: WantedObject) => Match | null) => void): void {
     const byUuid = new MultiMap<unknown, PresentObject>();
     for (const vm of this.#present.all('vm')) byUuid.add(recordedOwnership(vm)?.uuid, vm);
@@ -218,7 +224,7 @@ export class SubjectMatching {
         return this.#ask(
           guest,
           vm,
-          `synced from the guest ${memoryOf(vm)?.id}, with the same UUID or MAC address`,
+          netboxChangeMessages.originOtherGuest({ guest: String(memoryOf(vm)?.id) }),
         );
       const mayHaveMoved =
         guest.identity === null &&
@@ -244,11 +250,15 @@ export class SubjectMatching {
     if (owner === undefined) return null;
     return {
       state: 'blocked',
-      why: `is left out: its parts belong to the ${kindFacts[owner.kind].noun} ${owner.name} (ID ${owner.id}), which the token cannot see. Allow the token to view and change it`,
+      why: netboxFindingMessages.ownerHidden.message({
+        kind: kindFacts[owner.kind].noun,
+        name: owner.name,
+        id: owner.id,
+      }),
     };
   }
 
-  /** Devices or VMs that parts in NetBox point to as the wanted object, whether or not they were read. */
+  /** Returns the devices or VMs whose parts match a desired object, whether or not they were read. */
   hintedOwners({ kind, label, identity }: WantedObject) {
     const macs = identity?.macs ?? [];
     return [
@@ -265,18 +275,22 @@ export class SubjectMatching {
     ];
   }
 
-  #likely(wanted: WantedObject, candidates: readonly PresentObject[], detail: string): Match | null {
+  #likely(
+    wanted: WantedObject,
+    candidates: readonly PresentObject[],
+    describe: Clue['describe'],
+  ): Match | null {
     const object = candidates.find((one) => this.#isFree(one) && !this.#displaced.has(one));
     if (object === undefined) return null;
     const memory = memoryOf(object);
     if (memory !== null)
-      return this.#ask(wanted, object, `kept for a cluster that is called "${memory.id}" elsewhere`);
+      return this.#ask(wanted, object, netboxChangeMessages.originOtherConfig({ cluster: memory.id }));
     const hasSameName = isSameName(textOf(object, 'name'), wanted.label);
     if (hasSameName && this.evidence.looksSynced(object)) return found(object);
     return this.#ask(
       wanted,
       object,
-      `entered by hand${hasSameName ? '' : ` as "${textOf(object, 'name')}"${detail}`}`,
+      hasSameName ? netboxChangeMessages.originManual() : describe({ name: textOf(object, 'name') }),
     );
   }
 
@@ -287,7 +301,7 @@ export class SubjectMatching {
   }
 }
 
-/** The preferred objects among the candidates, or all candidates when there is none. */
+/** Returns the preferred objects among the candidates, or all candidates if there are none. */
 function preferring(candidates: readonly PresentObject[], preferred: readonly PresentObject[]) {
   const both = candidates.filter((object) => preferred.includes(object));
   return both.length > 0 ? both : candidates;

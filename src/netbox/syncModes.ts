@@ -4,7 +4,7 @@ import type { Change, NetBoxPlan } from './plan.ts';
 import { keepNeeded } from './selection.ts';
 import { isRef } from './wanted.ts';
 
-/** Parts of guests by what switches them off, each with what belongs to it. */
+/** The sync modes that disable each kind of guest part, including the modes of its parent. */
 const modesOfParts: Partial<Record<NetBoxKind, readonly string[]>> = {
   vmInterface: ['sync_mode_vm_interface'],
   vmInterfaceState: ['sync_mode_vm_interface'],
@@ -15,24 +15,24 @@ const modesOfParts: Partial<Record<NetBoxKind, readonly string[]>> = {
   ipAddress: ['sync_mode_vm_interface', 'sync_mode_ip_address'],
 };
 
-/** Records of a cluster. The cluster itself is written in any case: NetBox takes no machine without a place. */
+/** The sync modes that disable a cluster's records. The cluster itself is always written, because VMs need it. */
 const modesOfRecords: Partial<Record<NetBoxKind, string>> = {
   pluginCluster: 'sync_mode_cluster',
   clusterState: 'sync_mode_cluster',
   pluginStorage: 'sync_mode_storage',
 };
 
-/** What people have switched off in the plugin, by the names of its parameters. */
+/** Returns the names of the sync modes that a request disables. */
 export function switchedOff(query: StageQuery): string[] {
   return Object.keys(syncModes.shape).filter((name) => query[name as keyof StageQuery] === 'disabled');
 }
 
 /**
- * The plan without what is switched off, without the fields that name an object which is not made then, and without the tags and
- * types that only those would have named.
+ * Removes the disabled changes from a plan, along with references to objects that are then not created, and the tags
+ * and types that only those changes need.
  *
- * @param offIn what is switched off for a cluster
- * @param templates keys of the machines (`vm:prod/900`) that are templates
+ * @param offIn returns the disabled modes of a cluster
+ * @param templates keys of the VMs (`vm:prod/900`) that are templates
  */
 export function withoutSwitchedOff(
   plan: NetBoxPlan,

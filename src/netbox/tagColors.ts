@@ -4,11 +4,11 @@ import { noColor, tagDescription, tagKey } from './sharedObjects.ts';
 import { fact, type WantedObject, type WantedObjects } from './wanted.ts';
 
 /*
- * NetBox tells the colour of a tag with each machine, but nothing else that could say who chose it. So each cluster notes the colours
- * that its tags had in Proxmox.
+ * NetBox does not show who chose a tag's color. Each cluster therefore records the colors that its tags had in
+ * Proxmox.
  */
 
-/** The tag with its colour kept up to date, when NetBox still has the one that was noted by a cluster which asks for the new one. */
+/** Updates a tag's color if NetBox still has the color that a cluster recorded, and that cluster now has the new one. */
 export function withFollowedColor(
   tag: WantedObject,
   present: PresentObject | null,
@@ -30,7 +30,10 @@ export function withFollowedColor(
   return isOurs ? { ...tag, fields: { ...tag.fields, color: fact(color.value) } } : tag;
 }
 
-/** The cluster with the colours to note. That of a tag which is not compared now, or has none now, stays as it was noted. */
+/**
+ * Returns the cluster with the tag colors to record. A tag that is not compared now, or has no color now, keeps its
+ * recorded one.
+ */
 export function withNotedColors(
   cluster: WantedObject,
   present: PresentObject | null,

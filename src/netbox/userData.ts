@@ -43,7 +43,7 @@ const userFields: Partial<Record<NetBoxKind, readonly string[]>> = {
   ],
 };
 
-/** Names what users stored on or attached to a disk, interface or address, and what deleting it would therefore lose. */
+/** Lists the user data on a disk, interface or address that deleting it would destroy. */
 export function userDataOf(object: PresentObject, ownership: Ownership, present: PresentObjects): string[] {
   const fields = (userFields[object.kind] ?? []).filter(
     (name) => !isBlank(fieldOf(object, name)) && !ownsField(ownership, object, name),

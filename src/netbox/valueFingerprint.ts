@@ -8,7 +8,7 @@ export const naturalKeys: Readonly<Record<string, string>> = {
 
 const maxLiteralLength = 48;
 
-/** A short value that changes when the given one does: the value itself, or a hash of a long text. Not cryptographic. */
+/** Returns the value itself, or a non-cryptographic hash if it is a long text. */
 export function fingerprintOf(value: unknown): Scalar {
   if (value == null || typeof value === 'number' || typeof value === 'boolean') return value ?? null;
   // NetBox trims texts, and its forms turn line breaks into CRLF whenever any field of the object is edited.

@@ -1,9 +1,10 @@
 import { plainText } from '../base/text.ts';
 import type { NetBoxKind } from './kinds.ts';
+import { netboxChangeMessages } from './netboxChangeMessages.ts';
 import { isRecord, type PresentObjects, textOf } from './present.ts';
 import { isRef } from './wanted.ts';
 
-/** Kinds that fields name by number. */
+/** The kind of object that each relation field refers to. */
 const kindsOfFields: Readonly<Record<string, NetBoxKind>> = {
   tags: 'tag',
   cluster: 'cluster',
@@ -25,12 +26,14 @@ const kindsOfFields: Readonly<Record<string, NetBoxKind>> = {
   primary_ip6: 'ipAddress',
 };
 
-/** A value of a field for people; what it names by its name. */
+/** Formats a field value for display. Related objects are shown by name. */
 export function valueText(value: unknown, field: string, present: PresentObjects): string {
-  if (value === null || value === '') return 'nothing';
+  if (value === null || value === '') return netboxChangeMessages.noValue();
   if (isRef(value)) return value.ref.slice(value.ref.indexOf(':') + 1).replace(/@.*$/, '');
   if (Array.isArray(value))
-    return value.length === 0 ? 'nothing' : value.map((entry) => valueText(entry, field, present)).join(', ');
+    return value.length === 0
+      ? netboxChangeMessages.noValue()
+      : value.map((entry) => valueText(entry, field, present)).join(', ');
   const kind = kindsOfFields[field];
   const named = typeof value === 'number' && kind !== undefined ? present.get(kind, value) : undefined;
   if (named !== undefined)

@@ -1,14 +1,15 @@
 import { clusterSite, memberSite } from './clusterSite.ts';
 import type { Match } from './match.ts';
 import type { Matching } from './matching.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { fieldOf, isRecord, type PresentObject, type PresentObjects } from './present.ts';
 import { isRef, type Ref, type WantedObject, type WantedObjects } from './wanted.ts';
 
-/** How well a VLAN of NetBox fits a cluster, the best first. */
+/** How closely a VLAN's scope matches a cluster, best first. */
 const fits = { own: 0, wider: 1, unclear: 2, global: 3 } as const;
 type Fit = keyof typeof fits;
 
-/** Where a cluster is in NetBox, as numbers; `null` for what is still to be made, or not set. */
+/** A cluster's site and tenant in NetBox. Values are `null` if they are not set or not created yet. */
 interface Place {
   readonly site: number | null;
   readonly cluster: PresentObject | null;
@@ -16,8 +17,8 @@ interface Place {
 }
 
 /**
- * Finds the VLAN that a tag means in a cluster. NetBox has the same number many times: the one of the cluster's site counts, else one
- * of its region, else a global one. It takes any of them twice, so where that cannot be told none is made.
+ * Finds the NetBox VLAN for a VLAN tag. VIDs are not unique, so the cluster's site takes precedence, then its region,
+ * then the global scope. NetBox accepts duplicates, so no VLAN is created if the match is ambiguous.
  */
 export class VlanMatching {
   readonly #wanted: WantedObjects;
@@ -33,7 +34,7 @@ export class VlanMatching {
     this.#matching = matching;
   }
 
-  /** After clusters and devices were looked for. */
+  /** Searches for a VLAN. Clusters and devices must be matched first. */
   search(vlan: WantedObject): Match {
     // Every interface has its VLAN already.
     if (!this.#present.wasAsked('vlan')) return { state: 'held' };
@@ -58,22 +59,20 @@ export class VlanMatching {
     }
     if (best.fit !== 'unclear' && best.rank !== next?.rank)
       return { state: 'found', object: best.object, isAdopted: false };
-    const doubt =
-      best.fit === 'unclear'
-        ? `a VLAN ${vid} in a group that may be for another site`
-        : `several VLANs ${vid}`;
+    const format =
+      best.fit === 'unclear' ? netboxFindingMessages.vlanScopeUnknown : netboxFindingMessages.vlanAmbiguous;
     return {
       state: 'blocked',
-      why: `gets no VLAN: NetBox has ${doubt}. Choose the right one on the interface there, and it stays`,
+      why: format.message({ vid: Number(vid) }),
     };
   }
 
-  /** What an interface names for a wanted VLAN: clusters in one site share a new one. */
+  /** Returns the reference that interfaces use for a desired VLAN. Clusters in the same site share a new VLAN. */
   named({ ref }: Ref): Ref {
     return { ref: this.#sameAs.get(ref) ?? ref };
   }
 
-  /** A new VLAN in the site that its cluster is in. Of a cluster in no site it is global, as NetBox takes no other for its guests. */
+  /** Returns a new VLAN in its cluster's site. For a cluster without a site it is global, as NetBox requires. */
   inItsSite(vlan: WantedObject): WantedObject {
     const { site } = this.#placeOf(vlan);
     const field = vlan.fields.site;
@@ -92,7 +91,7 @@ export class VlanMatching {
     return { site, cluster, tenant };
   }
 
-  /** `null` for one that is for somewhere else. */
+  /** Returns `null` if the VLAN's scope excludes the cluster. */
   #fitOf(vlan: PresentObject, place: Place): Fit | null {
     const site = fieldOf(vlan, 'site');
     if (site !== null) return site === place.site ? 'own' : null;
@@ -119,7 +118,7 @@ export class VlanMatching {
     }
   }
 
-  /** A site names the region or group that it is in, and of that only how many more are above it. */
+  /** A site's row has its direct region or group, but only the number of that one's ancestors. */
   #fitAbove(siteId: number | null, field: 'region' | 'group', scope: unknown): Fit | null {
     if (siteId === null) return null;
     const site = this.#present.get('site', siteId);
@@ -131,7 +130,10 @@ export class VlanMatching {
   }
 }
 
-/** That of the same tenant before one of none; one of another tenant only for a cluster without. `null`: it does not count. */
+/**
+ * Ranks the cluster's tenant first, then no tenant. Another tenant is eligible only if the cluster has none;
+ * otherwise the result is `null`.
+ */
 function tenantRank(theirs: unknown, ours: unknown): number | null {
   if (theirs === ours) return 0;
   if (theirs === null) return 1;

@@ -1,16 +1,16 @@
 import { markTag } from './sharedObjects.ts';
 import { atFirst, fact, type Ref, type WantedField, type WantedObjects } from './wanted.ts';
 
-/** A cluster, as far as its VLANs depend on it. */
+/** The properties of a cluster that its VLANs depend on. */
 export interface VlanPlace {
   readonly key: string;
   readonly ref: Ref;
   readonly site: Ref;
-  /** What it and all in it are made with: their tenant. */
+  /** The tenant field for new objects in the cluster. */
   readonly owner: Readonly<Record<string, WantedField>>;
 }
 
-/** Wants the VLAN of an interface; returns the field that names it, or none for an interface without a tag. */
+/** Adds the desired VLAN of an interface. Returns the field that refers to it, or no field for an untagged interface. */
 export function addVlan(
   vid: number | null,
   place: VlanPlace,

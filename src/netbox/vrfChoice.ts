@@ -1,12 +1,15 @@
+import type { Message } from '../base/messageCatalog.ts';
 import { isSameName } from './hostNames.ts';
 import { contains, type IpNetwork, parseNetwork } from './ipNetworks.ts';
 import type { Match } from './match.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { fieldOf, isRecord, type PresentObject, type PresentObjects, textOf } from './present.ts';
 import type { WantedObject } from './wanted.ts';
 
 /** ID of a VRF, or `null` for the global table. */
 export type VrfId = number | null;
 
+/** Returns the VRF of an address, prefix or interface. */
 export function vrfOf(object: PresentObject): VrfId {
   const id = fieldOf(object, 'vrf');
   return typeof id === 'number' ? id : null;
@@ -24,24 +27,29 @@ export class VrfChoice {
       .map((object) => ({ object, network: parseNetwork(textOf(object, 'prefix')) }));
   }
 
-  /** The VRF that the configuration names; `undefined` when it names none, a match when it is not usable. */
+  /** Returns the configured VRF, `undefined` if there is none, or a blocking match if it cannot be resolved. */
   configured({ vrfName }: WantedObject): VrfId | Match | undefined {
     if (vrfName == null) return vrfName;
     const [vrf, other] = this.#present
       .all('vrf')
       .filter((object) => isSameName(textOf(object, 'name'), vrfName) || textOf(object, 'rd') === vrfName);
     if (vrf !== undefined && other === undefined) return vrf.id;
-    const why =
-      vrf === undefined
-        ? (this.#present.unread.get('vrf') ?? 'NetBox has no VRF with that name or route distinguisher')
-        : 'NetBox has several with that name; use the route distinguisher';
-    return { state: 'blocked', why: `is left out: the configuration names the VRF "${vrfName}", but ${why}` };
+    return { state: 'blocked', why: this.#lookupError(vrfName, vrf !== undefined) };
+  }
+
+  #lookupError(vrf: string, isAmbiguous: boolean): Message {
+    if (isAmbiguous) return netboxFindingMessages.vrfAmbiguous.message({ vrf });
+    const reason = this.#present.unread.get('vrf');
+    return reason === undefined
+      ? netboxFindingMessages.vrfNotFound.message({ vrf })
+      : netboxFindingMessages.vrfsUnreadable.message({ vrf, reason });
   }
 
   /**
+   * Returns the VRF for an address, or a match that explains why none can be selected.
+   *
    * @param card the address's interface in NetBox
    * @param existing address objects for the same host
-   * @returns a match when no VRF can be chosen
    */
   choose(
     address: WantedObject,
@@ -59,7 +67,7 @@ export class VrfChoice {
     const prefixes = used.length > 0 ? used : holding;
     const [only, other] = new Set(prefixes.map(vrfOf));
     if (only !== undefined && other === undefined) return only;
-    // Without a prefix, a free address in a VRF may well be the one that was meant.
+    // Without a matching prefix, an unassigned address in a VRF may be the intended one.
     const free = existing.filter(
       (object) => vrfOf(object) !== null && fieldOf(object, 'assigned_object_id') === null,
     );
@@ -67,11 +75,11 @@ export class VrfChoice {
     const tables = [...new Set([...prefixes, ...free].map(tableName))].join(', ');
     return {
       state: 'skipped',
-      why: `is left out: its VRF is unclear (NetBox has it or its prefix in: ${tables}). Set netbox.vrfs, or the VRF of its interface`,
+      why: netboxFindingMessages.vrfUndetermined.message({ tables }),
     };
   }
 }
 
 function tableName({ row }: PresentObject): string {
-  return isRecord(row.vrf) ? String(row.vrf.name) : 'global table';
+  return isRecord(row.vrf) ? String(row.vrf.name) : netboxFindingMessages.globalTable();
 }

@@ -1,8 +1,10 @@
+import type { Message } from '../base/messageCatalog.ts';
 import { contains, type IpNetwork, parseNetwork } from './ipNetworks.ts';
 import type { NetBoxKind } from './kinds.ts';
 import { MultiMap } from './multiMap.ts';
 
-/** Another object of the same plan, by its key. It is written as its number in NetBox. */
+/** The desired state of NetBox, and the update policy of each field. */
+/** A reference to another object in the same plan, by key. It is written as that object's NetBox ID. */
 export interface Ref {
   readonly ref: string;
 }
@@ -11,11 +13,11 @@ export type Scalar = string | number | boolean | null;
 export type FieldValue = Scalar | Ref | readonly string[];
 
 /**
- * When a field of an existing object is written; `mayWrite` applies it to the object's ownership.
+ * Determines when a field of an existing object is written. `mayWrite` combines it with the object's ownership.
  *
- * - `always`: also over a user's value, where the object or an overwrite flag hands the field over.
- * - `ifOurs`: while it holds the value that the sync wrote, or was never set.
- * - `ifEmpty`: while it is empty.
+ * - `always`: even over a user's value, if the object's origin or an overwrite flag allows that.
+ * - `ifOurs`: while the field has the value that the sync wrote, or was never set.
+ * - `ifEmpty`: while the field is empty.
  * - `once`: only when the object is created.
  */
 export type Upkeep = 'always' | 'once' | 'ifEmpty' | 'ifOurs';
@@ -23,32 +25,32 @@ export type Upkeep = 'always' | 'once' | 'ifEmpty' | 'ifOurs';
 export interface WantedField {
   readonly value: FieldValue;
   readonly upkeep: Upkeep;
-  /** A fact that Proxmox knows better than people; others are left alone on objects that people entered. */
+  /** True if Proxmox is the source of truth. Other fields are not written on manually entered objects. */
   readonly isFact: boolean;
-  /** What NetBox puts there when nobody said anything, if not `null`. */
+  /** NetBox's default value, if it is not `null`. */
   readonly blank?: Scalar;
-  /** Further objects to name, in order of preference, when the first cannot be written. */
+  /** Alternative references, in order of preference, in case the first target cannot be written. */
   readonly fallbacks?: readonly Ref[];
 }
 
 /**
- * What we note on the object itself, in a hidden custom field: which Proxmox object it is.
- * It is how an object is found again, whatever it is called by then.
+ * Identifies the Proxmox object that a NetBox object represents. It is stored in a hidden custom field, so that the
+ * object is found again after a rename.
  */
 export interface Memory {
-  /** Key of the cluster in the configuration; with a node's name or a VMID behind a slash. */
+  /** The cluster's key in the configuration, followed by a slash and the node name or VMID. */
   readonly id: string;
   /** Name in Proxmox when it was last written. */
   readonly name: string;
-  /** What the plugin's template made of that name. */
+  /** The result of applying the plugin's name template. */
   readonly label?: string;
-  /** Of a cluster: colours of its tags in Proxmox when they were last compared, by slug. */
+  /** For a cluster: its Proxmox tag colors at the last comparison, by slug. */
   readonly colors?: Readonly<Record<string, string>>;
-  /** True when people had entered the object before. */
+  /** True if a user originally entered the object. */
   readonly adopted?: boolean;
 }
 
-/** Traits by which a node, guest or interface is recognized under any name. */
+/** Identifiers that match a node, guest or interface regardless of its name. */
 export interface Identity {
   readonly uuid?: string | null;
   readonly isContainer?: boolean;
@@ -57,52 +59,51 @@ export interface Identity {
   readonly hosts: readonly string[];
 }
 
-/** An object as it is to be in NetBox. */
+/** The desired state of one NetBox object. */
 export interface WantedObject {
   readonly kind: NetBoxKind;
-  /** Names the object in this plan: its kind, and where it is in Proxmox. */
+  /** Identifies the object in the plan by its kind and its Proxmox path. */
   readonly key: string;
-  /** Cluster whose objects it belongs to; `null` for what all share. */
+  /** The cluster's key, or `null` for a shared object. */
   readonly cluster: string | null;
-  /** The object that this one is a part of. Without it this one cannot be written. */
+  /** Key of the parent object, without which this one cannot be written. */
   readonly parent: string | null;
-  /** What people call it. */
+  /** The display name. */
   readonly label: string;
   readonly fields: Readonly<Record<string, WantedField>>;
-  /** Keys of tags that it has to carry; others are left alone. */
+  /** Keys of the required tags. Other tags are left unchanged. */
   readonly tags: readonly string[];
   readonly tagUpkeep: Upkeep;
   /** Only on clusters, devices and virtual machines. */
   readonly memory: Memory | null;
   /** `null` where it is unknown. */
   readonly identity: Identity | null;
-  /** Of an address: the VRF that the configuration names, `null` for the global table. */
+  /** For an address: the configured VRF, or `null` for the global table. */
   readonly vrfName?: string | null;
   /** Values of other custom fields. */
   readonly customFields: Readonly<Record<string, Scalar>>;
-  /** Kinds of its parts that are wanted completely: others that we made are gone from Proxmox. */
+  /** The kinds of parts that are listed completely. Any other synced part of these kinds is obsolete. */
   readonly whole: readonly NetBoxKind[];
-  /** Made only when something that is written names it. */
+  /** Created only if another change refers to it. */
   readonly isSupport: boolean;
-  /** Never made by us: somebody said that it is there. */
+  /** Never created, because the configuration refers to it as an existing object. */
   readonly isExpected: boolean;
 }
 
-/** Something people should know of an object, whether or not it is written. */
-export interface Remark {
+/** A finding about an object, whether or not the object is written. */
+export interface Remark extends Message {
   readonly cluster: string | null;
   readonly label: string;
-  readonly text: string;
 }
 
-/** The wanted objects by key, in the order in which they were asked for. */
+/** The desired objects by key, in insertion order. */
 export class WantedObjects {
   readonly #objects = new Map<string, WantedObject>();
   readonly #keysByKind = new MultiMap<NetBoxKind, string>();
   readonly remarks: Remark[] = [];
-  /** What cannot be compared, so that nobody may call it as it should be. */
+  /** Objects that could not be compared, and therefore must not be reported as up to date. */
   readonly problems: Remark[] = [];
-  /** Keys of guests that exist in Proxmox and that the configuration leaves out. */
+  /** Keys of the guests that exist in Proxmox but are excluded by the configuration. */
   readonly excluded = new Set<string>();
   readonly #excludedNetworks: readonly (IpNetwork | null)[];
 
@@ -110,12 +111,12 @@ export class WantedObjects {
     this.#excludedNetworks = excludePrefixes.map(parseNetwork);
   }
 
-  /** Whether the configuration leaves out an address. */
+  /** Whether the configuration excludes an address. */
   isExcluded(address: string): boolean {
     return this.#excludedNetworks.some((network) => contains(network, parseNetwork(address)));
   }
 
-  /** Adds an object unless one of that key is there; returns the reference to it. */
+  /** Adds an object unless its key already exists, and returns a reference to it. */
   add(object: Pick<WantedObject, 'kind' | 'key' | 'label' | 'fields'> & Partial<WantedObject>): Ref {
     if (!this.#objects.has(object.key)) {
       this.#keysByKind.add(object.kind, object.key);
@@ -166,7 +167,7 @@ export class WantedObjects {
     return this.#keysByKind.get(kind).flatMap((key) => this.#objects.get(key) ?? []);
   }
 
-  /** Key of the cluster, node or guest that an object is a part of, or is itself. */
+  /** Returns the key of the cluster, node or guest that an object belongs to, which may be its own key. */
   subjectOf(key: string): string | null {
     for (let next: string | null = key; next !== null; ) {
       const object = this.#objects.get(next);
@@ -177,40 +178,41 @@ export class WantedObjects {
     return null;
   }
 
-  remark(cluster: string | null, label: string, text: string): void {
-    this.remarks.push({ cluster, label, text });
+  remark(cluster: string | null, label: string, message: Message): void {
+    this.remarks.push({ cluster, label, ...message });
   }
 
-  problem(cluster: string | null, label: string, text: string): void {
-    this.problems.push({ cluster, label, text });
+  problem(cluster: string | null, label: string, message: Message): void {
+    this.problems.push({ cluster, label, ...message });
   }
 }
 
-/** A fact of Proxmox, kept up to date. */
+/** Returns a field for which Proxmox is the source of truth. */
 export function fact(value: FieldValue): WantedField {
   return { value, upkeep: 'always', isFact: true };
 }
 
-/** Set when the object is made, and left to people afterwards. */
+/** Returns a field that is set only when the object is created. */
 export function atFirst(value: FieldValue): WantedField {
   return { value, upkeep: 'once', isFact: false };
 }
 
-/** Kept up to date unless people switched that off, or entered the object themselves. */
+/** Returns a field that is updated if its overwrite flag is on and the sync created the object. */
 export function unlessKept(overwrites: boolean, value: FieldValue): WantedField {
   return { value, upkeep: overwrites ? 'always' : 'once', isFact: false };
 }
 
-/** Follows Proxmox until a user changes it. Not set on objects that users entered. */
+/** Returns a field that is updated until a user changes it. It is not set on manually entered objects. */
 export function owned(value: FieldValue): WantedField {
   return { value, upkeep: 'ifOurs', isFact: false };
 }
 
-/** Set where nothing stands. */
+/** Returns a field that is set only while it is empty. */
 export function whereEmpty(value: FieldValue): WantedField {
   return { value, upkeep: 'ifEmpty', isFact: true };
 }
 
+/** Whether a value is a reference to another desired object. */
 export function isRef(value: unknown): value is Ref {
   return typeof value === 'object' && value !== null && 'ref' in value;
 }

@@ -1,13 +1,14 @@
 import type { Cluster } from '../contract/model/cluster.ts';
 import { addCluster } from './clusterObjects.ts';
 import { addGuest } from './guestObjects.ts';
+import { netboxFindingMessages } from './netboxFindingMessages.ts';
 import { PluginRecords } from './pluginObjects.ts';
 import type { NetBoxSettings } from './settings.ts';
 import { SharedObjects } from './sharedObjects.ts';
 import type { FleetSource } from './source.ts';
 import { WantedObjects } from './wanted.ts';
 
-/** What NetBox is to hold of these clusters. Clusters that were not read now are left out, whatever was known before. */
+/** Builds the desired NetBox objects for these clusters. Clusters without current data are skipped. */
 export function wantedObjects(source: FleetSource, general: NetBoxSettings): WantedObjects {
   const objects = new WantedObjects(general.excludePrefixes);
   const shared = new SharedObjects(
@@ -18,7 +19,11 @@ export function wantedObjects(source: FleetSource, general: NetBoxSettings): Wan
     if (whyNotRead(cluster) !== null) continue;
     const tenant = general.tenants?.get(cluster.key);
     if (typeof tenant === 'string') {
-      objects.problem(cluster.key, cluster.name, `is left out: ${tenant}`);
+      objects.problem(
+        cluster.key,
+        cluster.name,
+        netboxFindingMessages.clusterSkipped.message({ reason: tenant }),
+      );
       continue;
     }
     const chosen = general.endpoints?.get(cluster.key)?.choices?.overwrite;
@@ -33,16 +38,12 @@ export function wantedObjects(source: FleetSource, general: NetBoxSettings): Wan
         ? null
         : new PluginRecords(place, endpoint.id, objects, settings.overwrite);
     if (records === null && settings.withRecords && settings.endpoints !== null)
-      objects.remark(
-        cluster.key,
-        cluster.name,
-        'has no Proxmox endpoint in the plugin, whose own records are left out',
-      );
+      objects.remark(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
     if (endpoint?.unreadSettings != null)
       objects.remark(
         cluster.key,
         cluster.name,
-        `goes without the names of devices and the roles in the plugin's general settings, which NetBox does not show: ${endpoint.unreadSettings}`,
+        netboxFindingMessages.settingsUnreadable.message({ reason: endpoint.unreadSettings }),
       );
     records?.addCluster(source);
     for (const guest of guests) {
@@ -60,15 +61,15 @@ export function wantedObjects(source: FleetSource, general: NetBoxSettings): Wan
   return objects;
 }
 
-/** Why a cluster cannot be compared with NetBox, for people; `null` when its members and guests were read. */
+/** Returns the reason why a cluster cannot be compared with NetBox, or `null` if its nodes and guests were read. */
 export function whyNotRead(cluster: Cluster): string | null {
   const { freshness, sections, duplicateOf } = cluster;
-  if (duplicateOf !== null) return `looks like the same Proxmox cluster as ${duplicateOf}`;
+  if (duplicateOf !== null) return netboxFindingMessages.duplicateCluster({ cluster: duplicateOf });
   const error = freshness.error ?? sections.status.error ?? sections.resources.error;
   if (error !== null) return error.message;
   return freshness.lastSuccessMs === null ||
     sections.status.state !== 'read' ||
     sections.resources.state !== 'read'
-    ? 'was not read yet'
+    ? netboxFindingMessages.clusterNotRead()
     : null;
 }

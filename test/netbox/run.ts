@@ -5,8 +5,8 @@ import { startNetBox } from '../support/netbox/netboxServer.ts';
 import { realNetBox } from '../support/netbox/netboxUnderTest.ts';
 
 /*
- * Runs what is tried on the stand-in on a real NetBox as well: the one that PROXBOX_TEST_NETBOX names, which is emptied, else one
- * of its own.
+ * Runs the stand-in's tests against a real NetBox too. It uses and empties the one in PROXBOX_TEST_NETBOX, or else
+ * starts its own.
  */
 
 const files = [

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
 import type { FleetSnapshot } from '../../src/contract/model/fleet.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import type { PluginCalls } from '../support/plugin/pluginCalls.ts';
 import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
@@ -8,7 +10,7 @@ import { PluginSetting } from './pluginHarness.ts';
 
 const encryption = { netboxPlugin: { encryptionKey: 'what-encrypts-credentials-of-netbox-01' } };
 
-describe("the backend of NetBox's plugin", () => {
+describe('the backend for the NetBox plugin', () => {
   let setting: PluginSetting;
   beforeEach(async () => {
     setting = await PluginSetting.start();
@@ -24,7 +26,7 @@ describe("the backend of NetBox's plugin", () => {
     return [...new Set(rows.map(({ cluster_name: name }) => name))];
   };
 
-  it('is found and accepts a key that is for NetBox', async () => {
+  it("is detected by the plugin and accepts only the plugin's key", async () => {
     const { plugin } = await setting.open(['lab']);
     const { body } = await plugin.call('GET', '/', undefined, true);
     assert.match((body as { message: string }).message, /^Proxbox Backend/);
@@ -33,7 +35,7 @@ describe("the backend of NetBox's plugin", () => {
     assert.equal(await plugin.checkKey(), 'refused: 401');
   });
 
-  it('takes its first key from NetBox when that is the secret that only its owner can read', async () => {
+  it('accepts its first key from NetBox only if it is the bootstrap secret', async () => {
     const { plugin, opened } = await setting.open(['lab'], { apiKeys: [] });
     assert.equal(await plugin.checkKey(), 'not registered: 403');
     plugin.key = readFileSync(opened.writeSide?.firstKey?.file ?? assert.fail(), 'utf8').trim();
@@ -43,7 +45,7 @@ describe("the backend of NetBox's plugin", () => {
     assert.deepEqual((me.body as { permissions: unknown }).permissions, ['view', 'netbox_plugin']);
   });
 
-  it('knows a cluster of the configuration by the number that NetBox has for it, and keeps no credentials', async () => {
+  it("identifies a configured cluster by its endpoint's NetBox ID, without storing credentials", async () => {
     const { plugin, admin } = await setting.open(['lab', 'edge'], encryption);
     const pushed = setting.endpoint('edge', 7);
     const { status, body } = await plugin.call('POST', '/proxmox/endpoints', pushed);
@@ -62,7 +64,7 @@ describe("the backend of NetBox's plugin", () => {
     assert.deepEqual(await clustersOn(plugin, '7'), []);
     assert.equal(setting.isStored(pushed.token_value), false);
     assert.equal(setting.isStored(pushed.name), true);
-    // Twice changed, and once sent again.
+    // The journal has the two changes, but not the unchanged repeat.
     const journal = await admin.call('GET', '/audit?action=netbox_registration');
     const { entries } = journal.body as { entries: { target: string }[] };
     assert.deepEqual(
@@ -71,7 +73,7 @@ describe("the backend of NetBox's plugin", () => {
     );
   });
 
-  it('reads a cluster that only NetBox knows, also after a restart, and keeps its credentials encrypted', async () => {
+  it('polls a cluster that only NetBox registered, with encrypted credentials that survive a restart', async () => {
     const first = await setting.open(['edge'], encryption);
     const pushed = setting.endpoint('lab', 3);
     assert.equal((await first.plugin.call('POST', '/proxmox/endpoints', pushed)).status, 200);
@@ -104,10 +106,11 @@ describe("the backend of NetBox's plugin", () => {
     await other.stop();
     assert.equal((await plugin.call('PUT', '/proxmox/endpoints/3', pushed)).status, 200);
 
-    // What is sent to another server needs credentials of its own.
+    // A new address requires new credentials.
     const { token_value: _, ...elsewhere } = { ...pushed, port: pushed.port + 1 };
     const moved = await plugin.call('PUT', '/proxmox/endpoints/3', elsewhere);
-    assert.deepEqual([moved.status, /again/.test(JSON.stringify(moved.body))], [422, true]);
+    assert.equal(moved.status, 422);
+    assert.match(JSON.stringify(moved.body), messagePattern(pluginBackendMessages.credentialsRequired));
     await plugin.call('PUT', '/proxmox/endpoints/3', { enabled: false });
     const left = (await admin.call('GET', '/fleet')).body as FleetSnapshot;
     assert.deepEqual(
@@ -116,7 +119,7 @@ describe("the backend of NetBox's plugin", () => {
     );
   });
 
-  it('leaves a cluster to the configuration once that has it, under whatever name', async () => {
+  it('uses the configured cluster once a registered one is added to the configuration', async () => {
     const first = await setting.open(['edge'], encryption);
     const pushed = { ...setting.endpoint('lab', 3), name: 'lab (nb:3)' };
     await first.plugin.call('POST', '/proxmox/endpoints', pushed);
@@ -132,7 +135,7 @@ describe("the backend of NetBox's plugin", () => {
     );
   });
 
-  it('sees that NetBox means a cluster of the configuration when it names it otherwise', async () => {
+  it('recognizes a configured cluster that NetBox registers under another address', async () => {
     const { plugin, admin } = await setting.open(['lab'], encryption);
     const pushed = { ...setting.endpoint('lab', 1), domain: 'localhost' };
     assert.equal((await plugin.call('POST', '/proxmox/endpoints', pushed)).status, 200);
@@ -145,7 +148,7 @@ describe("the backend of NetBox's plugin", () => {
     assert.equal(setting.isStored(pushed.token_value), false);
   });
 
-  it('goes on with the number that another backend had, which NetBox keeps', async () => {
+  it('keeps the endpoint ID that a previous backend stored in NetBox', async () => {
     const netbox = await startStandIn();
     assert.ok(netbox.standIn);
     netbox.standIn.interfere = ({ path }) => {
@@ -163,7 +166,7 @@ describe("the backend of NetBox's plugin", () => {
     await netbox.stop();
   });
 
-  it('shows guests, nodes and storages of the cluster that is meant as Proxmox has them', async () => {
+  it('passes through the guests, nodes and storages of the selected cluster', async () => {
     const { plugin } = await setting.open(['lab', 'edge'], encryption);
     for (const [name, id] of [
       ['lab', 1],
@@ -198,22 +201,28 @@ describe("the backend of NetBox's plugin", () => {
     assert.equal((await plugin.call('GET', '/proxmox/nowhere/qemu/101/config')).status, 422);
   });
 
-  it('says what to do where it has no place for credentials', async () => {
+  it('names the missing setting if it cannot store credentials', async () => {
     const { plugin } = await setting.open(['edge']);
     const cluster = await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1));
     assert.equal(cluster.status, 422);
-    assert.match((cluster.body as { message: string }).message, /netboxPlugin\.encryptionKeyEnv/);
+    assert.match(
+      (cluster.body as { message: string }).message,
+      messagePattern(pluginBackendMessages.clusterNotConfigured),
+    );
     const netbox = await plugin.call(
       'POST',
       '/netbox/endpoint',
       pushedNetBox('http://127.0.0.1:1', 'x'.repeat(40)),
     );
     assert.equal(netbox.status, 422);
-    assert.match((netbox.body as { message: string }).message, /netboxPlugin\.encryptionKeyEnv/);
+    assert.match(
+      (netbox.body as { message: string }).message,
+      messagePattern(pluginBackendMessages.netboxNotConfigured),
+    );
     assert.deepEqual((await plugin.call('GET', '/netbox/endpoint')).body, []);
   });
 
-  it('keeps the token of NetBox encrypted, and answers it never', async () => {
+  it('stores the NetBox token encrypted and never returns it', async () => {
     const { plugin } = await setting.open(['edge'], encryption);
     const token = `nbt_aaaabbbbcccc.${'s3cret'.repeat(7)}`;
     const pushed = pushedNetBox('http://127.0.0.1:1', token);
@@ -224,12 +233,12 @@ describe("the backend of NetBox's plugin", () => {
     assert.equal(setting.isStored(secret), false);
   });
 
-  it('answers 404 to a partial change of a NetBox that is not registered', async () => {
+  it('returns 404 for a partial update of an unregistered NetBox', async () => {
     const { plugin } = await setting.open(['lab'], encryption);
     assert.equal((await plugin.call('PUT', '/netbox/endpoint/1', { enabled: true })).status, 404);
   });
 
-  it('lets no other key register anything', async () => {
+  it('rejects registrations from other keys', async () => {
     const { admin } = await setting.open(['lab'], encryption);
     assert.equal((await admin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1))).status, 403);
     assert.equal((await admin.call('GET', '/proxmox/endpoints')).status, 403);

@@ -4,18 +4,23 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
 import {
   readSyncArguments,
   type SyncArguments,
   SyncUsageError,
 } from '../../src/aggregator/cli/syncArguments.ts';
 import { exitCodes, SyncFailure } from '../../src/aggregator/cli/syncCommand.ts';
+import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
+import { syncReportMessages } from '../../src/aggregator/netbox/syncReportMessages.ts';
 import { takeUpdateLock } from '../../src/aggregator/netbox/updateLock.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
+import { netboxChangeMessages } from '../../src/netbox/netboxChangeMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { removeGuest } from '../../src/simulator/world/guestBirth.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
@@ -30,7 +35,7 @@ interface Ended {
   readonly stderr: string;
 }
 
-describe('the command sync', () => {
+describe('the sync command', () => {
   let folder: string;
   let config: string;
   let simulator: Simulator;
@@ -72,12 +77,22 @@ describe('the command sync', () => {
     syncOnce(simulator.clusters, { url: netbox.url, token: netbox.token }, args);
   const writes = (): number => netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length ?? 0;
 
-  it('shows the difference without writing, writes it, and then finds none', async () => {
+  it('previews the difference, writes it, and then finds none', async () => {
     const dry = await sync('--dry-run');
     assert.equal(dry.code, 0, dry.stderr);
-    assert.match(dry.stdout, /^\+ virtual machine web-1 \(is not in NetBox\)$/m);
-    assert.match(dry.stdout, /Nothing was written\. Differences: \d+ new, 0 changed/);
-    assert.equal(dry.stderr, 'Reading clusters …\nReading guests …\nReading NetBox …\n');
+    assert.ok(
+      dry.stdout.split('\n').includes(`+ virtual machine web-1 (${netboxChangeMessages.notInNetBox()})`),
+    );
+    assert.match(
+      dry.stdout,
+      messagePattern(syncReportMessages.dryRunSummary, { created: /\d+/, updated: 0 }),
+    );
+    assert.equal(
+      dry.stderr,
+      [cliMessages.progressClusters, cliMessages.progressGuests, cliMessages.progressNetBox]
+        .map((step) => `${step()}…\n`)
+        .join(''),
+    );
     assert.equal(writes(), 0);
 
     const first = await sync('--json');
@@ -92,7 +107,7 @@ describe('the command sync', () => {
     assert.ok(again.requests.reads <= 30);
   });
 
-  it('marks guests that are gone only after they were shown, and deletes what was marked', async () => {
+  it('marks orphaned VMs only with a current sweep code, and deletes only marked ones', async () => {
     const lab = simulator.world.clusters.get('lab')?.world ?? assert.fail();
     removeGuest(lab, lab.guests.get(150) ?? assert.fail());
     lab.revision += 1;
@@ -106,17 +121,23 @@ describe('the command sync', () => {
     assert.deepEqual(await status(), { value: 'offline', label: 'offline' });
 
     const before = writes();
-    await assert.rejects(inProcess({ sweepCode: '00000000' }), /are not those of this code any more/);
+    await assert.rejects(
+      inProcess({ sweepCode: '00000000' }),
+      messagePattern(netboxSyncMessages.sweepCodeOutdated),
+    );
     assert.equal(writes(), before);
     const { sweepCode } = await inProcess({ isDryRun: true });
     await inProcess({ sweepCode, deletes: true });
     assert.deepEqual(await status(), { value: 'decommissioning', label: 'decommissioning' });
-    await assert.rejects(inProcess({ sweepCode, deletes: true }), /are not those of this code any more/);
+    await assert.rejects(
+      inProcess({ sweepCode, deletes: true }),
+      messagePattern(netboxSyncMessages.sweepCodeOutdated),
+    );
     const marked = await inProcess({ isDryRun: true });
     const lines = reportLines(await inProcess({ sweepCode: marked.sweepCode, deletes: true }));
     assert.deepEqual(
       lines.filter((line) => line.includes('scratch')),
-      ['- virtual machine scratch (is gone from Proxmox)'],
+      [`- virtual machine scratch (${netboxChangeMessages.deletedInProxmox()})`],
     );
     assert.equal(
       (await netbox.all(vms)).some(({ name }) => name === 'scratch'),
@@ -124,7 +145,7 @@ describe('the command sync', () => {
     );
   });
 
-  it('gives way to another update, or waits until its time is up', async () => {
+  it('fails or waits until its timeout while another sync is running', async () => {
     const lock = takeUpdateLock(`${netbox.url}/`, systemClock);
     assert.ok(lock);
     const failsWith = (exitCode: number) => (error: unknown) =>
@@ -135,7 +156,7 @@ describe('the command sync', () => {
     assert.deepEqual((await inProcess({ waits: true, clusters: ['edge'] })).failed, []);
   });
 
-  it('writes into a branch, which it makes, and says of one that was merged that it takes no changes', async () => {
+  it('creates and writes to a branch, and rejects a merged one', async () => {
     const branching = await startStandIn({ hasBranches: true });
     const own = { url: branching.url, token: branching.token };
     const sent = () => branching.standIn?.requests ?? [];
@@ -150,15 +171,15 @@ describe('the command sync', () => {
       Object.assign(branching.standIn?.tables.branches[0] ?? {}, { state: 'merged' });
       await assert.rejects(
         syncOnce(simulator.clusters, own, { branch: 'from-proxmox' }),
-        /branch from-proxmox takes no changes: it is merged\. Name another one/,
+        messagePattern(netboxSyncMessages.branchClosed, { branch: 'from-proxmox', status: 'merged' }),
       );
-      await assert.rejects(inProcess({ branch: 'x' }), /netbox-branching is not installed/);
+      await assert.rejects(inProcess({ branch: 'x' }), messagePattern(netboxSyncMessages.branchingMissing));
     } finally {
       await branching.stop();
     }
   });
 
-  it('says what is wrong with its arguments, and which server does not answer', async () => {
+  it('reports invalid arguments and an unreachable NetBox', async () => {
     assert.equal((await sync('--cluster', 'nowhere')).code, 2);
     assert.equal((await sync('--dry-run', '--sweep', 'x')).code, 2);
     assert.throws(() => readSyncArguments(['--config', config, '--adopt', 'lab/101=web']), SyncUsageError);
@@ -167,12 +188,18 @@ describe('the command sync', () => {
     writeFileSync(elsewhere, JSON.stringify(configFor(simulator.clusters, { netbox: own })));
     const { code, stderr } = await sync('--config', elsewhere);
     assert.equal(code, 1);
-    assert.match(stderr, /NetBox at 127\.0\.0\.1:1: connect ECONNREFUSED/);
+    assert.match(
+      stderr,
+      messagePattern(netboxSyncMessages.runFailed, {
+        endpoint: '127.0.0.1:1',
+        cause: /connect ECONNREFUSED.*/,
+      }),
+    );
   });
 });
 
-describe('the command sync, for the whole demo and a NetBox with its plugin', () => {
-  it('needs at most 65 requests, and 30 that only read when nothing has changed', async () => {
+describe('the sync command with the whole demo fleet and the plugin', () => {
+  it('needs at most 65 requests, and at most 30 reads when nothing has changed', async () => {
     const simulator = await startSimulator({ calm: true });
     const netbox = await startStandIn({ hasPlugin: true });
     try {

@@ -2,14 +2,16 @@ import assert from 'node:assert/strict';
 import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
+import { httpMessages } from '../../src/http/httpMessages.ts';
 import { refreshFacts } from '../../src/simulator/world/guestConfig.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
 import { startIntentService, switchOn } from './intentHarness.ts';
 
 const vms = '/virtualization/virtual-machines/';
 
-describe('an aggregator that keeps a NetBox', () => {
+describe('an aggregator that syncs to NetBox', () => {
   let netbox: NetBoxUnderTest;
   let service: Service;
 
@@ -40,7 +42,7 @@ describe('an aggregator that keeps a NetBox', () => {
   const updated = (): Promise<NetBoxState> =>
     eventually(state, ({ running, lastUpdate }) => running === null && lastUpdate !== null);
 
-  it('tells the difference without writing, and writes the part of it that is asked for', async () => {
+  it('returns the difference without writing, and then writes the selected part', async () => {
     await start(false);
     const { status, body } = await service.ask('/netbox/difference');
     assert.equal(status, 200);
@@ -64,7 +66,7 @@ describe('an aggregator that keeps a NetBox', () => {
     assert.equal((await netbox.all('/dcim/devices/')).length, 1);
   });
 
-  it('tells site, tenant and role of what it keeps, as people gave them in NetBox', async () => {
+  it('returns the NetBox page and role of the synced objects', async () => {
     await start(false);
     assert.deepEqual((await service.ask('/netbox/objects')).body, { objects: [] });
     await post({ subjects: ['vm:lab/101'] });
@@ -82,16 +84,19 @@ describe('an aggregator that keeps a NetBox', () => {
     assert.equal(web?.url, `${netbox.url}/virtualization/virtual-machines/${web?.netboxId}/`);
   });
 
-  it('says that the file with the authorities of NetBox cannot be read', async () => {
+  it("reports that NetBox's CA file cannot be read", async () => {
     await start(false, { caFile: '/nowhere/ca.pem' });
     for (const path of ['/netbox/difference', '/netbox/objects']) {
       const { status, body } = await service.ask(path);
       assert.equal(status, 502);
-      assert.match(JSON.stringify(body), /the CA file \/nowhere\/ca\.pem cannot be read \(ENOENT\)/);
+      assert.match(
+        JSON.stringify(body),
+        messagePattern(httpMessages.invalidCaFile, { file: '/nowhere/ca.pem', reason: /.*ENOENT.*/ }),
+      );
     }
   });
 
-  it('follows a change in Proxmox with few writes', async () => {
+  it('syncs a change in Proxmox with two writes', async () => {
     await start(true);
     const { lastUpdate } = await updated();
     assert.deepEqual(lastUpdate?.failed, []);
@@ -107,13 +112,13 @@ describe('an aggregator that keeps a NetBox', () => {
       state,
       ({ running, lastUpdate: last }) => running === null && last?.run !== lastUpdate?.run,
     );
-    // The machine, and the DNS name of its address.
+    // One write for the VM, and one for the DNS name of its address.
     assert.equal(next.lastUpdate?.requests.writes, 2);
   });
 });
 
 describe('a guest that an intent document changes', () => {
-  it('is updated in NetBox when its run has ended, and nothing else is', async () => {
+  it('is the only guest synced after the run has finished', async () => {
     const netbox = await startStandIn();
     const service = await startIntentService({
       netbox: { url: netbox.url, token: netbox.token, followOwnChanges: true },
@@ -142,7 +147,7 @@ describe('a guest that an intent document changes', () => {
     }
   });
 
-  it('is updated then as well where all changes are followed, whenever the clusters are read next', async () => {
+  it('is synced without waiting for the next poll when followChanges is on', async () => {
     const netbox = await startStandIn();
     const service = await startIntentService({
       netbox: { url: netbox.url, token: netbox.token, followChanges: true },

@@ -116,7 +116,7 @@ export class BranchSetting {
   }
 }
 
-/** Returns the status and reason code of a refusal. */
+/** Returns the status and reason code of a rejection. */
 export function refusalOf({ status, body }: PluginReply): [number, unknown] {
   return [status, (body as Row).reason];
 }

@@ -4,7 +4,7 @@ import { disksPath, vmsPath } from '../support/plugin/branchStandIn.ts';
 import { eventually } from './harness.ts';
 import { BranchSetting, refusalOf } from './pluginBranchHarness.ts';
 
-describe('a NetBox branch on its way to Proxmox', () => {
+describe('a NetBox branch that is applied to Proxmox', () => {
   let world: BranchSetting;
   let web: number;
   beforeEach(async () => {
@@ -29,7 +29,7 @@ describe('a NetBox branch on its way to Proxmox', () => {
   const requests = async (): Promise<Row[]> =>
     ((await world.admin.call('GET', '/intent/deletion-requests')).body as { requests: Row[] }).requests;
 
-  it('is planned from the branch with nothing but NetBox IDs, across clusters, without changing anything', async () => {
+  it('is planned across clusters from NetBox IDs alone, without changing anything', async () => {
     const before = world.config('lab', 101);
     world.branch.update(vmsPath, web, { description: 'edited' });
     world.branch.update(vmsPath, await world.vm('camera-nvr'), { name: 'camera-2' });
@@ -52,7 +52,7 @@ describe('a NetBox branch on its way to Proxmox', () => {
     assert.deepEqual([blocked.permitted, blocked.verdicts[0]?.reason], [false, 'update_requires_vm_stop']);
   });
 
-  it('grows and adds disks, and leaves alone what was changed in Proxmox since the last sync', async () => {
+  it('grows and adds disks without undoing later changes in Proxmox', async () => {
     world.guests('lab').get(101)?.config.set('cores', '6');
     world.branch.update(vmsPath, web, { comments: 'more room' });
     world.branch.update(disksPath, diskOf(web), { size: 40_960 });
@@ -106,7 +106,7 @@ describe('a NetBox branch on its way to Proxmox', () => {
     assert.equal(((await world.netbox.named(vmsPath, 'app-1')).custom_fields as Row).proxmox_vm_id, lowest);
   });
 
-  it('blocks a new VM that has no node, or is in no Proxmox cluster', async () => {
+  it('blocks a new VM that has no node or is not in a Proxmox cluster', async () => {
     addVm('no-node', {});
     addVm(
       'no-cluster',
@@ -119,7 +119,7 @@ describe('a NetBox branch on its way to Proxmox', () => {
     );
   });
 
-  it('keeps one metadata block and the further lines of the notes', async () => {
+  it('keeps one metadata block and the remaining lines of the notes', async () => {
     const block = (tenant: number): string => `\`\`\`netbox-metadata\n{"tenant": ${tenant}}\n\`\`\``;
     world
       .guests('lab')
@@ -154,7 +154,7 @@ describe('a NetBox branch on its way to Proxmox', () => {
     assert.equal(world.guests('lab').has(105), true);
   });
 
-  it("tags a guest while NetBox's deletion request is open, and takes no other tag", async () => {
+  it("tags a guest while NetBox's deletion request is open, and rejects other tags", async () => {
     const target = { vmid: 105, node: 'pve2', kind: 'qemu', tag: 'proxbox-pending-deletion' };
     const isTagged = (): boolean => String(world.config('lab', 105).tags).includes(target.tag);
     assert.equal(

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
+import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import type { PluginCalls, PluginReply } from '../support/plugin/pluginCalls.ts';
 import { adminKey, PluginSetting, pluginKey } from './pluginHarness.ts';
 
 const guest = { vmid: 105, node: 'pve2', kind: 'qemu' };
 const tomsKey = 'the-key-of-tom-who-decides-on-deletions';
 
-describe('a deletion that was decided in NetBox', () => {
+describe('a deletion that was approved in NetBox', () => {
   let setting: PluginSetting;
   let plugin: PluginCalls;
   let admin: PluginCalls;
@@ -16,7 +18,7 @@ describe('a deletion that was decided in NetBox', () => {
   });
   afterEach(() => setting.stop());
 
-  /** @param more what the plugin's key may do beside asking for deletions */
+  /** @param more permissions of the plugin's key in addition to requesting deletions */
   const open = async (...more: 'authorize_deletion_request'[]): Promise<void> => {
     ({ plugin, admin } = await setting.open(['lab', 'edge'], {
       apiKeys: [
@@ -43,18 +45,18 @@ describe('a deletion that was decided in NetBox', () => {
   const isThere = (): boolean =>
     setting.simulator.world.clusters.get('lab')?.world.guests.has(guest.vmid) ?? assert.fail();
 
-  it('becomes a request that a person has to approve here, however often NetBox asks', async () => {
+  it('becomes one approval request, even if NetBox repeats it', async () => {
     await open();
     const first = await execute();
     assert.equal(first.status, 409, JSON.stringify(first.body));
     const { detail, deletion_request_id: id } = first.body as Record<string, unknown>;
-    assert.match(String(detail), /^Proxbox request \d+ .*Nothing was deleted yet/);
+    assert.match(String(detail), messagePattern(pluginBackendMessages.approvalNeeded, { id: Number(id) }));
     assert.equal(((await execute()).body as Record<string, unknown>).deletion_request_id, id);
     const { body } = await admin.call('GET', `/intent/deletion-requests/${id}`);
     const { state, requested_by: by, reason } = body as Record<string, unknown>;
     assert.deepEqual(
       [state, by, reason],
-      ['pending', 'netbox', 'Decided in NetBox (deletion request 31 there)'],
+      ['pending', 'netbox', pluginBackendMessages.approvedInNetBox({ id: 31 })],
     );
     assert.equal(isThere(), true);
 
@@ -66,7 +68,7 @@ describe('a deletion that was decided in NetBox', () => {
     assert.equal(isThere(), false);
   });
 
-  it('is carried out at once when an administrator trusts the people of that NetBox, which the journal shows', async () => {
+  it("is executed immediately and journaled if NetBox's key is trusted", async () => {
     await open('authorize_deletion_request');
     const { status, body } = await execute();
     assert.equal(status, 200, JSON.stringify(body));
@@ -79,7 +81,7 @@ describe('a deletion that was decided in NetBox', () => {
     );
   });
 
-  it('is refused for a guest that no registered cluster has, and where nothing may be changed', async () => {
+  it('is rejected for an unknown guest and while writes are disabled', async () => {
     await open('authorize_deletion_request');
     const elsewhere = { ...guest, node: 'pve1' };
     const missing = await plugin.call('POST', '/intent/deletion-requests/31/execute', elsewhere);

@@ -55,7 +55,7 @@ describe('the full update that the standalone scheduler calls', () => {
     assert.notEqual(((await world.netbox.named(vmsPath, 'web-1')).status as Row).value, 'decommissioning');
   });
 
-  it('fails when NetBox refuses a part, and never writes for a key without the permission', async () => {
+  it('rejects a key without the permission, and fails if NetBox rejects a write', async () => {
     const before = writes();
     assert.equal((await world.admin.call('GET', '/full-update')).status, 403);
     assert.equal(writes(), before);

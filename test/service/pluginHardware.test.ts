@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { freePort } from '../../scripts/lib/processes.ts';
+import { hardwareDiscoveryMessages } from '../../src/aggregator/plugin/hardware/hardwareDiscoveryMessages.ts';
+import type { MessageFormat } from '../../src/base/messageCatalog.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { settingsPath } from '../support/netbox/netboxFields.ts';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { hardwareOutputs } from '../support/plugin/hardwareOutputs.ts';
@@ -72,7 +75,14 @@ describe('hardware discovery over SSH', () => {
       proxmox_endpoint_ids: String(world.endpoints.lab),
     });
     assert.equal(ok, true);
-    return warnings.filter((text) => text.startsWith('Hardware discovery'));
+    const patterns = [
+      hardwareDiscoveryMessages.failed,
+      hardwareDiscoveryMessages.skipped,
+      hardwareDiscoveryMessages.nodesUnreadable,
+      hardwareDiscoveryMessages.serialPreserved,
+      hardwareDiscoveryMessages.macPreserved,
+    ].map((format) => messagePattern(format as MessageFormat<string>));
+    return warnings.filter((text) => patterns.some((pattern) => pattern.test(text)));
   };
   const serialOf = async (node: string) => (await world.netbox.named(devices, node)).serial;
   const writes = () => world.netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length;
@@ -119,7 +129,7 @@ describe('hardware discovery over SSH', () => {
     assert.equal(writes(), before + 1, 'only the change of the settings');
   });
 
-  it('leaves out a node whose host key changed or that does not answer, and completes the others', async () => {
+  it('skips a node that is unreachable or whose host key changed, and completes the others', async () => {
     credentials = {
       pve1: { known_host_fingerprint: sshd.fingerprints.unrelated },
       pve2: { port: await freePort() },
@@ -133,7 +143,7 @@ describe('hardware discovery over SSH', () => {
     assert.match(warnings.find((text) => text.includes('pve2')) ?? '', /ECONNREFUSED/);
   });
 
-  it('reports a refused login, an unreadable key and oversized output without any secret', async () => {
+  it('reports a rejected login, an unreadable key and oversized output without leaking secrets', async () => {
     credentials = {
       pve1: { private_key: '', password: 'wrong-secret' },
       pve2: { private_key: 'broken-secret' },

@@ -18,16 +18,16 @@ const operatorKey = 'the-key-of-somebody-at-the-console-0001';
 
 export interface RunningBackend {
   readonly opened: OpenedAggregator;
-  /** What NetBox asks it. */
+  /** A client with the plugin's key. */
   readonly plugin: PluginCalls;
-  /** What an administrator asks it. */
+  /** A client with an administrator's key. */
   readonly admin: PluginCalls;
-  /** What somebody asks it who may update NetBox. */
+  /** A client with a key that may sync NetBox. */
   readonly operator: PluginCalls;
   stop(): Promise<void>;
 }
 
-/** Simulated clusters and a store, over which aggregators come and go. */
+/** Simulated clusters and a store that successive aggregators share. */
 export class PluginSetting {
   readonly simulator: Simulator;
   readonly folder = mkdtempSync(path.join(tmpdir(), 'netbox-plugin-'));
@@ -38,12 +38,16 @@ export class PluginSetting {
   }
 
   static async start(clusters: readonly string[] = ['lab', 'edge']): Promise<PluginSetting> {
-    // A real node takes 3 s to refuse a credential.
+    // A real node takes 3 seconds to reject a credential.
     const options = { calm: true, speed: 200, unauthorizedDelayMs: 0 };
     return new PluginSetting(await startSimulator({ clusters, ...options }));
   }
 
-  /** @param known clusters that the configuration has */
+  /**
+   * Starts an aggregator.
+   *
+   * @param known the names of the configured clusters
+   */
   async open(known: readonly string[], change: Partial<AggregatorConfigInput> = {}): Promise<RunningBackend> {
     const clusters = this.simulator.clusters.filter(({ name }) => known.includes(name));
     const config = configFor(clusters, {
@@ -79,13 +83,13 @@ export class PluginSetting {
     return running;
   }
 
-  /** A simulated cluster as NetBox registers it. */
+  /** Returns the registration that NetBox would send for a simulated cluster. */
   endpoint(name: string, netboxId: number): ReturnType<typeof pushedEndpoint> {
     const cluster = this.simulator.clusters.find((one) => one.name === name) ?? assert.fail();
     return pushedEndpoint(netboxId, cluster.endpoints[0]?.url ?? assert.fail(), cluster.token);
   }
 
-  /** Whether a text stands anywhere in the files of the store, as it is or as base64. */
+  /** Whether the store's files contain a text, in plain form or as base64. */
   isStored(text: string): boolean {
     const files = ['store.db', 'store.db-wal'].map((file) => path.join(this.folder, file));
     const bytes = files

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
 import { adminKey, PluginSetting, pluginKey } from './pluginHarness.ts';
 
-describe('a guest that is made and changed in NetBox', () => {
+describe('a guest that is created and changed in NetBox', () => {
   let setting: PluginSetting;
   beforeEach(async () => {
     setting = await PluginSetting.start();
@@ -27,7 +28,7 @@ describe('a guest that is made and changed in NetBox', () => {
       netbox_to_proxmox_typed_confirmation: writesPhrase,
       endpoints: [{ cluster: 'lab', allow_writes: true }],
     });
-    // Numbers of NetBox's endpoints are its own: here the second cluster comes first.
+    // NetBox's endpoint IDs do not follow the configuration's order.
     const pushed = [];
     for (const [name, id] of [
       ['edge', 1],
@@ -48,7 +49,7 @@ describe('a guest that is made and changed in NetBox', () => {
       tags: ['Proxbox', 'web server'],
       description: 'made in NetBox',
     };
-    // One call for each change, under the name of NetBox's job.
+    // The plugin sends one request per change, all with its job's ID.
     const apply = async (op: string, change: object): Promise<IntentRun> => {
       const diffs = [{ op, kind: 'qemu', payload: { ...payload, ...change } }];
       const planned = await plugin.call('POST', '/intent/plan', {
@@ -67,7 +68,10 @@ describe('a guest that is made and changed in NetBox', () => {
     assert.equal((await apply('create', {})).results[0]?.status, 'succeeded');
     assert.match(config()?.get('scsi0') ?? '', /size=16G/);
     const larger = await apply('update', { disk_gb: 32_768 });
-    assert.equal(larger.results[0]?.message, 'scsi0 has 32 GiB now.');
+    assert.equal(
+      larger.results[0]?.message,
+      applyResultMessages.diskResized({ disk: 'scsi0', size: '32 GiB' }),
+    );
     assert.match(config()?.get('scsi0') ?? '', /size=32G/);
     assert.equal((await apply('update', { disk_gb: 32_000 })).results[0]?.status, 'skipped');
   });

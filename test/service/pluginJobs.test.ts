@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { syncStageMessages } from '../../src/aggregator/plugin/stages/syncStageMessages.ts';
+import { stageStreamMessages } from '../../src/aggregator/serve/stream/stageStreamMessages.ts';
 import { type StageName, stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { listJob, registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import type { NetBoxStandIn } from '../support/netbox/netboxStandIn.ts';
@@ -12,7 +15,7 @@ const vms = '/virtualization/virtual-machines/';
 const endpoints = '/plugins/proxbox/endpoints/proxmox/';
 const allStages = Object.keys(stagePaths) as StageName[];
 
-describe('a job of the plugin that NetBox lists', function () {
+describe("a plugin job that appears in NetBox's job list", function () {
   this.timeout(90_000);
   let setting: PluginSetting;
   let netbox: NetBoxUnderTest;
@@ -39,7 +42,7 @@ describe('a job of the plugin that NetBox lists', function () {
 
   const stage = (name: string, which: StageName, query = {}): Promise<StageEnd> =>
     plugin.stage(stagePaths[which], { proxmox_endpoint_ids: String(ids[name]), ...query });
-  /** How each stage has ended, by `lab devices`. */
+  /** Runs a job and returns each stage's result, with keys such as `lab devices`. */
   const runJob = async (names = Object.keys(ids), stages = allStages): Promise<Map<string, StageEnd>> => {
     const ends = new Map<string, StageEnd>();
     for (const name of names)
@@ -59,7 +62,7 @@ describe('a job of the plugin that NetBox lists', function () {
     return changes.map(({ kind, object }) => `${kind} ${object}`);
   };
 
-  it('takes at most 60 requests for three clusters, and 25 each time when nothing has changed', async () => {
+  it('needs at most 60 requests for three clusters, and 25 when nothing has changed', async () => {
     await start(['prod', 'lab', 'edge']);
     listJob(netbox);
     const first = await methodsOf(runJob);
@@ -72,9 +75,9 @@ describe('a job of the plugin that NetBox lists', function () {
     assert.deepEqual(await methodsOf(runJob), Array(25).fill('GET'));
   });
 
-  describe('that begins as the full update before it', () => {
+  describe('that starts like the previous full update', () => {
     const coresOf = async (name: string): Promise<unknown> => (await netbox.named(vms, name)).vcpus;
-    /** A machine of the last cluster, changed in NetBox. */
+    /** The name of a VM in the last cluster that was edited in NetBox. */
     let changed: string;
     let first: string;
 
@@ -99,14 +102,14 @@ describe('a job of the plugin that NetBox lists', function () {
       assert.notEqual(await coresOf(changed), 99);
     });
 
-    it('writes nothing of other clusters when it turns out to be for the first alone', async () => {
+    it('leaves other clusters unchanged if it covers only the first', async () => {
       standIn.tables.jobs.length = 0;
       listJob(netbox, { proxmox_endpoint_ids: [String(ids[first])] });
       assert.ok([...(await runJob([first])).values()].every(({ ok }) => ok));
       assert.equal(await coresOf(changed), 99);
     });
 
-    it('writes nothing of other stages when it turns out to be for the first alone', async () => {
+    it('skips the other stages if it covers only the first', async () => {
       standIn.tables.jobs.length = 0;
       listJob(netbox, { sync_types: ['devices'] });
       await runJob(Object.keys(ids), ['devices']);
@@ -114,7 +117,7 @@ describe('a job of the plugin that NetBox lists', function () {
     });
   });
 
-  it('tells each stage what was written of it, and what NetBox has refused', async () => {
+  it('reports the writes and rejections of each stage', async () => {
     await start();
     listJob(netbox);
     standIn.interfere = ({ method, path, body }) => {
@@ -130,7 +133,8 @@ describe('a job of the plugin that NetBox lists', function () {
       [...ends.values()].filter(({ ok }) => !ok),
       [],
     );
-    const made = (end: StageEnd | undefined): number => Number(/(\d+) new/.exec(end?.message ?? '')?.[1]);
+    const made = (end: StageEnd | undefined): number =>
+      Number(messagePattern(stageStreamMessages.counts, { created: /(\d+)/ }).exec(end?.message ?? '')?.[1]);
     assert.equal(
       [...ends.values()].reduce((sum, end) => sum + made(end), 0),
       objects() - before,
@@ -142,7 +146,7 @@ describe('a job of the plugin that NetBox lists', function () {
     );
   });
 
-  it('names a guest that is gone in the stage of its own cluster', async () => {
+  it('reports an orphaned VM in the stage of its own cluster', async () => {
     await start();
     listJob(netbox);
     await runJob();
@@ -152,13 +156,19 @@ describe('a job of the plugin that NetBox lists', function () {
       warned.map(([key]) => key),
       ['lab virtual-machines'],
     );
-    assert.match(warned[0]?.[1].warnings.join() ?? '', /scratch \(150\).*--cluster lab --sweep/);
+    assert.match(
+      warned[0]?.[1].warnings.join() ?? '',
+      messagePattern(syncStageMessages.orphansFound, {
+        names: 'scratch (150)',
+        command: /.*--cluster lab --sweep.*/,
+      }),
+    );
   });
 
-  describe('and the setting Delete orphan VMs', () => {
+  describe('with Delete orphan VMs', () => {
     const destroy = (vmid: number): unknown =>
       setting.simulator.world.clusters.get('lab')?.world.guests.delete(vmid);
-    /** What the log of the job says. */
+    /** Runs a job and returns its log. */
     const job = async (id: string, query = {}): Promise<string> => {
       const lines: string[] = [];
       for (const name of Object.keys(ids))
@@ -182,57 +192,66 @@ describe('a job of the plugin that NetBox lists', function () {
     });
 
     for (const isListed of [true, false])
-      it(`mark a guest that the job before has named, and delete none (${isListed ? 'listed' : 'not listed'})`, async () => {
+      it(`marks a VM that the previous job reported, without deleting it (${isListed ? 'listed' : 'not listed'})`, async () => {
         if (!isListed) standIn.tables.jobs.length = 0;
-        assert.match(await job('a'), /scratch \(150\)\. The next update marks that/);
+        assert.match(
+          await job('a'),
+          messagePattern(syncStageMessages.orphansToMark, { names: 'scratch (150)' }),
+        );
         assert.deepEqual(await marked(), []);
-        assert.match(await job('b'), /^Gone from Proxmox and marked as decommissioning: scratch \(150\)/);
+        assert.equal(await job('b'), syncStageMessages.orphansMarked({ names: 'scratch (150)' }));
         assert.deepEqual([await job('c'), await job('d'), await marked()], ['', '', ['scratch']]);
       });
 
-    it('mark none when the same job comes again, when it is off, or machines are', async () => {
+    it('marks nothing for a repeated job, or if the setting or VM syncing is off', async () => {
       await job('a');
       await job('a');
       await job('b', { sync_mode_vm: 'disabled' });
       await turn(false);
-      assert.match(await job('c'), /--sweep/);
+      assert.match(
+        await job('c'),
+        messagePattern(syncStageMessages.orphansFound, { command: /.*--sweep.*/ }),
+      );
       assert.deepEqual(await marked(), []);
     });
 
-    it('name them anew when others have gone since, or somebody has taken the mark off', async () => {
+    it('reports the orphans again if the list changed or a user removed the mark', async () => {
       await job('a');
       destroy(102);
-      assert.match(await job('b'), /still in NetBox: web-2 \(102\), scratch \(150\)/);
+      assert.match(
+        await job('b'),
+        messagePattern(syncStageMessages.orphansToMark, { names: 'web-2 (102), scratch (150)' }),
+      );
       assert.deepEqual(await marked(), []);
       await job('c');
       assert.deepEqual(await marked(), ['scratch', 'web-2']);
       for (const name of ['scratch', 'web-2'])
         await netbox.change(vms, Number((await netbox.named(vms, name)).id), { status: 'active' });
-      assert.match(await job('d'), /The next update marks that/);
+      assert.match(await job('d'), messagePattern(syncStageMessages.orphansToMark));
       assert.deepEqual(await marked(), []);
     });
   });
 
   const narrow: [string, () => void][] = [
-    ['it is for that one', () => listJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] })],
+    ['the job covers only that cluster', () => listJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] })],
     [
-      'one of two that run is for that one',
+      'one of two running jobs covers only that cluster',
       () => {
         listJob(netbox);
         listJob(netbox, { proxmox_endpoint_ids: [String(ids.lab)] });
       },
     ],
-    ['the one for all has ended', () => listJob(netbox, {}, 'completed')],
-    ['the one for all is for single machines', () => listJob(netbox, { netbox_vm_ids: ['7'] })],
+    ['the job for all clusters has finished', () => listJob(netbox, {}, 'completed')],
+    ['the job for all clusters selects single VMs', () => listJob(netbox, { netbox_vm_ids: ['7'] })],
     [
-      'another one cannot be understood',
+      'another job cannot be parsed',
       () => {
         listJob(netbox);
         listJob(netbox, { sync_types: 'devices' });
       },
     ],
     ...['/core/jobs/', '/plugins/proxbox/settings/'].map((refused): [string, () => void] => [
-      `the token may not view ${refused}`,
+      `the token cannot view ${refused}`,
       () => {
         listJob(netbox);
         standIn.interfere = ({ path }) =>
@@ -241,7 +260,7 @@ describe('a job of the plugin that NetBox lists', function () {
     ]),
   ];
   for (const [when, prepare] of narrow)
-    it(`writes the cluster that is asked for and no other when ${when}`, async () => {
+    it(`writes only the requested cluster when ${when}`, async () => {
       await start();
       prepare();
       assert.ok([...(await runJob(['lab'])).values()].every(({ ok }) => ok));
@@ -249,7 +268,7 @@ describe('a job of the plugin that NetBox lists', function () {
       assert.ok((await netbox.named(vms, 'web-1')).primary_ip4);
     });
 
-  it('writes only the stages that it is for', async () => {
+  it('writes only the stages that it covers', async () => {
     await start();
     listJob(netbox, { sync_types: ['devices', 'storage'] });
     await stage('lab', 'devices');
@@ -258,7 +277,7 @@ describe('a job of the plugin that NetBox lists', function () {
     assert.deepEqual(await netbox.all(vms), []);
   });
 
-  it('keeps to what the endpoint of a cluster allows before the plugin asks for that one', async () => {
+  it("respects an endpoint's overwrite flags before the plugin requests its cluster", async () => {
     await start();
     listJob(netbox);
     await runJob();
@@ -270,7 +289,7 @@ describe('a job of the plugin that NetBox lists', function () {
     assert.deepEqual([description, vcpus === 99], ['ours', false]);
   });
 
-  it('leaves a cluster to its own stages when NetBox does not show its endpoint', async () => {
+  it('writes a cluster stage by stage if its endpoint is not visible in NetBox', async () => {
     await start();
     listJob(netbox);
     await netbox.remove(endpoints, ids.lab ?? 0);
@@ -280,20 +299,23 @@ describe('a job of the plugin that NetBox lists', function () {
     assert.deepEqual(await clusterNames(), ['edge-01', 'lab']);
   });
 
-  it('fails for a cluster that does not answer alone, which is written when it is asked for again', async () => {
+  it('fails only for an unreadable cluster, and writes it on a retry', async () => {
     await start();
     listJob(netbox);
     setting.simulator.faults.get('lab')?.set({ kind: '401' });
     const unread = await stage('lab', 'devices');
     assert.deepEqual([unread.ok, await clusterNames()], [false, ['edge-01']]);
-    assert.match(unread.message, /^lab /);
+    assert.match(unread.message, messagePattern(syncStageMessages.clusterUnavailable, { cluster: 'lab' }));
     setting.simulator.faults.get('lab')?.set({ kind: 'none' });
     const ends = await runJob(['lab', 'edge']);
-    assert.match(ends.get('edge virtual-machines')?.message ?? '', /[1-9]\d* new/);
+    assert.match(
+      ends.get('edge virtual-machines')?.message ?? '',
+      messagePattern(stageStreamMessages.counts, { created: /[1-9]\d*/ }),
+    );
     assert.deepEqual(await leftToWrite(), []);
   });
 
-  it('writes anew when a stage that has failed comes again', async () => {
+  it('writes again when a failed stage is retried', async () => {
     await start();
     listJob(netbox);
     standIn.interfere = ({ method, path }) =>

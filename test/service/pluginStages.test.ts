@@ -4,7 +4,10 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { syncStageMessages } from '../../src/aggregator/plugin/stages/syncStageMessages.ts';
+import { stageStreamMessages } from '../../src/aggregator/serve/stream/stageStreamMessages.ts';
 import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { syncOnce } from '../support/netbox/netboxSetting.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
@@ -16,8 +19,8 @@ const cli = fileURLToPath(new URL('../../src/aggregator/cli.ts', import.meta.url
 const netboxPlugin = { encryptionKey: 'what-encrypts-credentials-of-netbox-01' };
 const vms = '/virtualization/virtual-machines/';
 
-describe("the stages of an update that NetBox's plugin runs", function () {
-  // Two of them start the command line.
+describe("the stages of the NetBox plugin's sync job", function () {
+  // Two of these tests start the CLI.
   this.timeout(30_000);
   let setting: PluginSetting;
   let netbox: NetBoxUnderTest;
@@ -35,7 +38,7 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     await netbox.stop();
   });
 
-  /** All stages of a job for one endpoint, in order. */
+  /** Runs all stages of a job for one endpoint, in order. */
   const runJob = async (query: Readonly<Record<string, string>> = {}): Promise<StageEnd[]> => {
     const ends: StageEnd[] = [];
     for (const path of Object.values(stagePaths))
@@ -53,13 +56,13 @@ describe("the stages of an update that NetBox's plugin runs", function () {
   const writes = (): number =>
     netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length ?? assert.fail();
 
-  it('write each its part, read both sides once, and write nothing when nothing has changed', async () => {
+  it('write their parts from one comparison, and nothing when nothing has changed', async () => {
     assert.deepEqual(
       (await runJob()).filter(({ ok }) => !ok),
       [],
     );
     const machine = await netbox.named(vms, 'web-1');
-    assert.ok(machine.primary_ip4, 'the address came after the machine');
+    assert.ok(machine.primary_ip4, 'the primary address is set after the VM was created');
     assert.equal((await netbox.all('/dcim/devices/')).length, 3);
     const requests = netbox.standIn?.requests.length ?? 0;
     assert.ok(requests <= 90, `${requests} requests`);
@@ -69,7 +72,7 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     assert.equal(writes(), before);
   });
 
-  it('write what changed since, and the fields that a flag protects not', async () => {
+  it('write later changes, except for fields that an overwrite flag protects', async () => {
     await runJob();
     const machine = await netbox.named(vms, 'web-1');
     await netbox.change(vms, Number(machine.id), { description: 'ours' });
@@ -82,7 +85,7 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     assert.equal(description, 'ours');
   });
 
-  it('leave alone what is switched off in NetBox, templates apart from other guests', async () => {
+  it('skip disabled sync modes, with a separate mode for templates', async () => {
     const names = async (): Promise<unknown[]> => (await netbox.all(vms)).map(({ name }) => name).sort();
     const none = await runJob({ sync_mode_vm: 'disabled', sync_mode_mac: 'disabled' });
     assert.deepEqual(
@@ -98,13 +101,13 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     assert.ok((await netbox.all('/dcim/mac-addresses/')).length > 1);
   });
 
-  it('make machines without devices where nodes are switched off', async () => {
+  it('create VMs without devices if node syncing is disabled', async () => {
     assert.ok((await runJob({ sync_mode_node: 'disabled' })).every(({ ok }) => ok));
     assert.deepEqual(await netbox.all('/dcim/devices/'), []);
     assert.equal((await netbox.named(vms, 'web-1')).device, null);
   });
 
-  it('leave to the command sync a cluster and a NetBox that only the plugin has named', async () => {
+  it('let the sync command use a cluster and a NetBox that only the plugin registered', async () => {
     await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 5));
     await runCommand(['sync']);
     assert.deepEqual((await netbox.all('/virtualization/clusters/')).map(({ name }) => name).sort(), [
@@ -113,14 +116,16 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     ]);
   });
 
-  it('name a guest that is gone, leave its machine alone, and tell the command that marks it', async () => {
+  it('report an orphaned VM with the command that marks it, without changing it', async () => {
     await runJob();
     setting.simulator.world.clusters.get('lab')?.world.guests.delete(150);
     const [warning, ...others] = (await runJob()).flatMap(({ warnings }) => warnings);
     assert.deepEqual(others, []);
     const [, command = ''] =
-      /NetBox: scratch \(150\)\. .* run: proxbox-aggregator (.*)$/.exec(warning ?? '') ??
-      assert.fail(warning);
+      messagePattern(syncStageMessages.orphansFound, {
+        names: 'scratch (150)',
+        command: /proxbox-aggregator (sync --cluster \S+ --sweep \w+)/,
+      }).exec(warning ?? '') ?? assert.fail(warning);
     const isMarked = async (): Promise<boolean> =>
       JSON.stringify((await netbox.named(vms, 'scratch')).status).includes('decommissioning');
     assert.equal(await isMarked(), false);
@@ -132,7 +137,7 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     );
   });
 
-  it('write one machine alone, with all that belongs to it', async () => {
+  it('write a single VM with all of its objects', async () => {
     await plugin.stage(stagePaths.devices, { proxmox_endpoint_ids: '4' });
     await plugin.stage(stagePaths['virtual-machines'], { proxmox_endpoint_ids: '4' });
     const { id } = await netbox.named(vms, 'web-1');
@@ -142,7 +147,7 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     assert.equal((await netbox.named(vms, 'web-2')).primary_ip4, null);
   });
 
-  it('write a single object on its own request, and answer an error when that cannot be done', async () => {
+  it('sync a single object on request, or return an error', async () => {
     const sync = async (kind: string, query: string): Promise<[number, unknown]> => {
       const path = `/sync/individual/${kind}?proxmox_endpoint_ids=4&cluster_name=lab&${query}`;
       const { status, body } = await plugin.call('GET', path);
@@ -164,7 +169,7 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     assert.deepEqual(await sync('cluster', ''), [502, undefined]);
   });
 
-  it('read and write the branch that the job is for', async () => {
+  it("read and write the job's branch", async () => {
     const before = netbox.standIn?.requests.length ?? 0;
     const end = await plugin.stage(stagePaths.devices, {
       proxmox_endpoint_ids: '4',
@@ -176,11 +181,11 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     assert.deepEqual([...new Set(sent.map(({ branch }) => branch))], ['abcd1234']);
   });
 
-  it('fail, and say why, when the cluster or NetBox does not answer', async () => {
+  it('fail with the reason if the cluster or NetBox is unavailable', async () => {
     setting.simulator.faults.get('lab')?.set({ kind: '401' });
     const unread = await plugin.stage(stagePaths.devices, { proxmox_endpoint_ids: '4' });
     assert.equal(unread.ok, false);
-    assert.match(unread.message, /^lab /);
+    assert.match(unread.message, messagePattern(syncStageMessages.clusterUnavailable, { cluster: 'lab' }));
     assert.equal(writes(), 0);
     setting.simulator.faults.get('lab')?.set({ kind: 'none' });
     await netbox.stop();
@@ -189,24 +194,29 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     assert.match(away.message, /127\.0\.0\.1:\d+/);
   });
 
-  it('go on with the other clusters when one does not answer, and name it', async () => {
+  it('report an unavailable cluster and continue with the others', async () => {
     await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 5));
     const both = { proxmox_endpoint_ids: '4,5' };
     for (const name of ['lab', 'edge']) {
       setting.simulator.faults.get(name)?.set({ kind: '401' });
       const end = await plugin.stage(stagePaths.devices, both);
       assert.equal(end.ok, true, end.message);
-      assert.match(end.message, /, 1 cluster left out$/);
-      assert.match(end.warnings[0] ?? '', name === 'lab' ? /^lab / : /^cluster-5 /);
+      assert.match(end.message, messagePattern(stageStreamMessages.skippedClusters, { count: 1 }));
+      assert.match(
+        end.warnings[0] ?? '',
+        messagePattern(syncStageMessages.clusterUnavailable, {
+          cluster: name === 'lab' ? 'lab' : 'cluster-5',
+        }),
+      );
       setting.simulator.faults.get(name)?.set({ kind: 'none' });
     }
     const clusters = await netbox.all('/virtualization/clusters/');
     assert.deepEqual(clusters.map(({ name }) => name).sort(), ['edge-01', 'lab']);
     for (const name of ['lab', 'edge']) setting.simulator.faults.get(name)?.set({ kind: '401' });
-    assert.equal((await plugin.stage(stagePaths.devices, both)).ok, false, 'nobody was left');
+    assert.equal((await plugin.stage(stagePaths.devices, both)).ok, false, 'no cluster is available');
   });
 
-  it('stay green when NetBox refuses a few objects, and name them', async () => {
+  it('succeed with warnings if NetBox rejects a few objects', async () => {
     assert.ok(netbox.standIn);
     netbox.standIn.interfere = ({ method, path, body }) => {
       const rows = Array.isArray(body) ? (body as { name?: string }[]) : [];
@@ -224,10 +234,10 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     );
     assert.equal((await netbox.named(vms, 'web-2')).name, 'web-2');
     const next = (await runJob()).filter(({ ok }) => !ok);
-    assert.deepEqual(next, [], 'nor does the next job fail, which has nothing else to write');
+    assert.deepEqual(next, [], 'the next job succeeds too, although it has nothing else to write');
   });
 
-  it('fail when the token may write nothing of them', async () => {
+  it('fail if the token cannot write any of their objects', async () => {
     await runJob();
     const guest = setting.simulator.world.clusters.get('lab')?.world.guests.get(101) ?? assert.fail();
     guest.config.set('onboot', '0');
@@ -237,18 +247,23 @@ describe("the stages of an update that NetBox's plugin runs", function () {
     const failed = (await runJob()).filter(({ ok }) => !ok);
     assert.deepEqual(
       failed.map(({ message }) => message),
-      ['NetBox took nothing of virtual-machines: virtual machine web-1: You do not have permission.'],
+      [
+        stageStreamMessages.allRejected({
+          stage: 'virtual-machines',
+          errors: 'virtual machine web-1: You do not have permission.',
+        }),
+      ],
     );
   });
 
-  it('are refused for endpoints that nobody registered', async () => {
+  it('are rejected for unregistered endpoints', async () => {
     const end = await plugin.stage(stagePaths.devices, { proxmox_endpoint_ids: '1,2' });
     assert.deepEqual([end.status, writes()], [422, 0]);
   });
 });
 
-describe('the stages of an update, for a NetBox that keeps the records of its plugin', () => {
-  it('leave nothing to write, also of VLANs, colours and of a card that is taken out', async function () {
+describe("the stages of a sync job with the plugin's records", () => {
+  it('leave nothing unwritten, including VLANs, tag colors and a removed NIC', async function () {
     this.timeout(60_000);
     const setting = await PluginSetting.start(['prod']);
     const netbox = await startStandIn({ hasPlugin: true });

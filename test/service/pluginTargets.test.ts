@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { vmsPath } from '../support/plugin/branchStandIn.ts';
 import { BranchSetting, endpointsPath, refusalOf } from './pluginBranchHarness.ts';
 
-describe('the guest that a change from NetBox reaches', () => {
+describe('the target guest of a change from NetBox', () => {
   let world: BranchSetting;
   let web: number;
   let camera: number;
@@ -66,7 +66,7 @@ describe('the guest that a change from NetBox reaches', () => {
     assert.deepEqual(both(), before);
   });
 
-  it('is told from a twin with the same name and VMID by the branch, and refused when the branch changes both alike', async () => {
+  it("is distinguished from a guest with the same name and VMID by the branch's changes", async () => {
     const { vcpus, memory, tags } = world.netbox.standIn?.tables.get(vmsPath, web) ?? assert.fail();
     await world.netbox.change(vmsPath, camera, { name: 'web-1', vcpus, memory, tags, description: 'same' });
     const diff = edit(web, 'same');
@@ -78,7 +78,7 @@ describe('the guest that a change from NetBox reaches', () => {
     assert.deepEqual(refusalOf(await world.send(edit(camera, 'same'))), [409, 'guest_ambiguous']);
   });
 
-  it('is refused when the VM was moved to another cluster in NetBox, or its VMID now belongs to another guest', async () => {
+  it('is rejected if the VM moved to another cluster in NetBox, or its VMID now belongs to another guest', async () => {
     const { cluster } = world.netbox.standIn?.tables.get(vmsPath, camera) ?? assert.fail();
     world.branch.update(vmsPath, web, { cluster, device: null, site: null });
     assert.deepEqual(refusalOf(await world.send(edit(web, 'moved'))), [409, 'guest_ambiguous']);
@@ -90,7 +90,7 @@ describe('the guest that a change from NetBox reaches', () => {
     assert.deepEqual(refusalOf(await world.send(edit(db, 'recreated'))), [409, 'guest_replaced']);
   });
 
-  it('must be the only one that fits when NetBox cannot be read', async () => {
+  it('must be the only possible match if NetBox cannot be read', async () => {
     const [twin, single] = [edit(web, 'twin'), edit(await world.vm('ci-runner-1'), 'single')];
     const before = both();
     world.branch.forbidden.add('/');
@@ -108,7 +108,7 @@ describe('the guest that a change from NetBox reaches', () => {
     assert.deepEqual(world.config('edge', 101), before[1]);
   });
 
-  it('is the one that NetBox has at the endpoint of an operation button', async () => {
+  it("must exist in NetBox under an operation button's endpoint", async () => {
     const press = (vmid: number) =>
       world.plugin.call('POST', `/proxmox/qemu/${vmid}/snapshot?endpoint_id=${world.endpoints.edge}`);
     const { status, body } = await press(101);
@@ -118,7 +118,7 @@ describe('the guest that a change from NetBox reaches', () => {
     assert.deepEqual(refusalOf(await press(101)), [404, 'vm_not_found_in_cluster']);
   });
 
-  it("is the one that NetBox's deletion request copied, and no guest that took over its VMID", async () => {
+  it("must match the copy in NetBox's deletion request", async () => {
     const { custom_fields: fields } = world.netbox.standIn?.tables.get(vmsPath, web) ?? assert.fail();
     const target = { vmid: 101, node: 'pve1', kind: 'qemu' };
     const request = { id: 31, ...target, name: 'web-1', metadata_snapshot: { custom_field_data: fields } };

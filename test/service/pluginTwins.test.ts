@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
+import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { labSpec } from '../../src/simulator/world/defaultWorld/lab.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { configFor } from './harness.ts';
 import { PluginSetting } from './pluginHarness.ts';
 
-// No key for credentials: what is not a cluster of the configuration is refused, and nobody connects to its address.
-describe('an endpoint of the plugin that names a node by its private address', () => {
+// Without an encryption key, an address that matches no configured cluster is rejected and never contacted.
+describe("a plugin endpoint with a node's private address", () => {
   let setting: PluginSetting;
   let twin: Simulator | undefined;
 
@@ -20,14 +22,14 @@ describe('an endpoint of the plugin that names a node by its private address', (
 
   const byAddress = () => ({ ...setting.endpoint('lab', 1), ip_address: labSpec().nodes[1]?.ip });
 
-  it('stands for the one cluster that has this node', async () => {
+  it('matches the only cluster that has this node', async () => {
     const { plugin } = await setting.open(['lab', 'edge']);
     assert.equal((await plugin.call('POST', '/proxmox/endpoints', byAddress())).status, 200);
     const { body } = await plugin.call('GET', '/proxmox/version?proxmox_endpoint_ids=1');
     assert.deepEqual((body as object[]).flatMap(Object.keys), ['lab']);
   });
 
-  it('stands for none where another site has the same addresses', async () => {
+  it('matches no cluster if another site has the same addresses', async () => {
     twin = await startSimulator({
       specs: [{ ...labSpec(), name: 'twin' }],
       host: '127.0.0.2',
@@ -39,7 +41,10 @@ describe('an endpoint of the plugin that names a node by its private address', (
     const { plugin } = await setting.open([], { clusters });
     const { status, body } = await plugin.call('POST', '/proxmox/endpoints', byAddress());
     assert.equal(status, 422);
-    assert.match(JSON.stringify(body), /has no cluster at 192\.0\.2\.12/);
+    assert.match(
+      JSON.stringify(body),
+      messagePattern(pluginBackendMessages.clusterNotConfigured, { address: /192\.0\.2\.12:\d+/ }),
+    );
     assert.equal((await plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1))).status, 200);
   });
 });

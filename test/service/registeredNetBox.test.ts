@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
+import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
 import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
 import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
 import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
 import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { pushedNetBox } from '../support/plugin/pluginCalls.ts';
 import { eventually } from './harness.ts';
@@ -28,7 +31,7 @@ describe('a NetBox that only its plugin has registered', () => {
     await netbox.stop();
   });
 
-  /** What people have chosen in the plugin's settings, and on the endpoint of lab. */
+  /** Sets the plugin's global settings and those of the lab endpoint. */
   const choose = (general: object, own: object): void => {
     const { ip_address: domain, port } = setting.endpoint('lab', 1);
     const rows: Readonly<Record<string, object>> = {
@@ -51,7 +54,7 @@ describe('a NetBox that only its plugin has registered', () => {
     return eventually(state, ({ running }) => running === null);
   };
 
-  it('is offered to consoles from its registration on, and no more once it is switched off', async () => {
+  it('is available to the extension from its registration until it is disabled', async () => {
     assert.equal((await backend.operator.call('GET', '/netbox')).status, 404);
     await register();
     assert.equal((await state()).url, netbox.url);
@@ -59,7 +62,7 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal((await backend.operator.call('GET', '/netbox/difference')).status, 404);
   });
 
-  it('is previewed, updated and linked, with the clusters that the plugin has brought', async () => {
+  it('can be previewed, synced and linked, including the clusters that the plugin registered', async () => {
     await register();
     await backend.plugin.call('POST', '/proxmox/endpoints', setting.endpoint('edge', 5));
     const { changes } = (await backend.operator.call('GET', '/netbox/difference')).body as NetBoxReport;
@@ -81,7 +84,7 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal((await state()).lastUpdate?.run, lastUpdate?.run);
   });
 
-  it('keeps what the flags of the plugin protect, those of an endpoint before the general ones', async () => {
+  it("follows the plugin's overwrite flags, preferring those of the endpoint", async () => {
     await register();
     const web = { subjects: ['vm:lab/101'] };
     await update(web);
@@ -96,7 +99,7 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal(await isKeptWith(false, true), false);
   });
 
-  it('neither shows nor writes what is switched off in the plugin', async () => {
+  it('neither previews nor writes disabled sync modes', async () => {
     await register();
     choose(
       { sync_mode_vm: 'disabled', sync_mode_vm_template: 'disabled' },
@@ -112,15 +115,15 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.deepEqual(changes, []);
   });
 
-  it('is not written while the flags of the plugin cannot be read', async () => {
+  it("is not written while the plugin's settings cannot be read", async () => {
     await register();
     (netbox.standIn ?? assert.fail()).interfere = ({ path }) =>
       path.endsWith('/settings/') ? { status: 403, body: '{"detail":"You do not have permission."}' } : null;
-    assert.match((await update()).lastError ?? '', /what may be overwritten.*Let the token view them/);
+    assert.match((await update()).lastError ?? '', messagePattern(netboxSyncMessages.syncOptionsUnreadable));
     assert.deepEqual(await netbox.all(vms), []);
   });
 
-  it('tells when a job of the plugin has written, once that is over', async () => {
+  it('reports the last write of a plugin job once the job has finished', async () => {
     await register();
     await backend.plugin.call('POST', '/proxmox/endpoints', setting.endpoint('lab', 1));
     for (const path of Object.values(stagePaths)) {
@@ -130,10 +133,13 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal(typeof (await state()).pluginWroteAtMs, 'number');
   });
 
-  it("is checked for the plugin's page of repairs", async () => {
+  it("is checked for the plugin's repair page", async () => {
     const check = async (method = 'GET', path = '/extras/bootstrap-status'): Promise<string> =>
       JSON.stringify((await backend.plugin.call(method, path)).body);
-    assert.match(await check(), /"ok":false.*has not told its own address/);
+    assert.deepEqual(JSON.parse(await check()), {
+      ok: false,
+      detail: pluginBackendMessages.netboxNotRegistered(),
+    });
     await register({ ...netbox, token: 'nbt_another.token' });
     assert.match(await check(), /"ok":false.*Invalid v2 token/);
     await register();
@@ -141,7 +147,7 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.match(await check('POST', '/extras/custom-fields/reconcile'), /"ok":true/);
   });
 
-  it('is updated only with the permission for that', async () => {
+  it('can be synced only with the update_netbox permission', async () => {
     await register();
     const before = netbox.standIn?.requests.length;
     for (const other of [backend.plugin, backend.admin])
@@ -149,7 +155,7 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal(netbox.standIn?.requests.length, before);
   });
 
-  it('is followed to its new address', async () => {
+  it('is synced at its new address after a change', async () => {
     await register();
     await state();
     const moved = await startStandIn();
@@ -162,7 +168,7 @@ describe('a NetBox that only its plugin has registered', () => {
     }
   });
 
-  it('stays in sight when its token is lost, and says how to get it back', async () => {
+  it('stays listed and explains the fix if its token cannot be decrypted', async () => {
     await register();
     await backend.stop();
     backend = await setting.open(['lab'], {
@@ -171,13 +177,19 @@ describe('a NetBox that only its plugin has registered', () => {
     assert.equal((await state()).url, netbox.url);
     const { status, body } = await backend.operator.call('GET', '/netbox/objects');
     assert.equal(status, 502);
-    assert.match(JSON.stringify(body), /Save the NetBox endpoint in NetBox once more/);
-    assert.match((await update()).lastError ?? '', /cannot be read any more/);
+    assert.match(
+      JSON.stringify(body),
+      messagePattern(pluginBackendMessages.tokenUnreadable, { url: netbox.url }),
+    );
+    assert.match(
+      (await update()).lastError ?? '',
+      messagePattern(pluginBackendMessages.tokenUnreadable, { url: netbox.url }),
+    );
     await register();
     assert.equal((await backend.operator.call('GET', '/netbox/objects')).status, 200);
   });
 
-  it('gives way to the NetBox of the configuration', async () => {
+  it('is overridden by the configured NetBox', async () => {
     await register();
     await backend.stop();
     const url = 'http://127.0.0.1:1';

@@ -1,12 +1,15 @@
 import { type Adopts, nameOfKey, newObject } from '../../netbox/match.ts';
 
-/** What the user decided about objects that NetBox already has. */
+/** The user's decisions about objects that already exist in NetBox. */
 export interface Adoptions {
   readonly adopts: Adopts;
   readonly mappings: Readonly<Record<string, number | string>>;
 }
 
-/** Reads the values of `--adopt`: `all`, `prod/105`, `prod/105=42` for the NetBox object with that ID, and `prod/105=new`. */
+/**
+ * Parses the values of `--adopt`: `all`, `prod/105`, `prod/105=42` for the NetBox object with that ID, and
+ * `prod/105=new`.
+ */
 export function parseAdoptions(values: readonly string[]): Adoptions {
   const names = new Set(values);
   const pairs = values.flatMap((value) => {

@@ -8,7 +8,7 @@ import { GuestWatch } from './guestWatch.ts';
 import type { RunRequest } from './netboxRun.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 
-/** What an update that follows something differs in from one of everything. */
+/** The options in which a triggered sync differs from a full sync. */
 export type FollowingRequest = Pick<RunRequest, 'startedBy'> &
   Partial<Pick<RunRequest, 'subjects' | 'changed'>>;
 
@@ -17,27 +17,33 @@ export interface ChangeFollowerOptions {
   readonly collector: FleetCollector;
   readonly clock: Clock;
   /**
-   * Starts an update, and tells whether it could.
+   * Starts a sync and returns whether it started.
    *
-   * @param isPictureFresh whether the clusters need not be read once more
+   * @param isPictureFresh true if the clusters do not need to be polled again
    */
   readonly update: (request: FollowingRequest, isPictureFresh: boolean) => boolean;
 }
 
-/** Of more guests and nodes that changed at once, all are read instead of each. */
+/** If more guests and nodes change at once, a full sync is run instead. */
 const mostAlone = 50;
 
-/** So long after a change everything is compared: what others have to do with it, and what no list shows, milliseconds. */
+/**
+ * Delay between a change and the full sync that picks up its side effects and anything that Proxmox's lists do not
+ * show.
+ */
 const wholeAfterMs = 5 * 60_000;
 
-/** Has NetBox updated after changes: at once what has changed, and later everything once. */
+/** Triggers NetBox syncs after changes: an incremental sync right away, and one full sync later. */
 export class ChangeFollower implements Disposable {
   readonly #options: ChangeFollowerOptions;
   readonly #traits = new FleetTraits();
   readonly #pace: FollowPace;
   readonly #watch: GuestWatch;
   readonly #owned: Disposable[] = [];
-  /** Guests and nodes that no update has followed yet: those that Proxmox shows as changed, and those that this server changed. */
+  /**
+   * Guests and nodes that are not synced yet: those that Proxmox reports as changed, and those that the aggregator
+   * changed.
+   */
   readonly #changed = new Set<string>();
   readonly #ownChanges = new Set<string>();
   #isWholeDue = false;
@@ -51,7 +57,7 @@ export class ChangeFollower implements Disposable {
     this.#watch = new GuestWatch({ ...options, onLook: (guests) => this.#note({ nodes: [], guests }) });
   }
 
-  /** Watches the clusters from now on. */
+  /** Starts watching the clusters. */
   start(): void {
     const { collector } = this.#options;
     this.#traits.take(collector.snapshot());
@@ -65,10 +71,10 @@ export class ChangeFollower implements Disposable {
     this.#watch.start();
   }
 
-  /** Takes note of guests (`vm:prod/105`) that this server has changed. */
+  /** Schedules a sync of guests (`vm:prod/105`) that the aggregator has changed. */
   noteOwnChanges(subjects: readonly string[]): void {
     const { followChanges, followOwnChanges } = this.#options.config;
-    // Proxmox's lists show some changes only after ten seconds, and its configurations at once.
+    // Proxmox's lists show some changes only after ten seconds, but its configurations show them immediately.
     if (!(followChanges || followOwnChanges) || subjects.length === 0) return;
     for (const subject of subjects) this.#ownChanges.add(subject);
     this.#follow();
@@ -97,7 +103,7 @@ export class ChangeFollower implements Disposable {
     if (this.#following !== null || this.#disposed) return;
     this.#following = this.#options.clock.setTimeout(() => {
       this.#following = null;
-      // What changes while one runs is followed by the next.
+      // Changes during a running sync are left for the next one.
       if (!this.#update()) this.#follow();
     }, this.#pace.waitMs);
   }

@@ -25,24 +25,24 @@ import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { settled } from './settled.ts';
 import { recordsOf, subjectOfGuest } from './subjects.ts';
 
-/** Steps of an update, in their order. */
+/** The steps of a sync, in order. */
 export type SyncStep = 'waiting' | 'clusters' | 'guests' | 'netbox' | 'writing';
 
 export interface SyncProgress {
   readonly step: SyncStep;
   readonly done: number;
-  /** `null` while nobody knows how much there is. */
+  /** The total, or `null` while it is unknown. */
   readonly of: number | null;
 }
 
-/** The clusters as a comparison reads them. */
+/** A comparison's access to the Proxmox clusters. */
 export interface FleetAccess {
-  /** Reads clusters, nodes and guests anew. */
+  /** Polls the clusters, nodes and guests again. */
   refresh(): Promise<FleetRecords>;
   /**
-   * Reads what NetBox keeps of them beside their records.
+   * Reads the configurations and agent data that the records do not contain.
    *
-   * @param withExtras whether what only the plugin keeps is wanted as well
+   * @param withExtras whether to also read the data that only the plugin stores
    */
   readParts(records: FleetRecords, withExtras: boolean): Promise<FleetSource>;
 }
@@ -51,21 +51,21 @@ export interface ComparisonOptions {
   readonly client: NetBoxClient;
   readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsPluginChoices' | 'parsesMetadata'> &
     Partial<Pick<ResolvedNetBox, 'tenants' | 'vrfs' | 'mappings' | 'excludePrefixes' | 'includeTemplates'>>;
-  /** Asked once NetBox turned out to be one that can be kept. */
+  /** Used only after NetBox has passed the version check. */
   readonly fleet: FleetAccess;
   /**
-   * Keys of the guests and nodes (`vm:prod/105`) that have changed since the last update; `null` when that is not known. Nothing
-   * else is read then, on either side. What a guest shares with others, such as an address that moved, and the records of
-   * NetBox's plugin are left to a comparison of everything.
+   * Keys of the guests and nodes (`vm:prod/105`) that changed since the last sync, or `null` for a full comparison.
+   * Only these are read from Proxmox and NetBox. Effects on other guests, such as a moved address, and the plugin's
+   * records need a full comparison.
    */
   readonly changed: ReadonlySet<string> | null;
   readonly adopts: Adopts;
-  /** Whether the deletion of every gone VM is previewed completely, not only that of marked ones. */
+  /** Whether to preview the deletion of all orphaned VMs completely, rather than only the marked ones. */
   readonly previewsAllGone?: boolean;
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
-/** A cluster that was left out of a comparison, and why. */
+/** A cluster that a comparison skipped, with the reason. */
 export interface UnreadCluster {
   readonly cluster: string;
   readonly why: string;
@@ -76,22 +76,22 @@ export interface Comparison {
   readonly unread: readonly UnreadCluster[];
   /** Each cluster's Proxmox endpoint in the plugin, where one was found. */
   readonly endpoints: ReadonlyMap<string, PluginEndpoint>;
-  /** Keys of the machines (`vm:prod/900`) that are templates. */
+  /** Keys of the VMs (`vm:prod/900`) that are templates. */
   readonly templates: ReadonlySet<string>;
-  /** Release of NetBox. */
+  /** The NetBox version. */
   readonly version: string;
 }
 
-/** Reads both sides and tells the difference. Writes nothing, to neither. */
+/** Reads Proxmox and NetBox and returns the difference. Writes to neither. */
 export async function compareWithNetBox(options: ComparisonOptions): Promise<Comparison> {
   const { client, config, fleet, changed, onProgress } = options;
   const present = await readClusters(client).catch(async (error: unknown) => {
-    // A token that NetBox refuses altogether is not a matter of clusters.
+    // If NetBox rejects the token altogether, report that instead of an error about clusters.
     if (!(error instanceof HttpFailure)) await client.get('/status/');
     throw error;
   });
   const release = await readRelease(client);
-  // Both sides take their time, and neither needs the other for the most of it.
+  // Both sides are slow and mostly independent, so they are read in parallel.
   const [all, registered, tenants] = await settled([
     fleet.refresh(),
     readPluginEndpoints(client, present, config.readsPluginChoices === true),
@@ -167,7 +167,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   };
 }
 
-/** Whether a cluster's list of guests is all there is: one without quorum remembers what was. */
+/** Whether a cluster's guest list is complete and current. A cluster without quorum returns outdated data. */
 function isWhole(cluster: FleetRecords['clusters'][number]): boolean {
   const { state } = cluster.quorum;
   return (

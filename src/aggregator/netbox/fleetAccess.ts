@@ -4,13 +4,13 @@ import type { SyncProgress } from './compareWithNetBox.ts';
 import type { RunFleet } from './netboxRun.ts';
 import { readFleetSource } from './readFleetSource.ts';
 
-/** A cluster's name, and how to read a path of it beside the rounds. */
+/** A cluster's key, and a way to read its API outside the regular polls. */
 interface AsideReader {
   readonly key: string;
   readonly endpoints: { getAside(path: string): Promise<unknown> };
 }
 
-/** Reads the clusters anew for each run; what is late in the first round is waited for in a second. */
+/** Returns cluster access that polls for each run. It polls a second time if a guest list missed the first poll. */
 export function fleetAccess(
   collector: Pick<FleetCollector, 'refresh' | 'snapshot'>,
   readers: readonly AsideReader[],

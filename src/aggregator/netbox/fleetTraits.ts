@@ -1,11 +1,14 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { subjectOfGuest, subjectOfNode } from './subjects.ts';
 
-/** Remembers what NetBox keeps of nodes and guests, so that load figures, which change all the time, start no update. */
+/**
+ * Tracks the node and guest values that NetBox stores, so that constantly changing load figures do not trigger a
+ * sync.
+ */
 export class FleetTraits {
   readonly #traits = new Map<string, string>();
 
-  /** Takes records in; returns the keys (`vm:prod/105`) of those of which something changed that NetBox keeps. */
+  /** Stores these records, and returns the keys (`vm:prod/105`) of those whose tracked values changed. */
   take({ nodes, guests }: Pick<FleetRecords, 'nodes' | 'guests'>): string[] {
     const changed: string[] = [];
     const note = (id: string, subject: string, traits: readonly unknown[]): void => {
@@ -25,7 +28,7 @@ export class FleetTraits {
     return changed;
   }
 
-  /** Forgets records by their ids; tells whether one of them was known. */
+  /** Removes records by ID, and returns whether any of them was tracked. */
   forget(removed: readonly string[]): boolean {
     return removed.filter((id) => this.#traits.delete(id)).length > 0;
   }

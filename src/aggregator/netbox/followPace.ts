@@ -1,31 +1,31 @@
 import type { Clock } from '../../base/clock.ts';
 
-/** How long changes are gathered before an update follows them, milliseconds. */
+/** How long changes are collected before a sync starts. */
 const gatherMs = 500;
 
-/** For each second that a comparison takes, NetBox is left alone for so many. */
+/** Seconds of idle time that NetBox gets for each second of comparison. */
 const restFactor = 3;
 
-/** How much rest NetBox may be owed, milliseconds: single changes are followed at once, and only a stream of them waits. */
+/** How much idle time may be postponed. Single changes are synced immediately, and only a steady stream is delayed. */
 const mostOwedMs = 120_000;
 
-/** When an update may follow a change, so that a fleet in which something changes all the time does not keep NetBox busy. */
+/** Throttles triggered syncs, so that a constantly changing fleet does not keep NetBox busy. */
 export class FollowPace {
   readonly #clock: Clock;
-  /** When NetBox will have had its rest from all updates so far, on the monotonic clock. */
+  /** The monotonic time at which the idle time for all syncs so far ends. */
   #restedAtMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** @param tookMs how long both sides were compared. What is written after that is written once, however much it is. */
+  /** Records the duration of a comparison. Writes are not counted, because each is needed once regardless of the rate. */
   noteComparison(tookMs: number): void {
     const beganMs = this.#clock.monotonicMs() - tookMs;
     this.#restedAtMs = Math.max(this.#restedAtMs, beganMs) + (1 + restFactor) * tookMs;
   }
 
-  /** How long a change that is seen now waits, milliseconds. */
+  /** The delay before a change that is detected now is synced. */
   get waitMs(): number {
     return Math.max(gatherMs, this.#restedAtMs - mostOwedMs - this.#clock.monotonicMs());
   }

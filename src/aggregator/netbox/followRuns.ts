@@ -4,12 +4,13 @@ import type { IntentService } from '../changes/intentService.ts';
 import type { RunWithItems } from '../store/runRepository.ts';
 import type { NetBoxSyncService } from './netboxSyncService.ts';
 
-/** Tells the keeper of a NetBox which guests a run has changed, once it has ended. */
+/** Notifies the sync service of the guests that a run changed, once the run has finished. */
 export function followRuns(intent: IntentService, keeper: NetBoxSyncService, logger: Logger): Disposable {
   return intent.onDidChangeRun((uuid) => {
     intent.store.runs.find(uuid).then(
       (found) => keeper.noteOwnChanges(found === null ? [] : changedGuests(found)),
-      (error: unknown) => logger.warn('NetBox does not follow a run that cannot be read', { uuid, error }),
+      (error: unknown) =>
+        logger.warn('cannot read a finished run, so its guests are not synced to NetBox', { uuid, error }),
     );
   });
 }

@@ -4,8 +4,8 @@ import { isNumberFree } from '../changes/probe/guestNumber.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 
 /**
- * Those whose number nobody has in their cluster. Proxmox leaves out of its lists what our token may not see, so a guest that
- * is not among them proves nothing. One that cannot be asked about is not gone.
+ * Returns the orphans whose VMID is free in their cluster. Proxmox's lists omit guests that the token cannot see, so
+ * a missing guest proves nothing. An orphan that cannot be checked is dropped.
  */
 export async function confirmGone(
   gone: readonly GoneGuest[],
@@ -21,7 +21,10 @@ export async function confirmGone(
   return confirmed;
 }
 
-/** Names exactly these guests in the state in which they were shown, with all that deleting them would delete; `null` when there is none. */
+/**
+ * Returns a code that identifies exactly these orphans, their state and their deletion previews, or `null` if there
+ * are none.
+ */
 export function sweepCodeOf(gone: readonly GoneGuest[]): string | null {
   if (gone.length === 0) return null;
   const shown = gone.map(({ id, cluster, vmid, isMarked, deletion }) => [

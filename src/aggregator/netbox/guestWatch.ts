@@ -6,35 +6,35 @@ import { whyNotRead } from '../../netbox/wantedObjects.ts';
 import type { FleetCollector } from '../collector.ts';
 import { asLive, type LiveGuests, readLiveGuests } from './liveGuests.ts';
 
-/** Between two looks at the same node, milliseconds. */
+/** Minimum time between two polls of the same node. */
 const pauseMs = 4_000;
 
 /**
- * Nodes that are looked at in a turn, and how often turns come, milliseconds: 25 nodes a second. A look is a short list or two, and
- * mostly passed on by the one node of a cluster that we talk to.
+ * Together with the tick interval, limits polling to 25 nodes per second. A poll reads one or two short lists,
+ * usually proxied through the node that the aggregator is connected to.
  */
 const perTurn = 5;
 const turnMs = 200;
 
-/** Of more nodes none is looked at: their turn would come so late that the cluster's own list reports the same by then. */
+/** Larger fleets are not polled, because the cluster's own list would report a change first. */
 const mostNodes = 200;
 
-/** So much later the cluster's list has everything that a node said, milliseconds. */
+/** The maximum time by which the cluster's list lags behind a node. */
 const listDelayMs = 10_000;
 
 export interface GuestWatchOptions {
   readonly collector: Pick<FleetCollector, 'readers' | 'records' | 'paths'>;
   readonly clock: Clock;
-  /** Gets the guests of a node after each look at it. */
+  /** Receives a node's guests after each poll. */
   readonly onLook: (guests: Guest[]) => void;
 }
 
-/** Asks nodes for their guests again and again, because lists of a whole cluster show changes up to ten seconds late. */
+/** Polls each node for its guests, because the cluster-wide list shows changes up to ten seconds late. */
 export class GuestWatch implements Disposable {
   readonly #options: GuestWatchOptions;
   /** By cluster and node. */
   readonly #seen = new Map<string, { readonly atMs: number; readonly guests: LiveGuests }>();
-  /** Those that have not answered yet; a slow one is not asked twice at once. */
+  /** Nodes with a pending request. A slow node never gets two requests at once. */
   readonly #underWay = new Set<string>();
   readonly #lookedAtMs = new Map<string, number>();
   #timer: Disposable | null = null;
@@ -64,7 +64,7 @@ export class GuestWatch implements Disposable {
     for (const { cluster, name } of due.slice(0, perTurn)) void this.#look(cluster, name);
   }
 
-  /** The record with what its node said of it last, unless the record must know more by now. */
+  /** Returns the guest with its node's latest values, unless the cluster's list has caught up since. */
   latest(guest: Guest): Guest {
     const seen = this.#seen.get(`${guest.cluster}/${guest.node}`);
     const isOld = seen === undefined || this.#options.clock.monotonicMs() - seen.atMs > listDelayMs;

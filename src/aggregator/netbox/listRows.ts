@@ -11,7 +11,7 @@ export const relationId = z
   .nullable()
   .catch(null);
 
-/** A text; empty and missing both read as `null`. */
+/** A string. Empty and missing values are both parsed as `null`. */
 export const optionalText = z.string().min(1).nullable().catch(null);
 
 /** A number; NetBox sends decimals as text in some serializers. */
@@ -60,7 +60,7 @@ export function statusOf(error: unknown): number | null {
   return error instanceof HttpFailure ? error.httpStatus : null;
 }
 
-/** Resolves with `null` when the route does not exist (404) or the token may not view it (403). */
+/** Resolves with `null` if the route does not exist (404) or the token cannot view it (403). */
 export async function ifAvailable<T>(reading: Promise<T>): Promise<T | null> {
   try {
     return await reading;

@@ -1,40 +1,41 @@
 import { forEachBounded } from '../../base/boundedWork.ts';
 import type { Clock } from '../../base/clock.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { refusalText } from './refusalText.ts';
 
-/** Why an object of a list was not written. */
+/** The reason why an object in a batch was not written. */
 export interface ListFailure {
   readonly why: string;
-  /** True when the token may not do that to any object of the kind. */
+  /** True if the token lacks this permission for the whole kind. */
   readonly isForbidden?: boolean;
 }
 
-/** Objects of one request at the most, as NetBox was measured to take them. */
+/** Maximum number of objects per request, based on measurements. */
 const listSizes = { POST: 100, PATCH: 100, DELETE: 50 } as const;
 
 /**
- * A list is split among the requests that may be under way at once, as far as about so many objects are left for each. Beside other
- * kinds NetBox has enough to do.
+ * Objects are split across concurrent requests while about this many remain per request. Batches are larger when
+ * other kinds are written at the same time, because NetBox is already busy.
  */
 const aimedShares = { alone: 20, beside: 50 } as const;
 
-/** A list is one transaction, and servers in front of NetBox end requests after half a minute, milliseconds. */
+/** A batch is one transaction, and proxies in front of NetBox end requests after 30 seconds. */
 const aimedDurationMs = 10_000;
 
 type Method = keyof typeof listSizes;
 
-/** An object as it is sent. */
+/** The request body for one object. */
 export type Body = Readonly<Record<string, unknown>>;
 
 /**
- * Writes objects in lists. NetBox takes a list whole or not at all; what it refuses is found out and left out, and the rest
- * is sent again.
+ * Writes objects in batches. NetBox accepts a batch completely or not at all, so rejected objects are identified and
+ * the rest is sent again.
  */
 export class ListWriter {
   readonly #client: NetBoxClient;
   readonly #clock: Clock;
-  /** The longest that an object took so far, by path, milliseconds. */
+  /** The highest observed time per object, by path. */
   readonly #pace = new Map<string, number>();
 
   constructor(client: NetBoxClient, clock: Clock) {
@@ -43,9 +44,9 @@ export class ListWriter {
   }
 
   /**
-   * For each object its number in NetBox, or why it was not written. Rejects when NetBox cannot be talked to.
+   * Returns each object's NetBox ID, or the reason why it was not written. Rejects if NetBox is unreachable.
    *
-   * @param isAlone whether nothing else is written meanwhile
+   * @param isAlone whether no other kind is written at the same time
    */
   async send(
     method: Method,
@@ -68,7 +69,7 @@ export class ListWriter {
     return outcome;
   }
 
-  /** The objects in lists that are cut when somebody is free to send them, by what is known of NetBox's pace then. */
+  /** Yields batches lazily, so that each size reflects the latest measured speed. */
   *#lists(method: Method, path: string, objects: readonly Body[], share: number) {
     for (let start = 0; start < objects.length; ) {
       const list = objects.slice(start, start + this.#sizeOf(method, path, objects.length, share));
@@ -93,7 +94,7 @@ export class ListWriter {
       return answersFor(method, objects, await this.#client.send(method, path, objects));
     } catch (error) {
       if (!(error instanceof NetBoxRefusal)) throw error;
-      // Rights are about the kind, not about one of its objects.
+      // Permissions apply to the whole kind, so retrying part of the batch is pointless.
       const isForbidden = error.status === 403;
       if (objects.length === 1 || isForbidden)
         return objects.map(() => ({ why: error.message, isForbidden }));
@@ -104,7 +105,7 @@ export class ListWriter {
     }
   }
 
-  /** Sends the list again without those that NetBox named. */
+  /** Sends the batch again without the rejected objects. */
   async #without(
     named: ReadonlyMap<number, string>,
     method: Method,
@@ -118,11 +119,11 @@ export class ListWriter {
     );
     return objects.map((_object, index) => {
       const why = named.get(index);
-      return why === undefined ? (rest.shift() ?? { why: 'NetBox did not answer for this object' }) : { why };
+      return why === undefined ? (rest.shift() ?? { why: netboxSyncMessages.noResult() }) : { why };
     });
   }
 
-  /** NetBox did not say which one it was. */
+  /** Splits a batch in half to find an object that NetBox rejected without identifying it. */
   async #halve(method: Method, path: string, objects: readonly Body[]): Promise<(number | ListFailure)[]> {
     const middle = Math.ceil(objects.length / 2);
     return [
@@ -132,25 +133,23 @@ export class ListWriter {
   }
 }
 
-/** Numbers from the answer. NetBox 4.6 skips what it does not find in a list of changes, without a word. */
+/** Extracts the IDs from a response. NetBox 4.6 silently skips objects that it cannot find in a bulk update. */
 function answersFor(method: Method, objects: readonly Body[], answer: unknown): (number | ListFailure)[] {
   if (method === 'DELETE') return objects.map(({ id }) => Number(id));
   const ids = (Array.isArray(answer) ? answer : []).flatMap((row) =>
     typeof row === 'object' && row !== null && typeof row.id === 'number' ? [row.id as number] : [],
   );
   if (method === 'POST')
-    return objects.map((_object, index) => ids[index] ?? { why: 'NetBox answered without it' });
+    return objects.map((_object, index) => ids[index] ?? { why: netboxSyncMessages.noResult() });
   const known = new Set(ids);
   return objects.map(({ id }) =>
-    known.has(Number(id))
-      ? Number(id)
-      : { why: 'was deleted in NetBox meanwhile; the next update makes it anew' },
+    known.has(Number(id)) ? Number(id) : { why: netboxSyncMessages.deletedMeanwhile() },
   );
 }
 
 /**
- * Which objects a refusal is about, by their place in the list. Since 4.7: `errors` with `index`, or `id` for what is there;
- * before: one entry for each object, empty for good ones.
+ * Returns the errors of the rejected objects by batch index. NetBox 4.7 and later sends `errors` with an `index` or
+ * `id`. Earlier versions send one entry per object, which is empty for a valid one.
  */
 function refusedObjects({ status, body }: NetBoxRefusal, objects: readonly Body[]): Map<number, string> {
   const refused = new Map<number, string>();

@@ -3,15 +3,15 @@ import { type PveGuestRow, pveGuestRow } from '../../pve/clusterResources.ts';
 import { isRow } from '../../pve/values.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 
-/** What a node says of its guests, by VMID. */
+/** A node's own view of its guests, by VMID. */
 export type LiveGuests = ReadonlyMap<number, PveGuestRow>;
 
 /**
- * Asks a node for its guests (`/nodes/{node}/qemu` and `lxc`). It knows at once what `/cluster/resources` shows up to ten seconds
- * later.
+ * Reads a node's guests (`/nodes/{node}/qemu` and `lxc`), which show changes up to ten seconds before
+ * `/cluster/resources`.
  *
- * @param guests records of the cluster; a kind of which the node has none is not asked for
- * @returns `null` when a list could not be read
+ * @param guests the cluster's guests; a guest type that the node does not have is not requested
+ * @returns `null` if a list could not be read
  */
 export async function readLiveGuests(
   node: string,
@@ -37,7 +37,7 @@ export async function readLiveGuests(
   return live;
 }
 
-/** The record of a guest with what its node says of it. */
+/** Returns a guest record updated with its node's values. */
 export function asLive(guest: Guest, row: PveGuestRow | undefined): Guest {
   if (row === undefined) return guest;
   return {
@@ -50,7 +50,7 @@ export function asLive(guest: Guest, row: PveGuestRow | undefined): Guest {
   };
 }
 
-/** Nodes call a paused machine running; the cluster's list knows better. */
+/** Nodes report a paused VM as running, so the cluster's list takes precedence in that case. */
 function statusOf(recorded: string | null, live: string | null): string | null {
   const isPaused = live === 'running' && recorded !== null && !/^(?:stopped|unknown)$/.test(recorded);
   return live === null || isPaused ? recorded : live;

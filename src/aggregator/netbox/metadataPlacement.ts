@@ -5,6 +5,7 @@ import type { SubjectMatching } from '../../netbox/subjectMatching.ts';
 import { atFirst, fact, isRef, type WantedObject, type WantedObjects } from '../../netbox/wanted.ts';
 import { ifAvailable, listRowsByIds, relationId } from './listRows.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { pluginRuleMessages } from './pluginRuleMessages.ts';
 
 /** The metadata keys that say where a VM is. NetBox checks their values against each other. */
 export const placementFields: readonly string[] = ['cluster', 'device', 'site'];
@@ -70,7 +71,7 @@ export function applyPlacement(
     wanted.remark(
       vm.cluster,
       vm.label,
-      `runs on ${nameOfKey(nodeKey)}, but its netbox-metadata block assigns it to the device ${textOf(device, 'name')}`,
+      pluginRuleMessages.deviceDiffers.message({ node: nameOfKey(nodeKey), device: textOf(device, 'name') }),
     );
   return errors;
 }
@@ -84,10 +85,10 @@ function requestedCluster(
 ): PresentObject | null {
   if (id === undefined || id === ownCluster?.id) return null;
   const cluster = context.clusters.get(id);
-  if (cluster === undefined) errors.push(`NetBox has no cluster with the ID ${id}`);
+  if (cluster === undefined) errors.push(pluginRuleMessages.idNotFound({ field: 'cluster', id }));
   // The sync of that cluster would treat the VM as one of its own guests, or as a deleted one.
   else if (memoryOf(cluster) !== null || isMatched(cluster, context))
-    errors.push(`the cluster ${textOf(cluster, 'name')} is synced from another Proxmox cluster`);
+    errors.push(pluginRuleMessages.clusterInUse({ cluster: textOf(cluster, 'name') }));
   else return cluster;
   return null;
 }
@@ -102,7 +103,7 @@ function requestedDevice(
   if (id === undefined) return null;
   const device = context.devices.get(id);
   if (device === undefined) {
-    errors.push(`NetBox has no device with the ID ${id}`);
+    errors.push(pluginRuleMessages.idNotFound({ field: 'device', id }));
     return null;
   }
   // The same run adds a newly adopted node to its cluster.
@@ -112,7 +113,7 @@ function requestedDevice(
       .ofKind('device')
       .some(({ key, parent }) => parent === vm.parent && matchedObject(key, context) === device);
   if (isNode || (cluster !== null && fieldOf(device, 'cluster') === cluster.id)) return device;
-  errors.push(`the device ${textOf(device, 'name')} is not in the VM's cluster`);
+  errors.push(pluginRuleMessages.deviceOutsideCluster({ device: textOf(device, 'name') }));
   return null;
 }
 
@@ -123,9 +124,8 @@ function requestedSite(
   errors: string[],
 ): number | null {
   if (id === undefined) return null;
-  if (!siteIds.has(id)) errors.push(`NetBox has no site with the ID ${id}`);
-  else if (impliedSite !== null && impliedSite !== id)
-    errors.push(`the site with the ID ${id} is not the site of the VM's cluster or device`);
+  if (!siteIds.has(id)) errors.push(pluginRuleMessages.idNotFound({ field: 'site', id }));
+  else if (impliedSite !== null && impliedSite !== id) errors.push(pluginRuleMessages.siteConflict({ id }));
   else return id;
   return null;
 }

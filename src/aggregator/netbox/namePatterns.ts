@@ -1,7 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createContext, Script } from 'node:vm';
 
-/** Timeout of one attempt; a name may use half of it as CPU time. After a few slow names the rest get less, so that a bad pattern cannot stall the server. */
+/**
+ * Timeout of one attempt. A name may use half of it as CPU time. After a few slow names, the rest get less, so that a
+ * bad pattern cannot stall the aggregator.
+ */
 const firstBudgetMs = 200;
 const laterBudgetMs = 20;
 const slowNamesAtFirstBudget = 3;
@@ -30,7 +33,10 @@ export function compilePythonPattern(pattern: string): RegExp {
   return new RegExp(source, [...new Set(flags.replace(/[au]/g, ''))].join(''));
 }
 
-/** Tests each name against a pattern that may backtrack without end. `null` stands for a name that took too long. */
+/**
+ * Tests each name against a pattern that may backtrack indefinitely. The result is `null` for a name that took too
+ * long.
+ */
 export async function testNames(pattern: RegExp, names: readonly string[]): Promise<(boolean | null)[]> {
   const results: (boolean | null)[] = [];
   // Only a script with a timeout can interrupt a running match.

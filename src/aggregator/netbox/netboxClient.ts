@@ -6,23 +6,24 @@ import { htmlTitle, looksLikeHtml } from '../../http/html.ts';
 import { HttpConnection, type RawReply, type RawRequest } from '../../http/httpConnection.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { TlsTrust } from '../../http/tlsConnect.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { refusalText } from './refusalText.ts';
 
 export interface NetBoxClientOptions {
-  /** Address of NetBox, with the path that it is served under, if any. */
+  /** NetBox's URL, including its base path, if any. */
   readonly url: string;
   readonly token: string;
   readonly trust: TlsTrust;
-  /** Deadline of one request, milliseconds. A list of 100 objects takes NetBox many seconds. */
+  /** Timeout of one request. A batch of 100 objects can take NetBox many seconds. */
   readonly deadlineMs: number;
-  /** Requests that may be under way at once. */
+  /** Maximum number of concurrent requests. */
   readonly maxAtOnce: number;
 }
 
-/** NetBox understood a request and said no. */
+/** NetBox received a request and rejected it. */
 export class NetBoxRefusal extends Error {
   readonly status: number;
-  /** The answer as parsed; it tells which object of a list was refused. */
+  /** The parsed response, which identifies the rejected objects of a batch. */
   readonly body: unknown;
 
   constructor(status: number, body: unknown) {
@@ -33,19 +34,22 @@ export class NetBoxRefusal extends Error {
   }
 }
 
-/** Rows of one page. NetBox gives fewer when its own limit is lower. */
+/** Rows per page. NetBox returns fewer if its own limit is lower. */
 const pageSize = 1_000;
 const maxBodyBytes = 64 * 1_048_576;
 
-/** NetBox's own server (gunicorn) closes idle connections after 2 s, and a write must not meet that moment. */
+/** NetBox's server (gunicorn) closes idle connections after 2 seconds, and a write must not race with that. */
 const idleMs = 1_000;
 
-/** Writes begin so far apart, milliseconds: of connections that come at once, one of NetBox's processes takes all. */
+/** Delay between the starts of writes. Connections that arrive together would all go to one NetBox worker. */
 const writesApartMs = 30;
 
 type Query = readonly (readonly [name: string, value: string | number])[];
 
-/** NetBox's REST API. Rejects with {@link NetBoxRefusal}, or {@link HttpFailure} when there was no usable answer. */
+/**
+ * Client for NetBox's REST API. Rejects with {@link NetBoxRefusal}, or with {@link HttpFailure} if there is no usable
+ * response.
+ */
 export class NetBoxClient implements Disposable {
   readonly #http: HttpConnection;
   readonly #options: NetBoxClientOptions;
@@ -56,7 +60,7 @@ export class NetBoxClient implements Disposable {
   #mayWrite: Promise<unknown> = Promise.resolve();
   #branch: string | null = null;
   #apiVersion: string | null = null;
-  /** Requests that only read, and those that may have changed something. */
+  /** The number of read and write requests sent so far. */
   readonly sent = { reads: 0, writes: 0 };
 
   constructor(options: NetBoxClientOptions) {
@@ -77,17 +81,17 @@ export class NetBoxClient implements Disposable {
     return this.#http.endpoint;
   }
 
-  /** Requests that may be under way at once. */
+  /** Maximum number of concurrent requests. */
   get maxAtOnce(): number {
     return this.#options.maxAtOnce;
   }
 
-  /** Release that NetBox named beside its answers so far (`4.7`); `null` when it did not. */
+  /** The version in NetBox's response headers, such as `4.7`, or `null` if there was none so far. */
   get apiVersion(): string | null {
     return this.#apiVersion;
   }
 
-  /** Sends everything from now on to a branch, named by its schema. */
+  /** Sends all further requests to the branch with this schema ID. */
   useBranch(schemaId: string): void {
     this.#branch = schemaId;
   }
@@ -96,7 +100,10 @@ export class NetBoxClient implements Disposable {
     return this.#call('GET', path);
   }
 
-  /** All rows of a list, by number, so that what changes meanwhile moves none of them past us. */
+  /**
+   * Returns all rows of a list. Pages are requested by ID, so that concurrent changes cannot cause rows to be
+   * skipped.
+   */
   async list(path: string, query: Query): Promise<unknown[]> {
     const rows: unknown[] = [];
     for (let last = 0; ; ) {
@@ -108,15 +115,15 @@ export class NetBoxClient implements Disposable {
       rows.push(...results);
       if (next === null || results.length === 0) return rows;
       if (lastId === null || lastId <= last)
-        throw new HttpFailure('unexpectedShape', this.endpoint, `the pages of ${path} do not go on`);
+        throw new HttpFailure('unexpectedShape', this.endpoint, netboxSyncMessages.paginationStuck({ path }));
       last = lastId;
     }
   }
 
-  /** Writes a list of objects, all or none. Resolves with the answer; `null` where there is none. */
+  /** Writes a batch of objects in one transaction. Resolves with the response, or `null` if it is empty. */
   send(method: 'POST' | 'PATCH' | 'DELETE', path: string, objects: readonly object[]): Promise<unknown> {
-    // Only the numbers are used, and describing objects takes NetBox long. But it ignores what is sent and not named here, and gives
-    // custom fields their defaults only when they are.
+    // Only the IDs are needed, and serializing whole objects is slow. However, NetBox ignores submitted fields that
+    // are not listed here, and applies custom field defaults only if `custom_fields` is listed.
     const fields = new Set(['id', 'custom_fields', ...objects.flatMap((object) => Object.keys(object))]);
     const call = () => this.#call(method, `${path}?fields=${[...fields].join()}`, JSON.stringify(objects));
     const turn = this.#mayWrite;
@@ -125,7 +132,7 @@ export class NetBoxClient implements Disposable {
     return answer;
   }
 
-  /** Makes one object, for routes that take no lists. */
+  /** Creates one object, for routes that do not accept batches. */
   post(path: string, object: Readonly<Record<string, unknown>>): Promise<unknown> {
     return this.#call('POST', path, JSON.stringify(object));
   }
@@ -147,7 +154,7 @@ export class NetBoxClient implements Disposable {
         headers: {
           authorization: authorizationOf(this.#options.token),
           ...(this.#branch === null ? {} : { 'x-netbox-branch': this.#branch }),
-          // A kept connection stays with one of NetBox's processes, and a new one mostly goes to one that is free.
+          // A reused connection stays with one NetBox worker, while a new one usually goes to an idle worker.
           ...(body === undefined ? {} : { 'content-type': 'application/json', connection: 'close' }),
         },
         ...(body === undefined ? {} : { body }),
@@ -165,24 +172,14 @@ export class NetBoxClient implements Disposable {
     const { endpoint } = this;
     const details = { httpStatus: reply.status };
     if (reply.status >= 300 && reply.status < 400)
-      throw new HttpFailure(
-        'redirected',
-        endpoint,
-        `sends elsewhere${targetOf(reply.headers.location)}; give the address that NetBox itself answers at`,
-        details,
-      );
+      throw new HttpFailure('redirected', endpoint, redirectText(reply.headers.location), details);
     if (reply.status === 400 && /plain HTTP request was sent to HTTPS port/i.test(reply.body))
-      throw new HttpFailure(
-        'plainToTlsPort',
-        endpoint,
-        'the port expects HTTPS: write https in the url',
-        details,
-      );
+      throw new HttpFailure('plainToTlsPort', endpoint, netboxSyncMessages.httpsRequired(), details);
     if (reply.body === '' && reply.status >= 400)
       throw new HttpFailure(
         'httpError',
         endpoint,
-        `answered ${reply.status} without a reason: is there a proxy in front of it?`,
+        netboxSyncMessages.emptyError({ status: reply.status }),
         details,
       );
     if (reply.status === 204 || reply.body === '') return null;
@@ -191,20 +188,22 @@ export class NetBoxClient implements Disposable {
       body = JSON.parse(reply.body);
     } catch {
       const isPage = looksLikeHtml(reply.contentType, reply.body);
-      // A defect that this request met, with its traceback; others may pass.
+      // A traceback page means that this request hit a bug in NetBox. Other requests may still succeed.
       if (isPage && reply.status === 500)
-        throw new NetBoxRefusal(500, { detail: `NetBox failed${quoted(htmlTitle(reply.body))}` });
+        throw new NetBoxRefusal(500, {
+          detail: netboxSyncMessages.serverError({ title: quoted(htmlTitle(reply.body)) }),
+        });
       throw isPage
         ? new HttpFailure(
             'htmlInsteadOfJson',
             endpoint,
-            `answered ${reply.status} with a web page${quoted(htmlTitle(reply.body))} instead of data: is this NetBox, and is there a login page in front of it?`,
+            netboxSyncMessages.htmlResponse({ status: reply.status, title: quoted(htmlTitle(reply.body)) }),
             details,
           )
         : new HttpFailure(
             'invalidJson',
             endpoint,
-            `answered ${reply.status} with something that is no JSON`,
+            netboxSyncMessages.invalidJson({ status: reply.status }),
             details,
           );
     }
@@ -215,7 +214,7 @@ export class NetBoxClient implements Disposable {
   #page(page: unknown): { readonly results: readonly unknown[]; readonly next: unknown } {
     const fields = typeof page === 'object' && page !== null ? (page as Record<string, unknown>) : {};
     if (!Array.isArray(fields.results))
-      throw new HttpFailure('unexpectedShape', this.endpoint, 'a list came in another form than expected');
+      throw new HttpFailure('unexpectedShape', this.endpoint, netboxSyncMessages.unexpectedList());
     return { results: fields.results, next: fields.next ?? null };
   }
 }
@@ -224,7 +223,7 @@ function queryText(query: Query): string {
   return query.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&');
 }
 
-/** Tokens of the second version name themselves; NetBox takes both. */
+/** Version 2 tokens have the prefix `nbt_` and use another authorization scheme. */
 function authorizationOf(token: string): string {
   return token.startsWith('nbt_') ? `Bearer ${token}` : `Token ${token}`;
 }
@@ -233,11 +232,11 @@ function idOf(row: unknown): number | null {
   return typeof row === 'object' && row !== null && 'id' in row && typeof row.id === 'number' ? row.id : null;
 }
 
-/** Where a redirect leads, without what its query may hold. */
-function targetOf(location: string | undefined): string {
-  if (location === undefined) return '';
+/** Describes a redirect. The query string is omitted because it may contain secrets. */
+function redirectText(location: string | undefined): string {
+  if (location === undefined) return netboxSyncMessages.redirected();
   const [place = ''] = location.split('?', 1);
-  return ` (to ${plainText(redactText(place), 120)})`;
+  return netboxSyncMessages.redirectedTo({ target: plainText(redactText(place), 120) });
 }
 
 function quoted(title: string | null): string {

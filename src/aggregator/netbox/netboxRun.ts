@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import { redactText } from '../../base/redact.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import { sweepPlan } from '../../netbox/gone.ts';
 import type { NetBoxPlan } from '../../netbox/plan.ts';
@@ -16,28 +16,29 @@ import {
 } from './compareWithNetBox.ts';
 import { confirmGone, sweepCodeOf } from './goneGuests.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { toReport } from './report.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { useBranch } from './useBranch.ts';
 import { writePlan } from './writePlan.ts';
 
-/** What is wanted of one run. */
+/** The options of one sync run. */
 export interface RunRequest {
-  /** Nothing is written. */
+  /** If true, nothing is written. */
   readonly isDryRun: boolean;
-  /** Names (`prod/105`) of objects that people entered and that are the same; see {@link parseAdoptions}. */
+  /** Names (`prod/105`) of the manually entered objects to adopt. See {@link parseAdoptions}. */
   readonly adopt: readonly string[];
-  /** Keys of the clusters, nodes and guests (`vm:prod/105`) that are written; `null` for all. */
+  /** Keys of the clusters, nodes and guests (`vm:prod/105`) to write, or `null` for all. */
   readonly subjects: readonly string[] | null;
-  /** See {@link ComparisonOptions.changed}. Left out: not known. */
+  /** See {@link ComparisonOptions.changed}. Omitted for a full comparison. */
   readonly changed?: readonly string[];
-  /** Does something about these guests that are gone, in place of the difference. */
+  /** Marks or deletes the orphaned VMs instead of writing the difference. */
   readonly sweep: { readonly code: string; readonly deletes: boolean } | null;
-  /** Stands in NetBox's change log. */
+  /** Recorded in NetBox's change log. */
   readonly startedBy: string;
 }
 
-/** The clusters as a run reads them. */
+/** A run's access to the Proxmox clusters. */
 export interface RunFleet extends FleetAccess {
   readonly paths: readonly ClusterPaths[];
 }
@@ -51,14 +52,14 @@ export interface RunOptions {
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
-/** NetBox could not be compared or written; the message names it and says why. */
+/** NetBox could not be read or written. The message includes its address and the cause. */
 export class NetBoxRunFailure extends Error {}
 
-/** The guests that are gone are others than those that were shown. */
+/** The orphaned VMs differ from those that the user reviewed. */
 export class SweepRefusal extends Error {}
 
 /**
- * One run: compares, and unless it is a dry run writes the difference.
+ * Compares Proxmox with NetBox and, unless it is a dry run, writes the difference.
  *
  * @throws NetBoxRunFailure, SweepRefusal
  */
@@ -84,7 +85,7 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
   const run = randomBytes(4).toString('hex');
   const outcome = request.isDryRun
     ? null
-    : await explained(client, ' What was written stays, and the next update goes on.', () =>
+    : await explained(client, netboxSyncMessages.partiallyWritten(), () =>
         writePlan(plan, client, {
           clock,
           message: `Proxbox run ${run}, started by ${request.startedBy}`,
@@ -104,19 +105,17 @@ export async function runNetBoxUpdate(options: RunOptions): Promise<NetBoxReport
   });
 }
 
-/** What is written of a plan. */
+/** Returns the part of a plan that the request selects. */
 function planFor({ sweep, subjects }: RunRequest, plan: NetBoxPlan): NetBoxPlan {
   if (sweep === null) return subjects === null ? plan : selectChanges(plan, new Set(subjects));
-  if (sweepCodeOf(plan.gone) !== sweep.code)
-    throw new SweepRefusal(
-      'the guests that are gone are not those of this code any more. Look at them again first.',
-    );
+  if (sweepCodeOf(plan.gone) !== sweep.code) throw new SweepRefusal(netboxSyncMessages.sweepCodeOutdated());
   return sweepPlan(plan.gone, sweep.deletes, plan);
 }
 
 /**
- * Does something with NetBox; a failure names it and says why.
+ * Runs an action and wraps its error with NetBox's address.
  *
+ * @param consequence a sentence to append to the error, or an empty string
  * @throws NetBoxRunFailure
  */
 export async function explained<T>(
@@ -127,9 +126,15 @@ export async function explained<T>(
   try {
     return await action();
   } catch (error) {
-    const cause = error instanceof Error ? plainText(redactText(error.message), 400) : 'unexpected failure';
+    const cause =
+      error instanceof Error
+        ? plainText(redactText(error.message), 400)
+        : netboxSyncMessages.unexpectedError();
     throw new NetBoxRunFailure(
-      `NetBox at ${client.endpoint}: ${cause}.${consequence}`.replace(/\.\.(?= |$)/, '.'),
+      joinSentences(
+        netboxSyncMessages.runFailed({ endpoint: client.endpoint, cause: cause.replace(/\.$/, '') }),
+        consequence,
+      ),
     );
   }
 }

@@ -10,6 +10,7 @@ import { ChangeFollower, type FollowingRequest } from './changeFollower.ts';
 import type { SyncProgress } from './compareWithNetBox.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { explained, NetBoxRunFailure, type RunFleet, type RunRequest, runNetBoxUpdate } from './netboxRun.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readObjects } from './readObjects.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 import { takeUpdateLock } from './updateLock.ts';
@@ -17,15 +18,15 @@ import { takeUpdateLock } from './updateLock.ts';
 export interface NetBoxSyncServiceOptions {
   readonly config: ResolvedNetBox;
   readonly collector: FleetCollector;
-  /** The clusters as a run reads them. */
+  /** Creates the cluster access for one run. */
   readonly openFleet: (onProgress: (progress: SyncProgress) => void) => RunFleet;
-  /** A client for one run. */
+  /** Creates the client for one run. */
   readonly openClient: () => NetBoxClient;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Another update of the same NetBox runs. */
+/** Another sync of the same NetBox is running. */
 export class NetBoxBusy extends Error {}
 
 const everything = { adopt: [], subjects: null, sweep: null } as const;
@@ -34,7 +35,7 @@ const everything = { adopt: [], subjects: null, sweep: null } as const;
 export class NetBoxSyncService implements Disposable {
   readonly #options: NetBoxSyncServiceOptions;
   readonly #follower: ChangeFollower;
-  /** Those that are at work. */
+  /** The clients that are in use. */
   readonly #clients = new Set<NetBoxClient>();
   #comparison: Promise<NetBoxReport> | null = null;
   #objects: Promise<readonly NetBoxObject[]> | null = null;
@@ -63,13 +64,13 @@ export class NetBoxSyncService implements Disposable {
     };
   }
 
-  /** Takes up what the configuration asks for. */
+  /** Starts the configured schedule and change triggers. */
   start(): void {
     this.#schedule();
     if (this.#options.config.followChanges) this.#follower.start();
   }
 
-  /** What an update would write now. Those who ask meanwhile share the answer. */
+  /** Returns the changes that a sync would write now. Concurrent callers share one comparison. */
   compare(): Promise<NetBoxReport> {
     this.#comparison ??= this.#run({ ...everything, isDryRun: true, startedBy: '' }, () => undefined).finally(
       () => {
@@ -79,7 +80,7 @@ export class NetBoxSyncService implements Disposable {
     return this.#comparison;
   }
 
-  /** The clusters, nodes and guests as NetBox has them. Those who ask meanwhile share the answer. */
+  /** Returns the synced clusters, nodes and guests from NetBox. Concurrent callers share one read. */
   objects(): Promise<readonly NetBoxObject[]> {
     this.#objects ??= this.#readObjects().finally(() => {
       this.#objects = null;
@@ -88,15 +89,16 @@ export class NetBoxSyncService implements Disposable {
   }
 
   /**
-   * Starts an update; how it goes is reported by {@link state}. Resolves when it has ended, however it did.
+   * Starts a sync, whose progress and result appear in {@link state}. Resolves when it has finished, even if it
+   * failed.
    *
-   * @param isPictureFresh whether the clusters need not be read once more, because they are read all the time
-   * @throws NetBoxBusy at once, when one runs already.
+   * @param isPictureFresh true if the clusters are polled continuously and need no extra poll
+   * @throws NetBoxBusy synchronously, if a sync is already running
    */
   update(request: Omit<RunRequest, 'isDryRun'>, isPictureFresh = false): Promise<void> {
     const { clock, config, logger } = this.#options;
     const lock = this.#running === null ? takeUpdateLock(config.url, clock) : null;
-    if (lock === null) throw new NetBoxBusy('another update of this NetBox runs');
+    if (lock === null) throw new NetBoxBusy(netboxSyncMessages.busy());
     const startedMs = clock.monotonicMs();
     let comparedMs: number | null = null;
     this.#running = { step: 'clusters', done: 0, of: null };
@@ -109,7 +111,7 @@ export class NetBoxSyncService implements Disposable {
         (report) => {
           this.#lastUpdate = report;
           this.#lastError = null;
-          logger.info('NetBox was updated', {
+          logger.info('NetBox sync finished', {
             run: report.run,
             written: report.changes.length,
             failed: report.failed.length,
@@ -117,8 +119,8 @@ export class NetBoxSyncService implements Disposable {
           });
         },
         (error: unknown) => {
-          this.#lastError = error instanceof Error ? error.message : 'it failed';
-          logger.warn('NetBox could not be updated', { cause: this.#lastError });
+          this.#lastError = error instanceof Error ? error.message : netboxSyncMessages.unexpectedError();
+          logger.warn('NetBox sync failed', { cause: this.#lastError });
         },
       )
       .finally(() => {
@@ -128,7 +130,7 @@ export class NetBoxSyncService implements Disposable {
       });
   }
 
-  /** Takes note of guests (`vm:prod/105`) that this server has changed; an update follows when the configuration says so. */
+  /** Schedules a sync of guests (`vm:prod/105`) that the aggregator has changed, if the configuration enables that. */
   noteOwnChanges(subjects: readonly string[]): void {
     this.#follower.noteOwnChanges(subjects);
   }
@@ -158,13 +160,15 @@ export class NetBoxSyncService implements Disposable {
     return this.#withClient((client) => explained(client, '', () => readObjects(client, url)));
   }
 
-  /** @throws NetBoxRunFailure as well when the CA file of NetBox is none */
+  /** @throws NetBoxRunFailure also if NetBox's CA file is invalid */
   async #withClient<T>(work: (client: NetBoxClient) => Promise<T>): Promise<T> {
     let client: NetBoxClient;
     try {
       client = this.#options.openClient();
     } catch (error) {
-      throw error instanceof HttpFailure ? new NetBoxRunFailure(`NetBox: ${error.message}`) : error;
+      throw error instanceof HttpFailure
+        ? new NetBoxRunFailure(netboxSyncMessages.connectionFailed({ cause: error.message }))
+        : error;
     }
     this.#clients.add(client);
     try {
@@ -186,7 +190,7 @@ export class NetBoxSyncService implements Disposable {
     }, pauseMs);
   }
 
-  /** Whether an update could start. */
+  /** Starts a sync unless one is running, and returns whether it started. */
   #tryUpdate(request: FollowingRequest, isPictureFresh = false): boolean {
     try {
       void this.update({ ...everything, ...request }, isPictureFresh);

@@ -2,9 +2,14 @@ import { authoritiesOf } from '../../http/caFile.ts';
 import { normalizeFingerprint, type TlsTrust } from '../../http/tlsConnect.ts';
 import { isRecord } from '../../netbox/present.ts';
 import { NetBoxClient } from './netboxClient.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import type { ResolvedNetBox } from './resolveNetBox.ts';
 
-/** Opens no socket before the first request. @throws HttpFailure when the CA file cannot be read. */
+/**
+ * Creates a NetBox client, which connects on its first request.
+ *
+ * @throws HttpFailure if the CA file cannot be read
+ */
 export function openNetBox(config: ResolvedNetBox, readCaFile: (path: string) => Uint8Array): NetBoxClient {
   return new NetBoxClient({
     url: config.url,
@@ -15,7 +20,7 @@ export function openNetBox(config: ResolvedNetBox, readCaFile: (path: string) =>
   });
 }
 
-/** A pin wins over everything: it is the strictest choice. */
+/** A pinned fingerprint takes precedence, because it is the strictest option. */
 function trustOf(config: ResolvedNetBox, readCaFile: (path: string) => Uint8Array): TlsTrust {
   if (config.fingerprint !== undefined)
     return { mode: 'pinned', fingerprint: normalizeFingerprint(config.fingerprint) };
@@ -25,27 +30,29 @@ function trustOf(config: ResolvedNetBox, readCaFile: (path: string) => Uint8Arra
     : { mode: 'customCa', caPem: authoritiesOf(config.caFile, readCaFile, new URL(config.url).host) };
 }
 
-/** What a release of NetBox offers. */
+/** NetBox's version and the features that depend on it. */
 export interface NetBoxRelease {
   readonly version: string;
-  /** Types of virtual machines came with 4.6. */
+  /** VM types were added in 4.6. */
   readonly hasVmTypes: boolean;
 }
 
-/** Oldest release whose objects have the form that is written here. */
+/** The oldest NetBox version whose API the sync supports. */
 const oldest = [4, 5] as const;
 
 /**
- * The release that NetBox named beside its answers. It is asked where a proxy has left that out.
+ * Returns NetBox's version from its response headers, or from `/status/` if a proxy removed the header.
  *
- * @throws Error when the release is too old.
+ * @throws Error if the version is too old
  */
 export async function readRelease(client: NetBoxClient): Promise<NetBoxRelease> {
   const version = client.apiVersion ?? (await askForVersion(client));
   const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10) || 0);
   if (major < oldest[0] || (major === oldest[0] && minor < oldest[1]))
     throw new Error(
-      `is release ${version === '' ? 'unknown' : version}; ${oldest.join('.')} is the oldest that can be kept`,
+      version === ''
+        ? netboxSyncMessages.versionUnknown({ minVersion: oldest.join('.') })
+        : netboxSyncMessages.versionTooOld({ version, minVersion: oldest.join('.') }),
     );
   return { version, hasVmTypes: major > 4 || minor >= 6 };
 }

@@ -7,10 +7,10 @@ type Row = Readonly<Record<string, unknown>>;
 const flags = Object.keys(overwriteParameters.shape);
 const modes = Object.keys(syncModes.shape);
 
-/** The plugin has these in its settings, and again on each Proxmox endpoint, where empty means "as in the settings". */
+/** The plugin's overwrite flags and sync modes. An empty value on an endpoint inherits the global setting. */
 export const choiceFields = [...flags, ...modes];
 
-/** What holds for an endpoint: its own choices, else the general ones. */
+/** Returns an endpoint's effective overwrite flags and disabled sync modes. */
 export function choicesOf(endpoint: Row, general: Row): PluginChoices {
   const chosen = (name: string): unknown => effectiveSetting(endpoint, general, name);
   return {

@@ -4,10 +4,13 @@ import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** The plugin has these in its settings, and again on each Proxmox endpoint, where empty means "as in the settings". */
+/** The plugin's defaults for device names and roles. An empty value on an endpoint inherits the global setting. */
 export const defaultFields = ['node_device_name_template', 'default_role_qemu', 'default_role_lxc'] as const;
 
-/** The plugin's general settings, or NetBox's refusal to show them. Their row is made when they are first needed there. */
+/**
+ * Returns the plugin's global settings, or the error if NetBox rejects the request. The row does not exist until the
+ * plugin first needs it.
+ */
 export async function readPluginSettings(
   client: NetBoxClient,
   fields: readonly string[],
@@ -21,13 +24,13 @@ export async function readPluginSettings(
   }
 }
 
-/** The template of the first row that has one. */
+/** Returns the device name template of the first row that has one. */
 export function deviceNameIn(...rows: readonly Row[]): string | null {
   const templates = rows.map(({ node_device_name_template: template }) => String(template ?? '').trim());
   return templates.find((template) => template !== '') ?? null;
 }
 
-/** For each kind of guest the role of the first row that names one. */
+/** Returns the default role for each guest type, from the first row that has one. */
 export function rolesIn(...rows: readonly Row[]): DefaultRoles {
   const first = (field: string): number | null =>
     rows.map(({ [field]: role }) => (isRecord(role) ? role.id : role)).find((id) => typeof id === 'number') ??

@@ -4,24 +4,25 @@ import { endpointFeatureFields, featureFields, featuresOf } from '../../netbox/p
 import { fieldOf, isRecord, type PresentObjects, textOf } from '../../netbox/present.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { choiceFields, choicesOf } from './pluginChoices.ts';
 import { defaultFields, deviceNameIn, readPluginSettings, rolesIn } from './pluginDefaults.ts';
 import { readRecords } from './readNetBox.ts';
 import { settled } from './settled.ts';
 
-/** A Proxmox endpoint that the plugin netbox-proxbox has, with its addresses (`host:port`). */
+/** A Proxmox endpoint in the netbox-proxbox plugin, with its addresses (`host:port`). */
 export interface RegisteredEndpoint extends PluginEndpoint {
   readonly addresses: readonly string[];
 }
 
-/** The token may not see what the plugin's settings allow. */
+/** The token cannot view the plugin's overwrite flags and sync modes. */
 export class UnreadChoices extends Error {}
 
 /**
- * The plugin's Proxmox endpoints, each with what its general settings and its nodes say; `null` where NetBox has no such plugin.
+ * Returns the plugin's Proxmox endpoints with their effective settings, or `null` if the plugin is not installed.
  *
- * @param withChoices whether what may be written of each is wanted too
- * @throws UnreadChoices when that is wanted and the token may not see it: nothing may be overwritten by guess
+ * @param withChoices whether to include the overwrite flags and sync modes
+ * @throws UnreadChoices if those are requested but not visible, because guessing could overwrite user data
  */
 export async function readPluginEndpoints(
   client: NetBoxClient,
@@ -40,9 +41,7 @@ export async function readPluginEndpoints(
   ]);
   const isRefused = settings instanceof NetBoxRefusal;
   if (isRefused && withChoices)
-    throw new UnreadChoices(
-      `the settings of the plugin, which say what may be overwritten, cannot be read: ${settings.message} Let the token view them`,
-    );
+    throw new UnreadChoices(netboxSyncMessages.syncOptionsUnreadable({ reason: settings.message }));
   const general = isRefused ? {} : settings;
   return rows.map((row) => ({
     ...toEndpoint(row),
@@ -82,8 +81,8 @@ function toEndpoint({
 }
 
 /**
- * The endpoint of each cluster: the one at an address of the cluster, else the one for which the plugin knows a cluster of that
- * name. Clusters without one, or with several, are left out.
+ * Matches each cluster to an endpoint by address, or else by the cluster name in the plugin's records. Clusters with
+ * no match or with several are omitted.
  */
 export async function endpointsOfClusters(
   client: NetBoxClient,
@@ -107,7 +106,7 @@ export async function endpointsOfClusters(
   const distinct = new Set(clusters.filter(({ duplicateOf }) => duplicateOf === null).map(({ key }) => key));
   for (const cluster of clusters) {
     const { key, name } = cluster;
-    // Sites that were set up alike have the same private addresses.
+    // Identically configured sites can use the same private addresses.
     const ofOthers = new Set(
       nodes.filter((node) => node.cluster !== key && distinct.has(node.cluster)).map(({ ip }) => ip),
     );
@@ -122,7 +121,7 @@ export async function endpointsOfClusters(
   return found;
 }
 
-/** None for a token that may not see them, which keeps the rest of NetBox all the same. */
+/** Returns no endpoints if the token cannot view them, so that the rest of the sync still works. */
 async function listEndpoints(
   client: NetBoxClient,
   more: readonly string[],
@@ -132,7 +131,7 @@ async function listEndpoints(
     return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
     if (error instanceof NetBoxRefusal) return error.status === 404 ? null : [];
-    // NetBox answers a route that it has not with a web page.
+    // NetBox responds to an unknown route with an HTML page.
     if (error instanceof HttpFailure && error.httpStatus === 404) return null;
     throw error;
   }

@@ -3,6 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { OverwriteFlags } from '../../contract/netboxConfig.ts';
 import { parseDescriptionMetadata } from '../../netbox/descriptionMetadata.ts';
 import type { MatchOptions } from '../../netbox/match.ts';
+import { pluginSettingMessages } from '../../netbox/pluginSettingMessages.ts';
 import { fieldOf, memoryOf, type PresentObject, type PresentObjects } from '../../netbox/present.ts';
 import type { NetBoxSettings } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
@@ -15,6 +16,7 @@ import {
   readLocationSites,
 } from './metadataPlacement.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { pluginRuleMessages } from './pluginRuleMessages.ts';
 import { readDevices, readRelocatedVms, tentative } from './readNetBox.ts';
 import { assignTenants, type WantedGuest } from './tenantRules.ts';
 
@@ -22,10 +24,10 @@ export interface PluginRuleOptions {
   readonly client: NetBoxClient;
   readonly source: FleetSource;
   readonly settings: NetBoxSettings;
-  /** What has been read of NetBox, including the clusters' devices and VMs. */
+  /** The NetBox objects read so far, including the clusters' devices and VMs. */
   readonly present: PresentObjects;
   readonly matchOptions: MatchOptions;
-  /** True when the plugin's request turns on description metadata, whatever its settings show. */
+  /** True if the plugin's request enables description metadata, regardless of its settings. */
   readonly parsesMetadata: boolean;
 }
 
@@ -38,12 +40,15 @@ const metadataFields: ReadonlyMap<string, { readonly path: string; readonly flag
     ['virtual_machine_type', { path: '/virtualization/virtual-machine-types/', flag: 'vm_type' }],
   ]);
 
-/** Amends the wanted VMs by the plugin's tenant rules and description metadata, and reports its unsupported settings. */
+/** Applies the plugin's tenant rules and description metadata to the desired VMs, and reports unsupported settings. */
 export async function applyPluginRules(wanted: WantedObjects, options: PluginRuleOptions): Promise<void> {
   const { client, source, settings, present } = options;
   const endpoints = [...(settings.endpoints?.values() ?? [])];
-  for (const text of new Set(endpoints.flatMap(({ features }) => features?.unsupported ?? [])))
-    wanted.remark(null, 'Plugin setting', text);
+  const warnings = endpoints.flatMap(({ features }) => features?.unsupported ?? []);
+  for (const warning of new Map(
+    warnings.map((message) => [JSON.stringify(message.params), message]),
+  ).values())
+    wanted.remark(null, pluginSettingMessages.label(), warning);
   const synced = new Map<string, PresentObject>();
   for (const object of (['cluster', 'device', 'vm'] as const).flatMap((kind) => present.all(kind)))
     synced.set(`${object.kind}:${memoryOf(object)?.id}`, object);
@@ -89,7 +94,7 @@ async function applyMetadata(
       ...parseDescriptionMetadata(parts === undefined || 'unread' in parts ? null : parts.notes),
     };
   });
-  // An ID that NetBox does not have would make it refuse the whole VM.
+  // An unknown ID would make NetBox reject the whole VM.
   const existing = new Set<string>();
   for (const [field, { path }] of metadataFields) {
     const ids = [...new Set(blocks.flatMap((block) => block.ids.get(field) ?? []))];
@@ -110,8 +115,8 @@ async function applyMetadata(
     for (const [field, id] of ids) {
       const target = metadataFields.get(field);
       if (placementFields.includes(field)) continue;
-      if (target === undefined) invalid.push(`"${field.slice(0, 40)}" is not a supported key`);
-      else if (!existing.has(`${field}:${id}`)) invalid.push(`NetBox has no ${field} with the ID ${id}`);
+      if (target === undefined) invalid.push(pluginRuleMessages.unsupportedKey({ key: field.slice(0, 40) }));
+      else if (!existing.has(`${field}:${id}`)) invalid.push(pluginRuleMessages.idNotFound({ field, id }));
       else {
         const upkeep = target.flag === undefined || overwrite[target.flag] ? 'ifOurs' : 'once';
         wanted.amend(vm.key, { [field]: { value: id, upkeep, isFact: true } });
@@ -121,7 +126,7 @@ async function applyMetadata(
       wanted.problem(
         guest.cluster,
         vm.label,
-        `the netbox-metadata block in its notes is invalid: ${plainText(invalid.join('; '), 300)}. Correct the notes in Proxmox`,
+        pluginRuleMessages.metadataInvalid.message({ errors: plainText(invalid.join(' '), 300) }),
       );
   }
 }

@@ -1,7 +1,7 @@
-/** Longest query of one request, characters; servers take a line of 4 094 bytes at least. */
+/** Maximum query length in characters. Servers accept a request line of at least 4,094 bytes. */
 const maxQueryLength = 3_000;
 
-/** Asks for any of the values of a filter, in as many parts as the length of the address line wants. */
+/** Splits the values of a filter into queries that each fit the length limit. */
 export function queryChunks(
   filter: string,
   values: readonly (string | number)[],

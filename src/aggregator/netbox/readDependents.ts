@@ -9,7 +9,10 @@ type OwnerKind = 'vm' | 'vmInterface' | 'ipAddress';
 /** IDs of objects that may be deleted, by kind. */
 export type Doomed = Readonly<Record<OwnerKind, readonly number[]>>;
 
-/** Objects that NetBox deletes with their owner. `relation` begins the names of the fields for the owner's type and ID. */
+/**
+ * Objects that NetBox deletes with their owner. `relation` is the prefix of the fields that hold the owner's type and
+ * ID.
+ */
 const dependentKinds: readonly {
   path: string;
   noun: string;
@@ -66,7 +69,7 @@ export async function readDependents(
             client.list(path, [['fields', `id,display,${type},${id}`], ...chunk]),
           ),
         );
-        // A row counts by its own fields: NetBox ignores a filter that it does not know, and IDs repeat across types.
+        // Check each row, because NetBox ignores unknown filters and IDs repeat across types.
         for (const row of new Map(
           pages
             .flat()

@@ -12,7 +12,10 @@ import { parseSnapshots } from '../../pve/guestSnapshots.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 import { readBackupsOn } from '../details/backups.ts';
 
-/** Reads what only the plugin keeps of a cluster. Never rejects; what cannot be read is `null`, and stays as it is in NetBox. */
+/**
+ * Reads the cluster data that only the plugin stores. Never rejects: an unreadable list is `null` and stays unchanged
+ * in NetBox.
+ */
 export async function readExtras(
   { key, get }: ClusterPaths,
   { nodes }: Pick<FleetRecords, 'nodes'>,
@@ -58,6 +61,7 @@ export async function readExtras(
   };
 }
 
+/** Reads a guest's snapshots. Returns `null` if they cannot be read. */
 export async function readGuestSnapshots(
   path: string,
   get: ClusterPaths['get'],
@@ -75,7 +79,7 @@ export async function readGuestSnapshots(
 
 function toStorage(storage: StorageRecord) {
   const { type, shared, disable, 'prune-backups': prune, 'max-protected-backups': kept, ...rest } = storage;
-  // Proxmox makes these lists from sets, in any order.
+  // Proxmox builds these lists from sets, so their order varies.
   const sorted = (list: string | null): string | null => list?.split(',').sort().join() ?? null;
   return {
     ...rest,

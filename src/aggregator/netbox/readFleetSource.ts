@@ -10,16 +10,17 @@ import { parseTagColors } from '../../pve/tagStyle.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 import { readGuestInside, readHostName } from '../details/guestInside.ts';
 import { asLive, type LiveGuests, readLiveGuests } from './liveGuests.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { readExtras, readGuestSnapshots } from './readExtras.ts';
 
-/** How many guests of a cluster are read at once. */
+/** Maximum number of concurrent reads per cluster. */
 const inFlightLimit = 4;
 
 /**
- * Reads what NetBox keeps of guests and nodes beside the fleet's records: configurations, what agents report, and what the nodes
- * know of their guests before the cluster's lists do. Never rejects; what cannot be read says why.
+ * Reads the data that NetBox needs beyond the fleet's records: configurations, agent data and each node's current
+ * guest list. Never rejects: unreadable data is replaced by its error.
  *
- * @param withExtras whether the plugin is there, which keeps more of a cluster
+ * @param withExtras whether to also read the data that only the plugin stores
  */
 export async function readFleetSource(
   records: FleetRecords,
@@ -53,11 +54,13 @@ export async function readFleetSource(
         ...ownGuests
           .filter(({ kind, node }) => kind !== 'unknown' && node !== null)
           .map((guest) => async () => {
-            // Proxmox takes seconds for each question to a node that is off.
+            // Each request to an offline node takes Proxmox several seconds.
             const isOff = off.has(guest.node ?? '');
             guests.set(
               guest.id,
-              isOff ? { unread: `${guest.node} is offline` } : await readGuest(guest, get, withExtras),
+              isOff
+                ? { unread: netboxSyncMessages.nodeOffline({ node: String(guest.node) }) }
+                : await readGuest(guest, get, withExtras),
             );
             onRead();
           }),
@@ -75,7 +78,7 @@ export async function readFleetSource(
 async function readNode(name: string, get: ClusterPaths['get']): Promise<readonly NodeInterface[] | Unread> {
   try {
     const interfaces = nodeInterfaces(await get(`/nodes/${encodeURIComponent(name)}/network`));
-    return interfaces ?? { unread: 'the answer has another form than expected' };
+    return interfaces ?? { unread: netboxSyncMessages.unexpectedResponse() };
   } catch (error) {
     return { unread: reasonOf(error) };
   }
@@ -94,7 +97,7 @@ async function readGuest(
   } catch (error) {
     return { unread: reasonOf(error) };
   }
-  if (configured === null) return { unread: 'the configuration has another form than expected' };
+  if (configured === null) return { unread: netboxSyncMessages.unexpectedConfig() };
   const inside = await readGuestInside(kind, path, configured, guest.status === 'running', get);
   return {
     ...configured,
@@ -106,5 +109,5 @@ async function readGuest(
 }
 
 function reasonOf(error: unknown): string {
-  return plainText(redactText(error instanceof Error ? error.message : 'it failed'));
+  return plainText(redactText(error instanceof Error ? error.message : netboxSyncMessages.unexpectedError()));
 }

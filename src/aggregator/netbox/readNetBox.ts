@@ -26,15 +26,17 @@ import { markSlug, memoryField, vmidField } from '../../netbox/sharedObjects.ts'
 import { SubjectMatching } from '../../netbox/subjectMatching.ts';
 import type { WantedObject, WantedObjects } from '../../netbox/wanted.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { queryChunks } from './queryChunks.ts';
 import { readDependents } from './readDependents.ts';
 
+/** Reads the NetBox objects that a comparison needs, with as few requests as possible. */
 type Filter = readonly (readonly [string, string | number])[];
 
-/** For more new addresses than this, all prefixes are read instead of those of each address. */
+/** With more new addresses than this, all prefixes are read at once instead of per address. */
 const maxSingleLookups = 4;
 
-/** Reads lists of NetBox into what is known of it. */
+/** Reads NetBox lists into a collection of objects. */
 class Reading {
   readonly #client: NetBoxClient;
   readonly #present: PresentObjects;
@@ -53,25 +55,28 @@ class Reading {
       );
     } catch (error) {
       if (!(error instanceof NetBoxRefusal)) throw error;
-      const why = `NetBox does not list them: ${error.message}`;
-      if (isEssential(kind)) throw new Error(`${kindFacts[kind].noun}: ${why}`);
+      const why = netboxSyncMessages.listFailed({ reason: error.message });
+      if (isEssential(kind))
+        throw new Error(
+          netboxSyncMessages.requiredListFailed({ kind: kindFacts[kind].noun, reason: error.message }),
+        );
       this.#present.unread.set(kind, why);
     }
   }
 
-  /** Asks for any of the values, in as many requests as the length of the address line wants. */
+  /** Reads the objects that match any of the values, splitting long queries. */
   async any(kind: NetBoxKind, filter: string, values: readonly (string | number)[]): Promise<void> {
     await Promise.all(queryChunks(filter, values).map((chunk) => this.all(kind, chunk)));
   }
 
-  /** Objects by ID, unless they were read already. */
+  /** Reads objects by ID, unless they were read already. */
   async byId(kind: NetBoxKind, ids: readonly number[]): Promise<void> {
     const unread = ids.filter((id) => this.#present.get(kind, id) === undefined);
     await this.any(kind, 'id', unread);
     this.#present.noteRequested(kind, unread);
   }
 
-  /** Disks and interfaces of these owners that the lists by tag and cluster did not contain. */
+  /** Reads the disks and interfaces of these owners that the lists by tag and cluster did not contain. */
   async parts(owners: Parameters<typeof ownersOfUnreadParts>[1]): Promise<void> {
     await Promise.all(
       (['disk', 'vmInterface', 'deviceInterface'] as const).map((kind) =>
@@ -84,7 +89,7 @@ class Reading {
     );
   }
 
-  /** What decides the VRF of addresses that are not in place yet, and whether NetBox accepts them. */
+  /** Reads the VRFs, prefixes and ranges that determine where new addresses go. */
   async ipam(wanted: WantedObjects, hosts: readonly string[]): Promise<void> {
     const isVrfConfigured = wanted.ofKind('ipAddress').some(({ vrfName }) => vrfName != null);
     await Promise.all([
@@ -98,7 +103,7 @@ class Reading {
     else await Promise.all(hosts.map((host) => this.all('prefix', [['contains', host]])));
   }
 
-  /** Records of the plugin that may be there, by what is known so far. */
+  /** Reads the plugin's records that can exist, given the objects read so far. */
   async records(wanted: WantedObjects): Promise<void> {
     await Promise.all(
       recordsToLookFor(wanted, this.#present).map((kind) =>
@@ -107,7 +112,7 @@ class Reading {
     );
   }
 
-  /** VLANs that an interface is to be put in, and what tells where those are that have a group and no site. */
+  /** Reads the desired VLANs, and the groups and sites that determine their scope. */
   async vlans(wanted: WantedObjects, subjects: SubjectMatching): Promise<void> {
     const present = this.#present;
     await this.any('vlan', 'vid', vidsToLookFor(wanted, present, subjects));
@@ -122,8 +127,8 @@ class Reading {
   }
 
   /**
-   * Old tasks are many, so only the wanted ones are asked for: by their start, of which twice as many fit into a request, and the
-   * rest by UPID, because another backend may have noted another time.
+   * Reads only the desired tasks, because the history is long. They are queried by start time, which needs half the
+   * space in a URL. The rest are queried by UPID, because another backend may have stored a different time.
    */
   async #tasks(tasks: readonly WantedObject[]): Promise<void> {
     for (const field of ['start_time', 'upid']) {
@@ -137,7 +142,7 @@ class Reading {
   }
 }
 
-/** The clusters or nodes that the plugin knows; NetBox is asked for them once. */
+/** Returns the plugin's cluster or node records, reading them at most once. */
 export async function readRecords(
   client: NetBoxClient,
   present: PresentObjects,
@@ -156,10 +161,10 @@ export async function readClusters(client: NetBoxClient): Promise<PresentObjects
 }
 
 /**
- * Reads what tells how our objects can be asked for: NetBox refuses a filter by a tag that it has not, and ignores one by such a
- * custom field.
+ * Reads the tags and custom fields that later queries filter by. NetBox rejects a filter by an unknown tag, and
+ * ignores one by an unknown custom field.
  *
- * @param forSingleGuests whether guests are to be found by their number
+ * @param forSingleGuests whether guests will be queried by VMID
  */
 export async function readFilters(
   client: NetBoxClient,
@@ -178,10 +183,10 @@ function isMarkKnown(present: PresentObjects): boolean {
 }
 
 /**
- * Adds the objects of our clusters. NetBox ignores a filter that it does not know and answers the whole list then, so nothing is
- * concluded from having asked with one: a row counts by what stands in it.
+ * Reads the objects of the synced clusters. NetBox ignores unknown filters and returns the whole list, so each row is
+ * evaluated by its own fields.
  *
- * @param wanted the objects as far as they follow from the fleet's records alone
+ * @param wanted the desired objects that follow from the fleet's records alone
  */
 export async function readMembers(
   client: NetBoxClient,
@@ -194,7 +199,7 @@ export async function readMembers(
     await readRecords(client, present, 'pluginCluster');
   const clusters = clusterIds(wanted, present);
   const marked = isMarkKnown(present) ? [markSlug] : [];
-  // What takes NetBox longest comes first, so that nothing long is left for the end.
+  // The slowest requests start first, so that none is left running alone at the end.
   await Promise.all([
     read.any('vmInterface', 'cluster_id', clusters),
     read.any('vm', 'cluster_id', clusters),
@@ -225,17 +230,17 @@ export function readDevices(
   return new Reading(client, present).byId('device', ids);
 }
 
-/** Whether single guests can be found in NetBox: it has the custom fields that say which ones its machines are. */
+/** Whether NetBox has the custom fields that are needed to query single guests. */
 export function knowsGuests(present: PresentObjects): boolean {
   const names = present.all('customField').map((field) => textOf(field, 'name'));
   return names.includes(memoryField) && names.includes(vmidField);
 }
 
 /**
- * As {@link readMembers}, where few guests are wanted: they are found by their number. Machines whose names begin as theirs are
- * read too, for a name is free or not, and all of the cluster before one is taken for new.
+ * Like {@link readMembers}, but for a few guests, which are queried by VMID. VMs with similar names are read too, to
+ * detect name conflicts. The whole cluster is read before a guest is treated as new.
  *
- * @param hasRecords whether the plugin keeps records of them, of which those of addresses stand in the way of removing one
+ * @param hasRecords whether the plugin has records of these guests, which can block the removal of an address
  */
 export async function readGuests(
   client: NetBoxClient,
@@ -266,7 +271,10 @@ export async function readGuests(
   ]);
 }
 
-/** The matches by what was read so far, with every question answered, so that a preview of adopting can be complete. */
+/**
+ * Matches the objects read so far as if every question were answered with yes, so that adoption previews are
+ * complete.
+ */
 export function tentative(
   wanted: WantedObjects,
   present: PresentObjects,
@@ -275,7 +283,10 @@ export function tentative(
   return new SubjectMatching(wanted, present, { ...options, adopts: () => true });
 }
 
-/** Reads what else a wanted object may be, or may name: what people entered somewhere else, and what new objects need. */
+/**
+ * Reads further candidates for matches, such as manually entered objects elsewhere, and the objects that new ones
+ * refer to.
+ */
 export async function lookUpOthers(
   client: NetBoxClient,
   wanted: WantedObjects,
@@ -350,9 +361,9 @@ export async function lookUpOthers(
 }
 
 /**
- * Reads everything that NetBox would delete along with the objects that a plan removes or renumbers, and with these VMs.
+ * Reads everything that NetBox would delete along with these VMs and the objects that a plan removes or renumbers.
  *
- * @returns whether anything was read, so that the plan has to be made again
+ * @returns whether anything was read, in which case the plan must be computed again
  */
 export async function readDoomed(
   client: NetBoxClient,
@@ -389,7 +400,7 @@ function slugsOf(kind: NetBoxKind, wanted: WantedObjects): string[] {
   return wanted.ofKind(kind).map((object) => String(object.fields.slug?.value));
 }
 
-/** Without these nothing of ours would be known again. */
+/** Without these kinds, no synced object could be recognized. */
 function isEssential(kind: NetBoxKind): boolean {
   return kind === 'tag' || kind === 'customField' || kind === 'cluster';
 }

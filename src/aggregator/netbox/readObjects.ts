@@ -5,12 +5,12 @@ import type { NetBoxClient } from './netboxClient.ts';
 import { queryChunks } from './queryChunks.ts';
 import { pageOf } from './report.ts';
 
-/** Fields that people look for; those that a kind has not are left out by NetBox. */
+/** The fields that the extension shows. NetBox omits those that a kind does not have. */
 const fields = 'id,name,status,site,scope,tenant,role,custom_fields';
 
 /**
- * What NetBox says of the clusters, nodes and guests that are kept there, in a few requests and without asking Proxmox.
- * Which one an object is stands in what was noted on it.
+ * Reads the synced clusters, nodes and guests from NetBox in a few requests, without contacting Proxmox. Each object
+ * is identified by its source info.
  */
 export async function readObjects(client: NetBoxClient, url: string): Promise<NetBoxObject[]> {
   const read = async (
@@ -46,7 +46,7 @@ function toObject(object: PresentObject, url: string): NetBoxObject {
   };
 }
 
-/** Of a text, a choice or another object, what people read. */
+/** Returns the display text of a string, a choice or a related object. */
 function nameOf(value: unknown): string | null {
   if (typeof value === 'string') return value;
   if (!isRecord(value)) return null;

@@ -1,7 +1,8 @@
 import { isRecord } from '../../netbox/present.ts';
 import { type NetBoxClient, NetBoxRefusal } from './netboxClient.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 
-/** Looks up the configured tenants. Returns the ID for each cluster, or a text that says why it is unknown. */
+/** Looks up the configured tenants. Returns the ID for each cluster, or an error message if the lookup failed. */
 export async function readTenants(
   client: NetBoxClient,
   slugs: Readonly<Record<string, string>>,
@@ -17,12 +18,9 @@ export async function readTenants(
   return new Map(
     Object.entries(slugs).map(([cluster, slug]): [string, number | string] => {
       if (answer instanceof NetBoxRefusal)
-        return [cluster, `NetBox does not list tenants: ${answer.message} Allow the token to view them`];
+        return [cluster, netboxSyncMessages.tenantsUnreadable({ reason: answer.message })];
       const id = answer.filter(isRecord).find((row) => row.slug === slug)?.id;
-      return [
-        cluster,
-        typeof id === 'number' ? id : `NetBox has no tenant with the slug ${slug}. Correct netbox.tenants`,
-      ];
+      return [cluster, typeof id === 'number' ? id : netboxSyncMessages.tenantNotFound({ slug })];
     }),
   );
 }

@@ -1,7 +1,7 @@
 import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 
-/** NetBox's reasons in its own words, on one line: `name: This field is required.` */
+/** Formats NetBox's error response as one line, such as `name: This field is required.` */
 export function refusalText(status: number, body: unknown): string {
   const texts = reasons(body, '');
   return plainText(redactText(texts.length === 0 ? `HTTP ${status}` : [...new Set(texts)].join(' ')), 400);
@@ -13,9 +13,9 @@ function reasons(value: unknown, field: string): string[] {
   if (Array.isArray(value)) return value.flatMap((entry) => reasons(entry, field));
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([name, entry]) => {
-    // What a defect of NetBox tells beside the error itself.
+    // Skip the diagnostic fields of an internal error.
     if (['exception', 'netbox_version', 'python_version', 'traceback'].includes(name)) return [];
-    // Of a list it only counts the errors that stand beside it.
+    // For a batch, `detail` only counts the entries of `errors`.
     if (name === 'detail' && 'errors' in value) return [];
     const isPlain = ['__all__', 'detail', 'error', 'errors', 'non_field_errors'].includes(name);
     return reasons(entry, isPlain ? field : `${name}: `);

@@ -1,23 +1,25 @@
 import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
 import { kindFacts, type NetBoxKind } from '../../netbox/kinds.ts';
+import { netboxChangeMessages } from '../../netbox/netboxChangeMessages.ts';
 import type { Change } from '../../netbox/plan.ts';
 import { isRecord } from '../../netbox/present.ts';
 import { memoryField, ownershipField } from '../../netbox/sharedObjects.ts';
 import type { Comparison } from './compareWithNetBox.ts';
 import { sweepCodeOf } from './goneGuests.ts';
 import { nameOfKey } from './nameOfKey.ts';
+import { syncReportMessages } from './syncReportMessages.ts';
 import type { WriteOutcome } from './writePlan.ts';
 
 export interface RunResult
   extends Pick<NetBoxReport, 'run' | 'netbox' | 'branch' | 'requests' | 'endedAtMs' | 'durationMs'> {
-  /** Address of NetBox, for links. */
+  /** NetBox's URL, for links. */
   readonly url: string;
   readonly comparison: Comparison;
   /** `null` for a dry run. */
   readonly outcome: WriteOutcome | null;
 }
 
-/** A run in the words of the contract. */
+/** Converts the result of a run to the API's report format. */
 export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBoxReport {
   const { plan, unread, version } = comparison;
   return {
@@ -61,8 +63,8 @@ export function toReport({ comparison, outcome, url, ...run }: RunResult): NetBo
     sweepCode: sweepCodeOf(plan.gone),
     unreadClusters: [...unread],
     remarks: [
-      ...plan.remarks.map(({ label, text }) => `${label} ${text}`),
-      ...(outcome?.declined ?? []).map(({ label, ifRefused }) => `${label} ${ifRefused}`),
+      ...plan.remarks.map(({ label, text }) => `${label}: ${text}`),
+      ...(outcome?.declined ?? []).map(({ label, ifRefused }) => `${label}: ${ifRefused}`),
     ],
   };
 }
@@ -77,6 +79,7 @@ function toChange(change: Change, url: string): NetBoxChange {
     netboxId: change.id,
     url: change.id === null ? null : pageOf(url, change.kind, change.id),
     reason: change.reason,
+    ...(change.isSweep === true ? { isSweep: true } : {}),
     fields: change.fields.flatMap((written) => {
       const { field, before, afterText } = written;
       if (field !== 'custom_fields') return [{ field, before, after: afterText }];
@@ -90,19 +93,19 @@ function toChange(change: Change, url: string): NetBoxChange {
 
 function noteOf({ kind }: Change): string {
   return kind === 'cluster' || kind === 'device' || kind === 'vm'
-    ? 'which Proxmox object it is'
-    : 'what the sync maintains of it';
+    ? syncReportMessages.sourceInfo()
+    : syncReportMessages.ownershipRecord();
 }
 
-/** Values of custom fields for people; what we note for ourselves says nothing to them. */
+/** Formats custom field values for display, without the sync's internal fields. */
 function withoutMemory(values: unknown): string {
   return Object.entries(isRecord(values) ? values : {})
     .filter(([name]) => name !== memoryField && name !== ownershipField)
-    .map(([name, value]) => `${name} ${value === null ? 'nothing' : String(value)}`)
+    .map(([name, value]) => `${name} ${value === null ? netboxChangeMessages.noValue() : String(value)}`)
     .join(', ');
 }
 
-/** Pages of NetBox have the paths of its API. */
+/** Returns the URL of an object's page. NetBox's pages have the same paths as its API. */
 export function pageOf(url: string, kind: NetBoxKind, id: number): string {
   return `${url.replace(/\/$/, '')}${kindFacts[kind].path}${id}/`;
 }

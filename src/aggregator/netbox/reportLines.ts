@@ -1,22 +1,20 @@
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { NetBoxChange, NetBoxGone, NetBoxQuestion, NetBoxReport } from '../../contract/netboxReport.ts';
-import { goneReason } from '../../netbox/gone.ts';
+import { syncReportMessages } from './syncReportMessages.ts';
 
 const marks = { create: '+', update: '~', remove: '-', unknown: ' ' } as const;
 
-/** The report as lines for people. */
+/** Formats a sync report for the command line. */
 export function reportLines(report: NetBoxReport): string[] {
-  const count = (action: NetBoxChange['action']): number =>
-    report.changes.filter((change) => change.action === action).length;
   const { dryRun } = report;
-  // What a sweep has marked or deleted has its line among the changes.
+  // VMs that a sweep marked or deleted are already listed among the changes.
   const swept = new Set(
-    report.changes.filter(({ reason }) => reason === goneReason).map(({ netboxId }) => netboxId),
+    report.changes.filter(({ isSweep }) => isSweep === true).map(({ netboxId }) => netboxId),
   );
   return [
     ...report.changes.flatMap((change) => {
       const deleted =
-        change.action === 'remove' && change.reason === goneReason
+        change.action === 'remove' && change.isSweep === true
           ? report.gone.find(({ netboxId }) => netboxId === change.netboxId)
           : undefined;
       return [changeLine(change), ...(deleted?.deletes ?? []).map((part) => `    - ${part}`)];
@@ -28,29 +26,50 @@ export function reportLines(report: NetBoxReport): string[] {
       ? []
       : [
           report.gone.every(({ isMarked }) => isMarked)
-            ? `  To delete these: --sweep ${report.sweepCode} --delete`
-            : `  To mark these as decommissioning: --sweep ${report.sweepCode}`,
+            ? `  ${syncReportMessages.deleteHint({ code: report.sweepCode })}`
+            : `  ${syncReportMessages.markHint({ code: report.sweepCode })}`,
         ]),
     ...report.remarks.map((text) => `  ${text}`),
-    ...report.unreadClusters.map(({ cluster, why }) => `! ${cluster} was left out: ${why}`),
-    `${dryRun ? 'Nothing was written. Differences' : `Written${report.branch === null ? '' : ` into the branch ${report.branch}`}`}: ${count('create')} new, ${count('update')} changed, ${count('remove')} removed; ${report.unchanged} as they should be${report.failed.length > 0 ? `; ${report.failed.length} refused` : ''}. ${report.requests.reads} reads and ${report.requests.writes} writes in ${(report.durationMs / 1000).toFixed(1)} s.`,
+    ...report.unreadClusters.map(
+      ({ cluster, why }) => `! ${syncReportMessages.clusterSkipped({ cluster, reason: why })}`,
+    ),
+    summaryLine(report),
   ].map((line) => plainText(line, maxLineLength));
 }
 
-/** Names and descriptions from NetBox may contain control characters, and any length. */
+function summaryLine({
+  changes,
+  unchanged,
+  failed,
+  dryRun,
+  branch,
+  requests,
+  durationMs,
+}: NetBoxReport): string {
+  const count = (action: NetBoxChange['action']): number =>
+    changes.filter((change) => change.action === action).length;
+  const counts = { created: count('create'), updated: count('update'), removed: count('remove'), unchanged };
+  const written =
+    branch === null
+      ? syncReportMessages.summary(counts)
+      : syncReportMessages.branchSummary({ ...counts, branch });
+  return joinSentences(
+    dryRun ? syncReportMessages.dryRunSummary(counts) : written,
+    failed.length > 0 ? syncReportMessages.failures({ count: failed.length }) : null,
+    syncReportMessages.requests({ ...requests, seconds: (durationMs / 1000).toFixed(1) }),
+  );
+}
+/** Names and descriptions from NetBox can have any length, and may contain control characters. */
 const maxLineLength = 2_000;
 
 function questionLines(question: NetBoxQuestion, withChanges: boolean): string[] {
   const { name, object, netboxId, origin, waiting, after, changes = [] } = question;
-  const notes = [
-    ...(after == null ? [] : [`--adopt ${after} comes first`]),
-    ...(waiting > 0 ? [`${waiting} parts wait for that`] : []),
-  ];
   return [
-    [
-      `? ${object} is in NetBox already (number ${netboxId}), ${origin}. If it is the same, run again with --adopt ${name}`,
-      ...notes,
-    ].join('; '),
+    joinSentences(
+      `? ${syncReportMessages.question({ object, id: netboxId, origin, name })}`,
+      after == null ? null : syncReportMessages.adoptFirst({ name: after }),
+      waiting > 0 ? syncReportMessages.dependents({ count: waiting }) : null,
+    ),
     ...(withChanges ? changes.map((change) => `    ${changeLine(change)}`) : []),
   ];
 }
@@ -60,9 +79,9 @@ function goneLines(
   withDeletion: boolean,
 ): string[] {
   return [
-    `x ${object} (${cluster} ${vmid}) is gone from Proxmox${isMarked ? ', and marked so' : ''}`,
-    ...(withDeletion ? deletes.map((part) => `    deleted with it: ${part}`) : []),
-    ...(withDeletion ? keeps.map((address) => `    unassigned and kept: IP address ${address}`) : []),
+    `x ${(isMarked ? syncReportMessages.markedOrphan : syncReportMessages.orphan)({ object, cluster, vmid })}`,
+    ...(withDeletion ? deletes.map((part) => `    ${syncReportMessages.alsoDeleted({ object: part })}`) : []),
+    ...(withDeletion ? keeps.map((address) => `    ${syncReportMessages.addressKept({ address })}`) : []),
   ];
 }
 

@@ -1,15 +1,19 @@
 import type { NetBoxConfig } from '../../contract/netboxConfig.ts';
 
-/** How NetBox is reached and kept, the token at hand. */
+/** The NetBox configuration with its token resolved. */
 export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'> {
   readonly token: string;
-  /** True for a NetBox that no configuration has: what may be written is as people chose it in the plugin. */
+  /** True for a NetBox that only the plugin registered. The plugin's overwrite flags and sync modes then apply. */
   readonly readsPluginChoices?: boolean;
   /** True when a request of the plugin turns on `netbox-metadata` blocks in guests' notes. */
   readonly parsesMetadata?: boolean;
 }
 
-/** @param variable value of an environment variable; notes that it is missing under the path of the field */
+/**
+ * Resolves the token of a NetBox configuration.
+ *
+ * @param variable returns an environment variable, and reports a missing one under the given configuration path
+ */
 export function resolveNetBox(
   { token, tokenEnv, ...rest }: NetBoxConfig,
   variable: (name: string, path: string) => string,

@@ -1,4 +1,4 @@
-/** All results once everything has ended, also what fails: a run that is over must not go on, or report progress. */
+/** Like `Promise.all`, but waits for every promise before rejecting, so that no work continues after a run has ended. */
 export async function settled<T extends readonly Promise<unknown>[]>(
   parts: readonly [...T],
 ): Promise<{ -readonly [Index in keyof T]: Awaited<T[Index]> }> {

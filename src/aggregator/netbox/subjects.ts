@@ -2,17 +2,17 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 
-/** Key of a guest's machine in a plan for NetBox: `vm:prod/105`. */
+/** Returns the plan key of a guest's VM, such as `vm:prod/105`. */
 export function subjectOfGuest({ cluster, vmid }: Pick<Guest, 'cluster' | 'vmid'>): string {
   return `vm:${cluster}/${vmid}`;
 }
 
-/** Key of a node's device in a plan for NetBox: `device:prod/pve1`. */
+/** Returns the plan key of a node's device, such as `device:prod/pve1`. */
 export function subjectOfNode({ cluster, name }: Pick<ClusterNode, 'cluster' | 'name'>): string {
   return `device:${cluster}/${name}`;
 }
 
-/** The records of these guests and nodes, with the nodes that the guests are on and their clusters. */
+/** Returns the records of these guests and nodes, plus the guests' nodes and their clusters. */
 export function recordsOf(records: FleetRecords, subjects: ReadonlySet<string>): FleetRecords {
   const guests = records.guests.filter((guest) => subjects.has(subjectOfGuest(guest)));
   const places = new Set(guests.map(({ cluster, node }) => `device:${cluster}/${node}`));

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { Message } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { PluginFeatures } from '../../netbox/pluginFeatures.ts';
@@ -7,9 +8,10 @@ import { atFirst, type Ref, type WantedObject, type WantedObjects, whereEmpty } 
 import { ifAvailable, listRows } from './listRows.ts';
 import { compilePythonPattern, testNames } from './namePatterns.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { pluginRuleMessages } from './pluginRuleMessages.ts';
 import { queryChunks } from './queryChunks.ts';
 
-/** A guest with the virtual machine that is wanted for it. */
+/** A guest with its desired VM. */
 export interface WantedGuest {
   readonly guest: Guest;
   readonly vm: WantedObject;
@@ -29,8 +31,9 @@ const customerGroup = { name: 'Cloud Customers', slug: 'cloud-customers' };
 const tenantSchema = z.object({ id: z.number(), slug: z.string() });
 
 /**
- * Fills the empty tenant of one cluster's VMs in the plugin's order: the first matching name pattern, then the tags, then the
- * cluster's tenant. A VM whose rule cannot be decided or followed gets no tenant from a later one, since a tenant is never corrected.
+ * Fills in the empty tenants of one cluster's VMs in the plugin's order: the first matching name pattern, then the
+ * tags, then the cluster's tenant. If a rule fails for a VM, later rules are not tried, because a tenant is never
+ * corrected afterward.
  */
 export async function assignTenants(
   guests: readonly WantedGuest[],
@@ -39,15 +42,18 @@ export async function assignTenants(
   const { client, wanted, features, clusterTenant } = options;
   const slugs = new Map<WantedObject, string>();
   const taggedVms = new Set<WantedObject>();
-  const report = ({ cluster, label }: WantedObject, why: string): void =>
-    wanted.problem(cluster, label, `no tenant was assigned by rule: ${why}`);
+  const report = ({ cluster, label }: WantedObject, why: Message): void =>
+    wanted.problem(cluster, label, why);
   let open = guests;
   for (const { pattern, tenantSlug } of open.length === 0 ? [] : features.tenantRules) {
-    const shown = `"${plainText(pattern, 80)}"`;
+    const shown = plainText(pattern, 80);
     const compiled = compiledOrNull(pattern);
     if (compiled === null) {
-      const text = `the pattern ${shown} is invalid or uses unsupported syntax, and was skipped. Correct it in the plugin's settings`;
-      wanted.problem(guests[0]?.guest.cluster ?? null, 'Tenant rules', text);
+      wanted.problem(
+        guests[0]?.guest.cluster ?? null,
+        pluginRuleMessages.tenantRules(),
+        pluginRuleMessages.patternInvalid.message({ pattern: shown }),
+      );
       continue;
     }
     const results = await testNames(
@@ -56,14 +62,14 @@ export async function assignTenants(
     );
     for (const [index, { vm }] of open.entries()) {
       if (results[index] === true) slugs.set(vm, tenantSlug);
-      if (results[index] === null)
-        report(vm, `the pattern ${shown} takes too long for this name. Simplify it`);
+      if (results[index] === null) report(vm, pluginRuleMessages.patternTooSlow.message({ pattern: shown }));
     }
     open = open.filter((_guest, index) => results[index] === false);
   }
   for (const { guest, vm } of open) {
     const [slug, other] = features.assignsTenantByTag ? taggedTenants(guest) : [];
-    if (other !== undefined) report(vm, `the guest has several ${tenantTagPrefix} tags. Keep one`);
+    if (other !== undefined)
+      report(vm, pluginRuleMessages.severalTenantTags.message({ prefix: tenantTagPrefix }));
     else if (slug !== undefined) {
       slugs.set(vm, slug);
       taggedVms.add(vm);
@@ -82,13 +88,12 @@ export async function assignTenants(
   for (const [vm, slug] of slugs) {
     const id = ids.get(slug);
     if (id !== undefined) wanted.amend(vm.key, { tenant: whereEmpty(id) });
-    else if (lists === null) report(vm, 'the NetBox token may not view tenants. Give it that permission');
+    else if (lists === null) report(vm, pluginRuleMessages.tenantsForbidden.message());
     else if (taggedVms.has(vm)) {
       group ??= await findCustomerGroup(client, wanted);
-      if (group === undefined)
-        report(vm, 'the NetBox token may not view tenant groups. Give it that permission');
+      if (group === undefined) report(vm, pluginRuleMessages.tenantGroupsForbidden.message());
       else wanted.amend(vm.key, { tenant: whereEmpty(addTenant(slug, group, wanted)) });
-    } else report(vm, `NetBox has no tenant with the slug "${plainText(slug, 100)}". Create it`);
+    } else report(vm, pluginRuleMessages.tenantNotFound.message({ slug: plainText(slug, 100) }));
   }
 }
 

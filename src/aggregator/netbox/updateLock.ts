@@ -5,13 +5,13 @@ import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
-/** How often the holder shows that it lives, and after which silence it counts as dead, milliseconds. */
+/** How often the holder touches the lock file, and the age at which the file counts as stale. */
 const beatMs = 10_000;
 const deadAfterMs = 60_000;
 
 /**
- * Lets one process of this machine at a time update a NetBox: MAC addresses are not unique there, so two updates at once would
- * make some of them twice. `null` while another one has the lock.
+ * Acquires a machine-wide lock for syncing a NetBox, or returns `null` if another process holds it. NetBox does not
+ * enforce unique MAC addresses, so concurrent syncs would create duplicates.
  */
 export function takeUpdateLock(netboxUrl: string, clock: Clock): Disposable | null {
   const { host, pathname } = new URL(netboxUrl);
@@ -29,7 +29,7 @@ export function takeUpdateLock(netboxUrl: string, clock: Clock): Disposable | nu
     try {
       utimesSync(file, nowS, nowS);
     } catch {
-      // Somebody tidied up; the lock is gone, the work is not.
+      // The lock file was deleted. The sync continues without it.
     }
     beat = clock.setTimeout(touch, beatMs);
   };
@@ -60,7 +60,7 @@ function isHeld(file: string, nowMs: number): boolean {
     process.kill(Number(readFileSync(file, 'utf8')), 0);
     return true;
   } catch (error) {
-    // A process of another user may not be asked, but it is there.
+    // EPERM means that the process exists but belongs to another user.
     return error instanceof Error && 'code' in error && error.code === 'EPERM';
   }
 }

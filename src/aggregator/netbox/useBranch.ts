@@ -2,6 +2,7 @@ import { type Clock, delay } from '../../base/clock.ts';
 import { plainText } from '../../base/text.ts';
 import { isRecord } from '../../netbox/present.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 
 const path = '/plugins/branching/branches/';
 
@@ -10,10 +11,10 @@ const readyWithinMs = 120_000;
 const pauseMs = 1_000;
 
 /**
- * Has everything from now on read from and written to a branch of netbox-branching, so that somebody can look at it before it is
- * merged. A branch that is not there is made, but not for a dry run: that compares with what the branch would begin with.
+ * Switches a client to a netbox-branching branch, so that the changes can be reviewed before they are merged. A
+ * missing branch is created, except in a dry run, which compares with the main schema instead.
  *
- * @throws Error when NetBox has no branches, or this one takes no changes any more.
+ * @throws Error if NetBox has no branching plugin, or the branch no longer accepts changes
  */
 export async function useBranch(
   client: NetBoxClient,
@@ -22,8 +23,7 @@ export async function useBranch(
 ): Promise<void> {
   const status = await client.get('/status/');
   const plugins = isRecord(status) && isRecord(status.plugins) ? status.plugins : {};
-  if (!('netbox_branching' in plugins))
-    throw new Error('it has no branches, because the plugin netbox-branching is not installed');
+  if (!('netbox_branching' in plugins)) throw new Error(netboxSyncMessages.branchingMissing());
   const find = async (): Promise<Readonly<Record<string, unknown>> | undefined> =>
     (await client.list(path, [['name', name]])).filter(isRecord).find((branch) => branch.name === name);
   let branch = await find();
@@ -38,7 +38,10 @@ export async function useBranch(
     const isComing = state === 'new' || state === 'provisioning' || state === null;
     if (!isComing || clock.monotonicMs() > endMs)
       throw new Error(
-        `its branch ${plainText(name, 60)} takes no changes: it is ${plainText(String(state ?? 'not there'), 40)}${isComing ? '. Do its background jobs run (netbox rqworker)?' : '. Name another one'}`,
+        (isComing ? netboxSyncMessages.branchNotReady : netboxSyncMessages.branchClosed)({
+          branch: plainText(name, 60),
+          status: plainText(String(state ?? 'unknown'), 40),
+        }),
       );
   }
   client.useBranch(String(branch.schema_id));

@@ -6,17 +6,18 @@ import { memoryField } from '../../netbox/sharedObjects.ts';
 import { isRef } from '../../netbox/wanted.ts';
 import { type ListFailure, ListWriter } from './listWriter.ts';
 import type { NetBoxClient } from './netboxClient.ts';
+import { netboxSyncMessages } from './netboxSyncMessages.ts';
 import { settled } from './settled.ts';
 import { inWritingOrder, isWrittenAlone } from './writingOrder.ts';
 
 export interface WriteOptions {
   readonly clock: Clock;
-  /** Stands in NetBox's change log beside every change: who, and which run. */
+  /** The change log message for every write. It identifies the run and who started it. */
   readonly message: string;
   readonly onWritten: (done: number, of: number) => void;
 }
 
-/** A change that NetBox did not take, or that was left out because of another one. */
+/** A change that NetBox rejected, or that was skipped because another one failed. */
 export interface FailedChange extends ListFailure {
   readonly change: Change;
 }
@@ -24,21 +25,21 @@ export interface FailedChange extends ListFailure {
 export interface WriteOutcome {
   readonly written: readonly Change[];
   readonly failed: readonly FailedChange[];
-  /** Changes that NetBox rightly refused, see {@link Change.ifRefused}. */
+  /** Expected rejections of duplicates. See {@link Change.ifRefused}. */
   readonly declined?: readonly Change[];
-  /** Numbers in NetBox by key, those of what was made included. */
+  /** NetBox IDs by key, including those of the created objects. */
   readonly ids: ReadonlyMap<string, number>;
 }
 
-/** What is sent of a change at one step. */
+/** The fields of a change that are sent in one step. */
 interface Part {
   readonly change: Change;
   readonly fields: readonly FieldChange[];
 }
 
 /**
- * Writes a plan: parents before children, then what names objects of a later kind, then removals. What NetBox refuses is
- * named and left out, with what belongs to it; the rest is written. Nothing depends on how far a former run came.
+ * Writes a plan: parents before children, then deferred references, then removals. A rejected object is reported and
+ * skipped with its dependents, and the rest is written. The result does not depend on how far an earlier run got.
  */
 export async function writePlan(
   plan: NetBoxPlan,
@@ -88,7 +89,7 @@ class PlanWriter {
           .map(earlyPart)
           .filter(hasFields),
       );
-      // Last, so that a duplicate is what NetBox refuses, and not the change of the object that it duplicates.
+      // Possible duplicates go last, so that NetBox rejects the duplicate and not the change to the original.
       await this.#write(created.filter(({ ifRefused }) => ifRefused !== undefined).map(earlyPart));
       this.#report();
     });
@@ -105,7 +106,7 @@ class PlanWriter {
     };
   }
 
-  /** Sends parts of one kind, all of them creations or all changes of what is there. */
+  /** Sends parts of one kind that are either all creations or all updates. */
   async #write(parts: readonly Part[], isLate = false): Promise<void> {
     const [first] = parts;
     if (first === undefined) return;
@@ -126,7 +127,7 @@ class PlanWriter {
         this.#done.add(part.change);
       } else if (part.change.ifRefused !== undefined && answer?.why.startsWith('address: ') === true)
         this.#declined.add(part.change);
-      else this.#note(part.change, answer, isLate ? 'was written, but not whole: ' : '');
+      else this.#note(part.change, answer, isLate ? netboxSyncMessages.partlyWritten : null);
     }
   }
 
@@ -136,7 +137,7 @@ class PlanWriter {
       const isSafe = (change.requires ?? []).every((key) => done.has(key));
       if (!isSafe)
         this.#failed.set(change, {
-          why: 'was not removed, because NetBox would also delete an address that is to stay',
+          why: netboxSyncMessages.removalUnsafe(),
         });
       return isSafe;
     });
@@ -150,22 +151,27 @@ class PlanWriter {
     for (const [index, change] of changes.entries()) {
       const answer = outcome[index];
       if (typeof answer === 'number') this.#done.add(change);
-      else this.#note(change, answer, 'could not be removed: ');
+      else this.#note(change, answer, netboxSyncMessages.removalFailed);
     }
     this.#report();
   }
 
-  #note(change: Change, failure: ListFailure | undefined, before: string): void {
-    const why = `${before}${failure?.why ?? 'NetBox did not answer for this object'}`;
+  #note(
+    change: Change,
+    failure: ListFailure | undefined,
+    format: ((params: { reason: string }) => string) | null,
+  ): void {
+    const reason = failure?.why ?? netboxSyncMessages.noResult();
+    const why = format?.({ reason }) ?? reason;
     this.#failed.set(change, { ...failure, why });
   }
 
-  /** What is sent; `null` when the object cannot be written because one that it needs was not. */
+  /** Returns the request body, or `null` if an object that it depends on was not written. */
   #bodyOf({ change, fields }: Part, isCreation: boolean): Record<string, unknown> | null {
     const body: Record<string, unknown> = {};
     if (!isCreation) {
       const id = this.#ids.get(change.key) ?? change.id;
-      // Its creation failed, which is reported.
+      // Its creation failed, and that was already reported.
       if (id === null) return null;
       body.id = id;
     }
@@ -193,7 +199,7 @@ class PlanWriter {
       else if ([...this.#declined].some(({ key }) => key === after.ref) && needed.has(field)) return null;
       else if (needed.has(field) && (isCreation || field === 'assigned_object_id')) {
         this.#failed.set(change, {
-          why: `is left out, because its ${field.replace(/_id$/, '').replaceAll('_', ' ')} was not written`,
+          why: netboxSyncMessages.dependencyFailed({ field: field.replace(/_id$/, '').replaceAll('_', ' ') }),
         });
         return null;
       }
@@ -201,7 +207,7 @@ class PlanWriter {
     return Object.keys(body).some((name) => name !== 'id') ? this.#body(body) : null;
   }
 
-  /** Without custom fields that could not be made; `null` without the one by which the object is found again. */
+  /** Omits the custom fields that could not be created. Returns `null` if the source info field is among them. */
   #customValues(change: Change, values: WrittenValue): Readonly<Record<string, unknown>> | null {
     const refused = new Set([...this.#failed.keys()].map(({ key }) => key));
     const known = Object.entries(isRecord(values) ? values : {}).filter(
@@ -209,7 +215,7 @@ class PlanWriter {
     );
     if (!refused.has(`customField:${memoryField}`)) return Object.fromEntries(known);
     this.#failed.set(change, {
-      why: `is left out, because the custom field ${memoryField} could not be made`,
+      why: netboxSyncMessages.customFieldFailed({ name: memoryField }),
     });
     return null;
   }
@@ -235,7 +241,7 @@ function hasFields({ fields }: Part): boolean {
   return fields.length > 0;
 }
 
-/** Fields that name an object without which this one makes no sense. */
+/** Returns the relation fields without which an object cannot be written. */
 function neededFields(kind: NetBoxKind): ReadonlySet<string> {
   const { needs = [] } = kindFacts[kind] as { readonly needs?: readonly string[] };
   return new Set([...needs, 'virtual_machine', 'device', 'cluster', 'assigned_object_id']);

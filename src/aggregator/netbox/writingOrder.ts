@@ -4,8 +4,8 @@ import { isRef } from '../../netbox/wanted.ts';
 import { settled } from './settled.ts';
 
 /**
- * Kinds that are written one step after the other, since NetBox checks each against those before whether it names them or not. All
- * later ones follow the last step.
+ * Groups of kinds that are written in sequence, because NetBox validates each against the earlier ones even without a
+ * reference. All other kinds follow the last group.
  */
 const steps: readonly (readonly NetBoxKind[])[] = [
   ['tag', 'customField'],
@@ -25,7 +25,10 @@ const steps: readonly (readonly NetBoxKind[])[] = [
   ['vlanGroup', 'vlan', 'deviceInterface', 'vm'],
 ];
 
-/** Records of the plugin that have nothing to do with guests, each with the last kind that it follows. NetBox is half idle then. */
+/**
+ * Plugin records that do not depend on guests, with the kind that each waits for. They are written while NetBox is
+ * partly idle.
+ */
 const earlyRecords: Partial<Record<NetBoxKind, NetBoxKind>> = {
   pluginCluster: 'cluster',
   clusterState: 'cluster',
@@ -34,7 +37,7 @@ const earlyRecords: Partial<Record<NetBoxKind, NetBoxKind>> = {
   deviceState: 'device',
 };
 
-/** Whether most of what follows waits for a kind, so that its lists are to keep NetBox busy. */
+/** Whether most later kinds wait for this one, so its batches should use all of NetBox's capacity. */
 export function isWrittenAlone(kind: NetBoxKind): boolean {
   return rankOf(kind) <= rankOf('vmInterface');
 }
@@ -47,8 +50,8 @@ function stepBefore(kind: NetBoxKind): readonly NetBoxKind[] {
 }
 
 /**
- * Does the work for every kind, each as soon as it may be written. After a failure nothing new is started; it rejects once all that
- * was started has ended.
+ * Runs the work for each kind as soon as its dependencies are written. After a failure, nothing new starts, and the
+ * promise rejects once the running work has finished.
  */
 export async function inWritingOrder(
   changes: readonly Change[],
@@ -63,7 +66,7 @@ export async function inWritingOrder(
       .flatMap(({ fields }) =>
         fields.flatMap(({ after }) => (isRef(after) ? kindsOfKeys.get(after.ref) : [])),
       );
-    // Both lock the rows of their machines, and one would only wait for the other.
+    // Disks and interfaces both lock their VM's row, so writing them concurrently gains nothing.
     const before = new Set([
       ...stepBefore(kind),
       ...named,

@@ -9,23 +9,26 @@ import { credentialOf, type PushedSecrets } from './pveCredential.ts';
 export interface AddedClustersOptions {
   readonly clusters: ClusterSet;
   readonly vault: CredentialVault | null;
-  /** Called with every credential that comes into use, so that it is removed from what is written down. */
+  /** Receives each credential that comes into use, so that it can be redacted from logs. */
   readonly onSecret: (secret: string) => void;
 }
 
-/** Clusters that are read for a registration alone, as the records say: another process may have changed them. */
+/**
+ * The clusters that are polled only because the plugin registered them. They follow the store, which another process
+ * may change.
+ */
 export class AddedClusters {
   readonly #options: AddedClustersOptions;
-  /** What each was opened with. */
+  /** The registration state that each cluster was opened with. */
   readonly #opened = new Map<string, string>();
-  /** Key of a cluster that is looked at before its record is written. */
+  /** Key of a cluster that is being probed before its record is saved. */
   trial: string | null = null;
 
   constructor(options: AddedClustersOptions) {
     this.#options = options;
   }
 
-  /** Reads what is registered, and nothing else from now on. */
+  /** Opens the registered clusters and closes the others. */
   follow(records: readonly PluginRecord[]): void {
     const { clusters } = this.#options;
     const wanted = records.filter(
@@ -39,7 +42,7 @@ export class AddedClusters {
     for (const record of wanted) this.open(record);
   }
 
-  /** Reads the cluster of a record, anew where the record has changed. */
+  /** Opens a record's cluster, or reopens it if the record has changed. */
   open(record: PluginRecord): void {
     const { clusters, vault, onSecret } = this.#options;
     const key = record.cluster ?? '';
@@ -57,21 +60,21 @@ export class AddedClusters {
   }
 }
 
-/** The login of a record; `null` when there is none, or it was encrypted with another key. */
+/** Returns a record's credentials, or `null` if it has none or they were encrypted with another key. */
 export function secretsOf(record: PluginRecord, vault: CredentialVault | null): PushedSecrets | null {
   const text = record.sealed === null ? null : (vault?.open(record.sealed, placeOf(record.fields)) ?? null);
   return text === null ? null : (JSON.parse(text) as PushedSecrets);
 }
 
-/** Whose credentials they are: those for one server are never sent to another. */
+/** Returns the user and address that credentials are bound to, so that they are never sent to another server. */
 export function placeOf(fields: PluginRecord['fields']): string {
   const { port, username, ...place } = pluginProxmoxSchema.parse(fields);
   return `${username} ${hostOf({ ...place, port })}:${port}`;
 }
 
 /**
- * Key of the cluster that a record leads to; `null` while nobody can tell. The configuration may have got it since, under whatever
- * name, or another one of that name.
+ * Returns the key of a record's cluster, or `null` if it cannot be determined. The configuration may since have added
+ * the same cluster under any name, or a different cluster under this name.
  */
 export function clusterOf({ cluster, isAdded, fields }: PluginRecord, clusters: ClusterSet): string | null {
   if (!isAdded) return cluster;
@@ -80,12 +83,12 @@ export function clusterOf({ cluster, isAdded, fields }: PluginRecord, clusters: 
   return configured ?? (cluster !== null && clusters.configured.has(cluster) ? null : cluster);
 }
 
-/** Whether the cluster of a record is read for it alone. */
+/** Whether a record's cluster is polled only because of that record. */
 export function isRead({ isAdded, fields }: PluginRecord): boolean {
   return isAdded && fields.enabled !== false;
 }
 
-/** The cluster of such a record, as a configuration would have it. */
+/** Converts such a record to a cluster configuration. */
 export function toCluster({ cluster, fields }: PluginRecord, secrets: PushedSecrets | null): ResolvedCluster {
   const endpoint = pluginProxmoxSchema.parse(fields);
   return {

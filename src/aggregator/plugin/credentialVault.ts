@@ -4,19 +4,23 @@ const ivBytes = 12;
 const tagBytes = 16;
 
 /**
- * Encrypts the credentials that NetBox sends, for keeping them in the store. Hashing is not enough, because they are needed to log
- * in to Proxmox; and the configuration, where our own credentials are, is written by people and may be read-only. So the store has
- * the text and the configuration the key: a copy of the database, its backups included, opens no cluster.
+ * Encrypts the credentials that NetBox sends, so that they can be stored. They cannot be hashed, because they are
+ * needed to log in to Proxmox, and the configuration file may be read-only. The store holds the ciphertext and the
+ * configuration holds the key, so a copy or backup of the database gives no access to a cluster.
  */
 export class CredentialVault {
   readonly #key: Buffer;
 
-  /** @param secret long and random, from the configuration */
+  /** @param secret a long random value from the configuration */
   constructor(secret: string) {
     this.#key = Buffer.from(hkdfSync('sha256', secret, '', 'proxbox netbox plugin credentials', 32));
   }
 
-  /** @param place what the text belongs to; it can be opened under this name alone. */
+  /**
+   * Encrypts a text.
+   *
+   * @param place the scope that the text is bound to; decryption requires the same value
+   */
   seal(text: string, place: string): string {
     const iv = randomBytes(ivBytes);
     const cipher = createCipheriv('aes-256-gcm', this.#key, iv).setAAD(Buffer.from(place));
@@ -24,7 +28,7 @@ export class CredentialVault {
     return Buffer.concat([iv, cipher.getAuthTag(), encrypted]).toString('base64');
   }
 
-  /** The text; `null` when it was sealed with another key or for another place. */
+  /** Decrypts a text. Returns `null` if it was encrypted with another key or for another scope. */
   open(sealed: string, place: string): string | null {
     const bytes = Buffer.from(sealed, 'base64');
     try {

@@ -2,8 +2,8 @@ import { isRecord } from '../../netbox/present.ts';
 import type { NetBoxClient } from '../netbox/netboxClient.ts';
 
 /**
- * The number that the backend before this one had for a cluster. NetBox keeps it with the cluster's devices and takes no other one from
- * then on. `null` when there was none.
+ * Returns the endpoint ID that a previous backend used for a cluster, or `null` if there was none. NetBox stores that
+ * ID with the cluster's devices and does not accept a different one.
  */
 export async function formerNumber(client: NetBoxClient, clusterName: string): Promise<number | null> {
   const fields = 'id,proxmox_cluster_name,proxmox_endpoint_raw_id';

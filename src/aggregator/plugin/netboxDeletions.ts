@@ -1,3 +1,4 @@
+import { joinSentences } from '../../base/text.ts';
 import type { DeletionExecution, DeletionTarget } from '../../contract/intent/deletionRequest.ts';
 import { decidePermission } from '../changes/approvals/allowances.ts';
 import { isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
@@ -6,17 +7,18 @@ import type { IntentActor } from '../changes/intentActor.ts';
 import type { IntentCluster } from '../changes/intentCluster.ts';
 import { IntentRefusal } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
+import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
 export interface NetBoxDeletionsOptions {
   readonly intent: IntentService;
-  /** Finds the cluster that a deletion request of NetBox means; `null` stands for its newest request about the guest. */
+  /** Finds the cluster of a NetBox deletion request. A `null` ID selects the guest's newest request. */
   readonly clusterOf: (target: DeletionTarget, netboxId: number | null) => Promise<IntentCluster>;
 }
 
 /**
- * Deletions that people decided on in NetBox. Who they are we cannot know: all of them come with the plugin's key. So what they
- * decide is a request here, which a person approves as any other. A key that {@link isTrustedNetBox} accepts and that has
- * the permission to decide approves on behalf of NetBox's second person.
+ * Handles deletions that were approved in NetBox. All NetBox users share the plugin's key and cannot be identified,
+ * so each deletion becomes an ordinary approval request. A key that {@link isTrustedNetBox} accepts and that may
+ * approve requests does so on behalf of the second person in NetBox.
  */
 export class NetBoxDeletions {
   readonly #options: NetBoxDeletionsOptions;
@@ -26,15 +28,17 @@ export class NetBoxDeletions {
   }
 
   /**
-   * Answers only when the guest is gone, because NetBox notes any answer as "deleted".
+   * Executes a deletion. Resolves only once the guest is destroyed, because NetBox records any successful response as
+   * "deleted".
    *
-   * @param netboxId number of the request in NetBox
-   * @throws IntentRefusal that says what the request waits for, or why there is none
+   * @param netboxId ID of the deletion request in NetBox
+   * @throws IntentRefusal if the request still needs approval, or cannot be filed or executed
    */
   async carryOut(netboxId: number, target: DeletionTarget, actor: IntentActor): Promise<DeletionExecution> {
     const { deletions, executor, settings } = this.#options.intent;
     const isTrusted = isTrustedNetBox(actor, await settings());
-    // NetBox never asks for a rollback, and a person whose key happens to have the plugin's permission means our request.
+    // NetBox never requests a rollback. A user whose key also has the plugin's permission is referring to the
+    // aggregator's own request.
     if (target.action === 'rollback' || (!isTrusted && (await this.#isApproved(netboxId, target)))) {
       const record = await executor.execute(netboxId, actor, target);
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
@@ -48,7 +52,10 @@ export class NetBoxDeletions {
         throw new IntentRefusal(
           409,
           'approval_needed',
-          `Proxbox request ${id} now asks for this. Nothing was deleted yet: a second person has to approve and execute it in the Proxbox console. NetBox cannot show the outcome.${actor.has(decidePermission) ? ` If only NetBox has this key, its approval can be accepted: add "${actor.actor}" to approvals.trustedNetBoxActors in the aggregator's configuration.` : ''}`,
+          joinSentences(
+            pluginBackendMessages.approvalNeeded({ id }),
+            actor.has(decidePermission) ? pluginBackendMessages.trustHint({ actor: actor.actor }) : null,
+          ),
           { deletion_request_id: id },
         );
       await deletions.approve(id, decidersOf(actor), target);
@@ -60,15 +67,18 @@ export class NetBoxDeletions {
     throw new IntentRefusal(
       502,
       'not_deleted',
-      `Proxbox request ${id} is ${state}${error === null ? '' : `: ${error}`}. Look at it in the Proxbox console.`,
+      error === null
+        ? pluginBackendMessages.notDeleted({ id, state })
+        : pluginBackendMessages.notDeletedWithError({ id, state, error }),
       { deletion_request_id: id },
     );
   }
 
   /**
-   * Files the request as soon as NetBox has one, which also tags the guest as pending deletion.
+   * Files the approval request as soon as NetBox has a deletion request, which also tags the guest as pending
+   * deletion.
    *
-   * @returns the number of the request here
+   * @returns the ID of the approval request
    * @throws IntentRefusal
    */
   markPending(target: DeletionTarget, actor: IntentActor): Promise<number> {
@@ -76,9 +86,9 @@ export class NetBoxDeletions {
   }
 
   /**
-   * Withdraws this key's open request, which removes the tag, after NetBox's own request was rejected or expired.
+   * Withdraws this key's open request after NetBox's own request was rejected or expired, which removes the tag.
    *
-   * @returns the number of the request here; `null` when there was none
+   * @returns the ID of the approval request, or `null` if there was none
    * @throws IntentRefusal
    */
   async withdraw(target: DeletionTarget, actor: IntentActor): Promise<number | null> {
@@ -86,34 +96,36 @@ export class NetBoxDeletions {
     const cluster = await clusterOf(target, null);
     const open = await intent.store.deletions.findOpen(cluster.key, target.vmid);
     if (open === null || open.action !== 'destroy' || open.requested_by !== actor.actor) return null;
-    return (await intent.deletions.reject(open.id, actor, 'Rejected or expired in NetBox')).id;
+    return (await intent.deletions.reject(open.id, actor, pluginBackendMessages.withdrawnInNetBox())).id;
   }
 
-  /** Returns whether our request with this number is approved and concerns this guest. */
+  /** Returns whether the approval request with this ID is approved and concerns this guest. */
   async #isApproved(id: number, { vmid, node, kind }: DeletionTarget): Promise<boolean> {
     const own = await this.#options.intent.store.deletions.find(id);
     return own?.state === 'approved' && own.vmid === vmid && own.node === node && own.kind === kind;
   }
 
-  /** Number of our request for a decision of NetBox: a new one, or that which an earlier call made. */
+  /** Returns the ID of the approval request for a NetBox deletion, filing one unless an earlier call did. */
   async #fileFor(netboxId: number | null, target: DeletionTarget, actor: IntentActor): Promise<number> {
     const { deletions } = this.#options.intent;
     const cluster = await this.#options.clusterOf(target, netboxId);
     try {
       const reason =
-        netboxId === null ? 'Requested in NetBox' : `Decided in NetBox (deletion request ${netboxId} there)`;
+        netboxId === null
+          ? pluginBackendMessages.requestedInNetBox()
+          : pluginBackendMessages.approvedInNetBox({ id: netboxId });
       return (await deletions.request(cluster, actor, { ...target, reason, runUuid: null })).id;
     } catch (error) {
       const known = error instanceof IntentRefusal ? error.extra.deletion_request_id : null;
       if (!(error instanceof IntentRefusal) || typeof known !== 'number') throw error;
-      // What somebody else asked for may be something else.
+      // Another user's request may be for a different action.
       if ((await deletions.find(known)).requested_by !== actor.actor) throw error;
       return known;
     }
   }
 }
 
-/** Those who decided in NetBox, as a second party beside those who asked there. */
+/** Returns the actor that represents NetBox's approver, as distinct from its requester. */
 function decidersOf(actor: IntentActor): IntentActor {
   return { ...actor, actor: `${actor.actor} - approved there`, has: (permission) => actor.has(permission) };
 }

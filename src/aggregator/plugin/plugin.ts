@@ -26,28 +26,28 @@ import { StageRunner } from './stages/stageRunner.ts';
 export interface PluginOptions {
   readonly store: Pick<Store, 'plugin' | 'settings'>;
   readonly intent: IntentService;
-  /** `null`: no credentials of NetBox are kept. */
+  /** If `null`, credentials from NetBox are not stored. */
   readonly encryptionKey: string | null;
   readonly clusters: ClusterSet;
   readonly collector: FleetCollector;
-  /** The NetBox of the configuration. */
+  /** The configured NetBox, if any. */
   readonly netbox: ResolvedNetBox | null;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onSecret: (secret: string) => void;
 }
 
-/** How old the list of a cluster's nodes may be, and how long it is waited for, milliseconds. */
+/** Maximum age of a cluster's node list, and the maximum wait for a new one. */
 const nodesFreshMs = 60_000;
 const nodesWaitMs = 3_000;
 
-/** How soon a cluster that NetBox registered with another server shows, milliseconds. */
+/** How often the store is checked for clusters that NetBox registered with another aggregator. */
 const followEveryMs = 15_000;
 
-/** Deadline of one NetBox request that a request of the plugin waits for. The plugin gives up after 30 s. */
+/** Timeout of a NetBox lookup during a plugin request. The plugin gives up after 30 seconds. */
 const lookupDeadlineMs = 20_000;
 
-/** What an aggregator has for NetBox's plugin, whose backend it is. */
+/** The services with which the aggregator acts as the NetBox plugin's backend. */
 export class Plugin implements Disposable {
   readonly endpoints: PluginEndpoints;
   readonly netbox: PluginNetBoxPlace;
@@ -101,7 +101,7 @@ export class Plugin implements Disposable {
     });
   }
 
-  /** Those of the clusters that have a node of that name. */
+  /** Returns the clusters that have a node with this name. */
   async withNode(readers: readonly PveClusterReader[], node: string): Promise<readonly PveClusterReader[]> {
     await Promise.all(readers.map(({ key }) => this.#collector.ensureFresh(nodesFreshMs, nodesWaitMs, key)));
     return readers.filter(
@@ -109,7 +109,7 @@ export class Plugin implements Disposable {
     );
   }
 
-  /** Why the registered NetBox cannot be kept, for people; `null` when it can. */
+  /** Returns the reason why the registered NetBox cannot be synced, or `null` if it can. */
   async whyNetBoxFails(): Promise<string | null> {
     try {
       const client = openNetBox(await this.netbox.resolve(), readFileSync);
@@ -126,7 +126,7 @@ export class Plugin implements Disposable {
     }
   }
 
-  /** Without an answer NetBox's own number of the endpoint is taken. */
+  /** Returns `null` on any error, in which case the endpoint's NetBox ID is used. */
   async #formerId(clusterName: string): Promise<number | null> {
     try {
       const client = openNetBox(await this.netbox.resolve(), readFileSync);
@@ -136,7 +136,7 @@ export class Plugin implements Disposable {
     }
   }
 
-  /** Reads the clusters that were registered before, and from now on those that other servers over the same store take. */
+  /** Opens the registered clusters, and starts watching the store for registrations with other aggregators. */
   async start(): Promise<void> {
     await this.endpoints.list();
     this.#follow();
@@ -152,7 +152,7 @@ export class Plugin implements Disposable {
   #follow(): void {
     if (this.#isDisposed) return;
     this.#following = this.#clock.setTimeout(() => {
-      // Whoever asks for them is told of a store that does not answer.
+      // Store errors are reported to the requests that need the endpoints.
       void this.endpoints
         .list()
         .catch(() => undefined)

@@ -8,36 +8,40 @@ import type { PluginRecord, PluginRepository, Registrant } from '../store/plugin
 import { type AddedClusters, clusterOf, placeOf, secretsOf } from './addedClusters.ts';
 import type { Registration } from './changes/clusterLinks.ts';
 import type { CredentialVault } from './credentialVault.ts';
+import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { hostOf } from './pushedPlace.ts';
 import { credentialOf, type PushedSecrets } from './pveCredential.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';
 
 export interface PluginEndpointsOptions {
   readonly store: PluginRepository;
-  /** `null`: no credentials are taken, so that only clusters of the configuration can be registered. */
+  /** If `null`, credentials are not stored, so only configured clusters can be registered. */
   readonly vault: CredentialVault | null;
   readonly clusters: ClusterSet;
   readonly added: AddedClusters;
   readonly collector: Pick<FleetCollector, 'ensureFresh' | 'refresh' | 'records'>;
   readonly clock: Clock;
-  /** The number that NetBox has for a cluster from another backend; `null` when there is none, or nobody can tell. */
+  /** Returns the ID that a previous backend used for a cluster, or `null` if there is none or it is unknown. */
   readonly formerId: (clusterName: string) => Promise<number | null>;
 }
 
-/** How old the picture may be by which an address is known, and how long a cluster is waited for, milliseconds. */
+/** Maximum age of the snapshot used to match an address, and the maximum wait for a cluster. */
 const freshMs = 60_000;
 const waitMs = 2_000;
 
-/** Certificates, by which a cluster is known again, are asked for once its members are known, and count from the next round on. */
+/**
+ * Clusters are identified by their certificates, which are requested once the nodes are known and take effect one
+ * poll later.
+ */
 const roundsToKnow = 3;
 
 /**
- * The Proxmox endpoints of NetBox. One that leads to a cluster of the configuration stands for it, and its credentials are not
- * kept: the configuration has its own. Others become clusters of this server.
+ * The Proxmox endpoints that NetBox registered. An endpoint for a configured cluster becomes an alias of it, and its
+ * credentials are not stored. Any other endpoint becomes a new cluster.
  */
 export class PluginEndpoints {
   readonly #options: PluginEndpointsOptions;
-  /** Pages and jobs of NetBox register at once; one is looked at after the other. */
+  /** NetBox's pages and jobs register concurrently, so registrations are queued. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(options: PluginEndpointsOptions) {
@@ -50,13 +54,13 @@ export class PluginEndpoints {
     return records;
   }
 
-  /** The clusters that endpoints stand for, by number. Those that are switched off in NetBox stand for none. */
+  /** Returns the cluster keys of the enabled endpoints, by endpoint ID. */
   async clustersById(): Promise<ReadonlyMap<number, string>> {
     const enabled = (await this.registrations()).filter(({ isEnabled }) => isEnabled);
     return new Map(enabled.map(({ id, cluster }) => [id, cluster]));
   }
 
-  /** Returns every endpoint that stands for a cluster, including those that are disabled in NetBox. */
+  /** Returns every endpoint that has a cluster, including those that are disabled in NetBox. */
   async registrations(): Promise<Registration[]> {
     return (await this.list()).flatMap((record) => {
       const { id, fields } = record;
@@ -67,13 +71,13 @@ export class PluginEndpoints {
     });
   }
 
-  /** Whether the credentials of all endpoints can be read with the key of the configuration. */
+  /** Whether the credentials of all endpoints can be decrypted with the configured key. */
   async areReadable(): Promise<boolean> {
     const { vault } = this.#options;
     return (await this.list()).every((record) => record.sealed === null || secretsOf(record, vault) !== null);
   }
 
-  /** Takes an endpoint. One that NetBox has under the same number is the same, and is changed. */
+  /** Registers an endpoint, or updates the existing one with the same name or NetBox ID. */
   create(pushed: PluginProxmox, by: Registrant): Promise<PluginRecord> {
     return this.#inTurn(async () => {
       const netboxId = netboxIdOf(pushed.name);
@@ -87,7 +91,8 @@ export class PluginEndpoints {
   change(id: number, pushed: Partial<PluginProxmox>, by: Registrant): Promise<PluginRecord> {
     return this.#inTurn(async () => {
       const known = (await this.list()).find((record) => record.id === id);
-      if (known === undefined) throw new RegistrationRefusal(`There is no endpoint ${id}.`, 'unknown');
+      if (known === undefined)
+        throw new RegistrationRefusal(pluginBackendMessages.endpointNotFound({ id }), 'unknown');
       return this.#save(known, pushed, by);
     });
   }
@@ -108,7 +113,7 @@ export class PluginEndpoints {
     const { password, token_name, token_value, ...rest } = pushed;
     const fields = pluginProxmoxSchema.parse({ ...known?.fields, ...rest });
     if (hostOf(fields) === null)
-      throw new RegistrationRefusal(`${fields.name}: neither its domain nor its IP address is one.`);
+      throw new RegistrationRefusal(pluginBackendMessages.invalidAddress({ name: fields.name }));
     const record =
       (await this.#configured(known, fields)) ??
       (await this.#added(known, fields, { password, token_name, token_value }));
@@ -120,7 +125,7 @@ export class PluginEndpoints {
     return numbered;
   }
 
-  /** The record of an endpoint that leads to a cluster which is read anyway; `null` when it leads to none. */
+  /** Returns the record for an endpoint whose cluster is already polled, or `null` if there is no such cluster. */
   async #configured(known: PluginRecord | null, fields: PluginProxmox): Promise<PluginRecord | null> {
     const { clusters, collector } = this.#options;
     const toRecord = (cluster: string): PluginRecord => ({
@@ -148,7 +153,7 @@ export class PluginEndpoints {
     if (named !== undefined) return toRecord(named.key);
     if (own !== null && known !== null && placeOf(known.fields) === placeOf(fields)) return null;
     await collector.ensureFresh(freshMs, waitMs);
-    // Sites that were set up alike have the same private addresses.
+    // Identically configured sites can use the same private addresses.
     const [member, twin] = others.filter(
       ({ key, addresses }) =>
         this.#originalOf(key) === null &&
@@ -158,7 +163,7 @@ export class PluginEndpoints {
     return member === undefined || twin !== undefined ? null : toRecord(member.key);
   }
 
-  /** The record of an endpoint whose cluster is read for it alone. */
+  /** Returns the record for an endpoint that adds a new cluster. */
   async #added(
     known: PluginRecord | null,
     fields: PluginProxmox,
@@ -171,12 +176,13 @@ export class PluginEndpoints {
     const secrets = isNew ? given : before;
     if (vault === null)
       throw new RegistrationRefusal(
-        `${fields.name}: this server has no cluster at ${hostOf(fields)}:${fields.port}, and does not keep credentials of NetBox. Add the cluster to its configuration, or set netboxPlugin.encryptionKeyEnv there.`,
+        pluginBackendMessages.clusterNotConfigured({
+          name: fields.name,
+          address: `${hostOf(fields)}:${fields.port}`,
+        }),
       );
     if (secrets === null)
-      throw new RegistrationRefusal(
-        `${fields.name}: a new address or user needs its password or API token again (user@realm, name and secret of the token).`,
-      );
+      throw new RegistrationRefusal(pluginBackendMessages.credentialsRequired({ name: fields.name }));
     const isUnchanged =
       known?.isAdded === true && before !== null && deepEqual(withoutGaps(before), withoutGaps(secrets));
     const record: PluginRecord = {
@@ -188,7 +194,7 @@ export class PluginEndpoints {
       sealed: isUnchanged ? known.sealed : vault.seal(JSON.stringify(withoutGaps(secrets)), placeOf(fields)),
     };
     if (isUnchanged || fields.enabled === false) return record;
-    // Another name for a cluster that is read already is known once both were read.
+    // A second address of a known cluster can be detected only after both have been polled.
     const key = record.cluster ?? '';
     added.trial = key;
     added.open(record);
@@ -201,18 +207,18 @@ export class PluginEndpoints {
     return original === null ? record : { ...record, cluster: original, isAdded: false, sealed: null };
   }
 
-  /** Key of the cluster that is read for a record alone. One that got into the configuration since is everybody's. */
+  /** Returns the key of the cluster that a record added, unless the configuration now contains that key. */
   #ownCluster(known: PluginRecord | null): string | null {
     const key = known?.isAdded === true ? known.cluster : null;
     return key !== null && this.#options.clusters.configured.has(key) ? null : key;
   }
 
-  /** Key of another cluster that a cluster turned out to be. */
+  /** Returns the key of the cluster that this one duplicates, if any. */
   #originalOf(key: string | null): string | null {
     return this.#options.collector.records(key ?? '')?.clusters[0]?.duplicateOf ?? null;
   }
 
-  /** A key for the cluster as NetBox calls it; keys are of plain characters, and each is there once. */
+  /** Derives a unique cluster key from an endpoint's name. */
   async #freeKey(name: string): Promise<string> {
     const registered = new Set((await this.#options.store.list('proxmox')).map(({ cluster }) => cluster));
     const plain = name
@@ -227,7 +233,7 @@ export class PluginEndpoints {
     return key;
   }
 
-  /** The number that NetBox remembers from another backend, else that of its own row, unless somebody has it. */
+  /** Returns the ID from a previous backend, or else the endpoint's NetBox ID, or else the next free ID. */
   async #newId({ cluster, fields }: PluginRecord): Promise<number> {
     const { clusters, formerId, clock } = this.#options;
     const taken = new Set((await this.#options.store.list('proxmox')).map(({ id }) => id));
@@ -242,7 +248,7 @@ export class PluginEndpoints {
   }
 }
 
-/** NetBox's number of an endpoint, which the plugin writes behind its name. */
+/** Extracts the NetBox ID that the plugin appends to an endpoint's name. */
 export function netboxIdOf(name: string): number | null {
   const digits = / \(nb:(\d{1,9})\)$/.exec(name)?.[1];
   return digits === undefined ? null : Number(digits);

@@ -4,14 +4,15 @@ import { type PluginNetBox, pluginNetBoxSchema } from '../../contract/plugin/plu
 import { type ResolvedNetBox, resolveNetBox } from '../netbox/resolveNetBox.ts';
 import type { PluginRecord, PluginRepository, Registrant } from '../store/pluginRecord.ts';
 import type { CredentialVault } from './credentialVault.ts';
+import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { hostOf, originOf } from './pushedPlace.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';
 
 export interface PluginNetBoxOptions {
   readonly store: PluginRepository;
-  /** `null`: no token is taken, so that only the NetBox of the configuration can register. */
+  /** If `null`, tokens are not stored, so only the configured NetBox can register. */
   readonly vault: CredentialVault | null;
-  /** The NetBox of the configuration, which has a token of its own; `null` without one. */
+  /** The configured NetBox, which has its own token, or `null`. */
   readonly configured: ResolvedNetBox | null;
   readonly onSecret: (secret: string) => void;
 }
@@ -19,14 +20,14 @@ export interface PluginNetBoxOptions {
 /** The NetBox that the plugin has registered. */
 export interface RegisteredNetBox {
   readonly config: ResolvedNetBox;
-  /** Why its token is not at hand, for people; `null` when it is. */
+  /** The reason why its token is unavailable, or `null` if it is available. */
   readonly fault: string | null;
 }
 
-/** NetBox's only row; the plugin refuses to work with a backend that has two. */
+/** The ID of the only NetBox row. The plugin does not work with a backend that has two. */
 const onlyId = 1;
 
-/** Address and token of the NetBox whose plugin this server works for. */
+/** Stores the address and token of the NetBox whose plugin uses this aggregator. */
 export class PluginNetBoxPlace {
   readonly #options: PluginNetBoxOptions;
 
@@ -38,17 +39,14 @@ export class PluginNetBoxPlace {
     return (await this.#options.store.list('netbox'))[0] ?? null;
   }
 
-  /** Takes what the plugin sends; what it leaves out stays as it was. */
+  /** Saves the fields that the plugin sends, and keeps the others. */
   async save(pushed: Partial<PluginNetBox>, by: Registrant): Promise<PluginRecord> {
     const { store, vault } = this.#options;
     const known = await this.find();
     const { token, token_key: tokenKey, ...rest } = pushed;
     const fields = pluginNetBoxSchema.safeParse({ ...known?.fields, ...rest }).data;
     if (fields === undefined)
-      throw new RegistrationRefusal(
-        'No NetBox is registered yet. Register it with POST /netbox/endpoint first.',
-        'unknown',
-      );
+      throw new RegistrationRefusal(pluginBackendMessages.netboxNotFound(), 'unknown');
     const url = urlOf(fields);
     const before = known === null ? null : this.#tokenOf(known);
     const isSamePlace = known !== null && urlOf(pluginNetBoxSchema.parse(known.fields)) === url;
@@ -60,22 +58,18 @@ export class PluginNetBoxPlace {
       return next;
     };
     if (this.#configuredAt(url) !== null) return save(null);
-    if (vault === null)
-      throw new RegistrationRefusal(
-        `This server does not keep credentials of NetBox. Set netboxPlugin.encryptionKeyEnv in its configuration, or netbox with the address ${url} and a token.`,
-      );
-    if (given === null)
-      throw new RegistrationRefusal(`${url} is a new address, which needs its token again.`);
+    if (vault === null) throw new RegistrationRefusal(pluginBackendMessages.netboxNotConfigured({ url }));
+    if (given === null) throw new RegistrationRefusal(pluginBackendMessages.tokenRequired({ url }));
     return save(isSamePlace && given === before ? known.sealed : vault.seal(given, url));
   }
 
-  /** Whether its token can be read with the key of the configuration. */
+  /** Whether its token can be decrypted with the configured key. */
   async isReadable(): Promise<boolean> {
     const record = await this.find();
     return record === null || record.sealed === null || this.#tokenOf(record) !== null;
   }
 
-  /** The registered NetBox; `null` when there is none, or it is switched off. */
+  /** Returns the registered NetBox, or `null` if there is none or it is disabled. */
   async registered(): Promise<RegisteredNetBox | null> {
     const record = await this.find();
     if (record === null || record.fields.enabled === false) return null;
@@ -92,20 +86,18 @@ export class PluginNetBoxPlace {
     });
     return {
       config: { ...resolveNetBox(config, () => token ?? ''), readsPluginChoices: true },
-      fault:
-        token === null
-          ? `The token for ${url} cannot be read any more. Save the NetBox endpoint in NetBox once more.`
-          : null,
+      fault: token === null ? pluginBackendMessages.tokenUnreadable({ url }) : null,
     };
   }
 
-  /** How the registered NetBox is reached. @throws RegistrationRefusal when it cannot be */
+  /**
+   * Returns the connection settings of the registered NetBox.
+   *
+   * @throws RegistrationRefusal if there is none, or its token is unavailable
+   */
   async resolve(): Promise<ResolvedNetBox> {
     const netbox = await this.registered();
-    if (netbox === null)
-      throw new RegistrationRefusal(
-        'NetBox has not told its own address yet. Enter a NetBox endpoint there.',
-      );
+    if (netbox === null) throw new RegistrationRefusal(pluginBackendMessages.netboxNotRegistered());
     if (netbox.fault !== null) throw new RegistrationRefusal(netbox.fault);
     return netbox.config;
   }
@@ -121,11 +113,11 @@ export class PluginNetBoxPlace {
   }
 }
 
-/** The plugin has no switch for HTTPS of its own here: it goes by the port and by the check of the certificate. */
+/** The plugin has no HTTPS setting for this endpoint. It derives the scheme from the port and from `verify_ssl`. */
 function urlOf(fields: PluginNetBox): string {
   const host = hostOf(fields);
   if (host === null)
-    throw new RegistrationRefusal(`${fields.name}: neither its domain nor its IP address is one.`);
+    throw new RegistrationRefusal(pluginBackendMessages.invalidAddress({ name: fields.name }));
   const isSecure = fields.port === 443 || fields.verify_ssl !== false;
   return originOf(isSecure ? 'https' : 'http', host, fields.port);
 }
@@ -136,7 +128,7 @@ function authorityOf(url: string): string {
   return `${hostname}:${port === '' ? (protocol === 'https:' ? 443 : 80) : port}`;
 }
 
-/** The token as NetBox takes it; those of the second version come in two parts. */
+/** Returns the token in NetBox's format. The plugin sends version 2 tokens in two parts. */
 function tokenText(token: string | null | undefined, key: string | null | undefined): string | null {
   if (token === undefined || token === null || token === '') return null;
   if (key === undefined || key === null || key === '' || token.startsWith('nbt_')) return token;

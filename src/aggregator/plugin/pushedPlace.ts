@@ -1,13 +1,16 @@
 import { isIP } from 'node:net';
 
-/** Where something registered is, as NetBox writes it. */
+/** An endpoint's address as the plugin sends it. */
 export interface PushedPlace {
   readonly domain?: string | null | undefined;
   readonly ip_address?: string | null | undefined;
   readonly port: number;
 }
 
-/** The domain goes before the address, which NetBox fills with a loopback one when it has none. `null` when neither is a host. */
+/**
+ * Returns an endpoint's host, or `null` if it is invalid. The domain takes precedence, because NetBox sends a
+ * loopback IP address when it has none.
+ */
 export function hostOf({ domain, ip_address: address }: PushedPlace): string | null {
   const written = [domain, address].map((text) => text?.trim() ?? '').find((text) => text !== '') ?? '';
   const host = written
@@ -17,7 +20,7 @@ export function hostOf({ domain, ip_address: address }: PushedPlace): string | n
   return isIP(host) !== 0 || /^[a-z0-9_]([a-z0-9_.-]{0,251}[a-z0-9_])?\.?$/.test(host) ? host : null;
 }
 
-/** `https://host:port`, an IPv6 address in brackets. */
+/** Returns `scheme://host:port`, with an IPv6 address in brackets. */
 export function originOf(scheme: 'http' | 'https', host: string, port: number): string {
   return `${scheme}://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
 }

@@ -2,10 +2,10 @@ import type { PluginProxmox } from '../../contract/plugin/pluginEndpoints.ts';
 import { parsePveToken, pveTokenText } from '../../contract/pveToken.ts';
 import type { EndpointCredential } from '../config.ts';
 
-/** What the plugin sends of a login, apart from the user's name. */
+/** The credentials that the plugin sends, except for the user name. */
 export type PushedSecrets = Pick<PluginProxmox, 'password' | 'token_name' | 'token_value'>;
 
-/** An API token goes before a password. `null` when neither is whole. */
+/** Returns the API token, or else the password. Returns `null` if neither is complete. */
 export function credentialOf(username: string, secrets: PushedSecrets): EndpointCredential | null {
   const { password, token_name: name, token_value: value } = secrets;
   if (isGiven(name) && isGiven(value)) {

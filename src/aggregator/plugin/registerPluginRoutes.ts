@@ -16,6 +16,7 @@ import { ReplyError } from '../serve/replyError.ts';
 import type { RouteRegistrar } from '../serve/routeRegistrar.ts';
 import type { PluginRecord } from '../store/pluginRecord.ts';
 import type { Plugin } from './plugin.ts';
+import { pluginBackendMessages } from './pluginBackendMessages.ts';
 import { registerProxmoxReads } from './registerProxmoxReads.ts';
 import { RegistrationRefusal } from './registrationRefusal.ts';
 import { registerFullUpdate } from './stages/registerFullUpdate.ts';
@@ -23,7 +24,7 @@ import { registerObjectSync } from './stages/registerObjectSync.ts';
 import { registerStageRoutes } from './stages/registerStageRoutes.ts';
 import { storageRows } from './storageRows.ts';
 
-/** What NetBox's plugin asks of its backend beside the HA reference. */
+/** Registers the backend routes that the NetBox plugin calls, apart from the HA routes. */
 export function registerPluginRoutes(
   registrar: RouteRegistrar,
   plugin: Plugin,
@@ -49,7 +50,8 @@ export function registerPluginRoutes(
   registrar.route(pluginRoutes.pluginEndpoints, async () => toRows(await endpoints.list()));
   registrar.route(pluginRoutes.pluginEndpoint, async ({ params }) => {
     const record = (await endpoints.list()).find(({ id }) => id === params.id);
-    if (record === undefined) throw ReplyError.detail(404, `There is no endpoint ${params.id}.`);
+    if (record === undefined)
+      throw ReplyError.detail(404, pluginBackendMessages.endpointNotFound({ id: params.id }));
     return toRow(record);
   });
   registrar.route(pluginRoutes.registerEndpoint, ({ body }, request) =>
@@ -63,7 +65,7 @@ export function registerPluginRoutes(
     const record = await netbox.find();
     return record === null ? [] : [toNetBoxRow(record)];
   });
-  // Every job begins with this, and writes records of the plugin itself before its first stage.
+  // Every job starts with this request, and the plugin writes its own records before the first stage.
   const saveNetBox = ({ body }: { readonly body: Partial<PluginNetBox> }, request: FastifyRequest) => {
     plugin.stages.noteNewJob();
     return refusing(async () => toNetBoxRow(await netbox.save(body, changerOf(request))));
@@ -82,12 +84,11 @@ export function registerPluginRoutes(
       const fault = await plugin.whyNetBoxFails();
       return {
         ok: fault === null,
-        detail:
-          fault ?? 'NetBox takes the token. Each update makes the tags and custom fields that are missing.',
+        detail: fault ?? pluginBackendMessages.tokenAccepted(),
       };
     });
 
-  /** Asks each selected cluster; one that does not answer is left out unless nobody does. */
+  /** Queries each selected cluster. Clusters that fail are omitted, unless all of them fail. */
   const askEach = async <T>(
     request: FastifyRequest,
     query: SelectorQuery,
@@ -101,7 +102,7 @@ export function registerPluginRoutes(
     if (good.length === 0 && bad !== undefined)
       throw ReplyError.application(
         502,
-        `No answer from ${[...keys].join(', ')}`,
+        pluginBackendMessages.noResponse({ clusters: [...keys].join(', ') }),
         bad instanceof Error ? bad.message : null,
       );
     return good;
@@ -141,7 +142,7 @@ export function registerPluginRoutes(
     }),
   );
 
-  // What is not reported stays as it is in NetBox; a list with the cluster in it would empty what NetBox has of it.
+  // An empty list leaves NetBox unchanged. Listing a cluster would make the plugin clear that cluster's data.
   registrar.route(pluginRoutes.firewallSummary, () => []);
   registrar.route(pluginRoutes.cpuModels, () => []);
 }

@@ -1,18 +1,23 @@
 import { pluginReadRoutes } from '../../contract/plugin/pluginReadRoutes.ts';
 import { scrub } from '../audit/scrub.ts';
 import type { PveClusterReader } from '../collect/clusterReader.ts';
+import { netboxSyncMessages } from '../netbox/netboxSyncMessages.ts';
 import { ReplyError } from '../serve/replyError.ts';
 import type { RouteRegistrar } from '../serve/routeRegistrar.ts';
 import type { Plugin } from './plugin.ts';
+import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
-/** Which cluster is meant: by the name that its endpoint was registered under, or by its number. */
+/** Selects a cluster by the name or ID of its registered endpoint. */
 interface Choice {
   readonly name?: string | undefined;
   readonly target_name?: string | undefined;
   readonly proxmox_endpoint_ids?: string | undefined;
 }
 
-/** Answers of Proxmox that the plugin shows as they are: configurations of guests, storages, the time of a node. */
+/**
+ * Registers the routes that pass Proxmox responses to the plugin: guest configurations, storage contents and node
+ * times.
+ */
 export function registerProxmoxReads(registrar: RouteRegistrar, plugin: Plugin): void {
   const readerOf = async (choice: Choice, node: string): Promise<PveClusterReader> => {
     const clusters = await plugin.endpoints.clustersById();
@@ -25,10 +30,7 @@ export function registerProxmoxReads(registrar: RouteRegistrar, plugin: Plugin):
     const named = plugin.clusters.readers.filter(({ key }) => keys.has(key));
     const [reader, ...others] = named.length > 1 ? await plugin.withNode(named, node) : named;
     if (reader !== undefined && others.length === 0) return reader;
-    throw ReplyError.application(
-      422,
-      `Say with name or proxmox_endpoint_ids which registered endpoint has the node ${node}.`,
-    );
+    throw ReplyError.application(422, pluginBackendMessages.endpointAmbiguous({ node }));
   };
   const read = async (
     choice: Choice,
@@ -38,12 +40,12 @@ export function registerProxmoxReads(registrar: RouteRegistrar, plugin: Plugin):
     const reader = await readerOf(choice, node);
     const path = ['nodes', node, ...parts].map((part) => `/${encodeURIComponent(part)}`).join('');
     try {
-      // What a guest runs at its first start may hold secrets.
+      // Cloud-init settings may contain secrets.
       return scrub(await reader.endpoints.getAside(path));
     } catch (error) {
       throw ReplyError.application(
         502,
-        `${reader.key}: ${error instanceof Error ? error.message : 'no answer'}`,
+        `${reader.key}: ${error instanceof Error ? error.message : netboxSyncMessages.unexpectedError()}`,
       );
     }
   };

@@ -4,7 +4,7 @@ import type { NetBoxSyncService } from '../netbox/netboxSyncService.ts';
 import type { RegisteredNetBox } from './pluginNetBox.ts';
 
 export interface RegisteredSyncServiceOptions {
-  /** What the plugin has registered now; `null` for nothing. */
+  /** Returns the currently registered NetBox, or `null` if there is none. */
   readonly registered: () => Promise<RegisteredNetBox | null>;
   readonly open: (netbox: RegisteredNetBox) => NetBoxSyncService;
 }
@@ -19,7 +19,10 @@ export class RegisteredSyncService implements Disposable {
     this.#options = options;
   }
 
-  /** `null` while none is registered. An update that runs ends with the address and token that it began with. */
+  /**
+   * Returns the service, or `null` if no NetBox is registered. A running sync finishes with its original address and
+   * token.
+   */
   async current(): Promise<NetBoxSyncService | null> {
     const netbox = await this.#options.registered();
     if (this.#isDisposed) return null;

@@ -1,4 +1,4 @@
-/** A registration that cannot be taken; the text is for the person who entered it in NetBox. */
+/** A registration was rejected. The message is for the user who entered it in NetBox. */
 export class RegistrationRefusal extends Error {
   readonly code: 'unknown' | 'refused';
 

@@ -5,10 +5,10 @@ import type { CredentialVault } from './credentialVault.ts';
 import { PluginNetBoxPlace } from './pluginNetBox.ts';
 
 /**
- * A configuration with the clusters and the NetBox that the plugin has registered, for a command that runs beside the server. What
- * the configuration has itself comes first.
+ * Adds the clusters and the NetBox that the plugin registered to a configuration, for CLI commands. The configuration
+ * takes precedence.
  *
- * @throws RegistrationRefusal when neither has a NetBox that can be reached
+ * @throws RegistrationRefusal if neither has a usable NetBox
  */
 export async function withRegistered(
   config: ResolvedConfig,
@@ -25,7 +25,7 @@ export async function withRegistered(
     .filter(
       ({ name, endpoints }) => !names.has(name) && !endpoints.some(({ url }) => hosts.has(new URL(url).host)),
     );
-  // The token becomes one of the secrets of the configuration.
+  // The token is redacted later, with the configuration's other secrets.
   const registered = new PluginNetBoxPlace({ store, vault, configured: null, onSecret: () => undefined });
   return {
     ...config,

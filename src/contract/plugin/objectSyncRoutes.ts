@@ -16,7 +16,7 @@ export type ObjectKind = (typeof objectKinds)[number];
 
 const text = z.string().max(255).optional();
 
-/** Which object of Proxmox is meant; what the plugin sends beside it is ignored. */
+/** Identifies the Proxmox object. Other parameters from the plugin are ignored. */
 const query = z.object({
   ...stageQuerySchema.shape,
   node_name: text,
@@ -30,7 +30,7 @@ function objectSyncRoute(kind: ObjectKind) {
     path: `/sync/individual/${kind}`,
     keyless: false,
     permission: 'netbox_plugin',
-    summary: `Writes the difference of one object to NetBox (${kind})`,
+    summary: `Syncs one object to NetBox (${kind})`,
     params: noParams,
     query,
     reply: z.object({
@@ -45,6 +45,7 @@ function objectSyncRoute(kind: ObjectKind) {
   });
 }
 
+/** The routes behind the plugin's _Sync Now_ buttons, by object kind. */
 export const objectSyncRoutes = Object.fromEntries(
   objectKinds.map((kind) => [kind, objectSyncRoute(kind)]),
 ) as Record<ObjectKind, ReturnType<typeof objectSyncRoute>>;

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 
 /*
- * What NetBox's plugin registers at its backend. Newer plugins send more, which is ignored; what is known here is checked
- * strictly, because the plugin compares what it gets back.
+ * The endpoints that the NetBox plugin registers with its backend. Unknown fields from newer plugins are ignored.
+ * Known fields are validated strictly, because the plugin compares the response with what it sent.
  */
 
 const text = z.string().max(255);
@@ -11,16 +11,16 @@ const optionalId = z.number().int().nullable().optional();
 const secret = z.string().max(4_096).nullable().optional();
 const port = z.number().int().min(1).max(65_535);
 
-/** Where it is: the domain, else the IP address. */
+/** The domain takes precedence over the IP address. */
 const place = { ip_address: optionalText, domain: optionalText };
 
-/** A Proxmox endpoint of NetBox. The name ends in `(nb:ID)`, by which NetBox knows its own again. */
+/** A Proxmox endpoint in NetBox. The name ends in `(nb:ID)`, which the plugin uses to recognize its endpoints. */
 export const pluginProxmoxSchema = z.object({
   name: text.min(1),
   ...place,
   port,
   username: text.min(1),
-  /** A password, or an API token: its name without the user, and its secret. */
+  /** Either a password, or an API token's name (without the user) and secret. */
   password: secret,
   token_name: optionalText,
   token_value: secret,
@@ -40,7 +40,7 @@ export const pluginProxmoxSchema = z.object({
   tenant_name: optionalText,
 });
 export type PluginProxmox = z.infer<typeof pluginProxmoxSchema>;
-/** A change names what changes; an endpoint that is switched off in NetBox sends no more than that. */
+/** A partial update. For a disabled endpoint, the plugin sends little more than `enabled`. */
 export const pluginProxmoxChangeSchema = pluginProxmoxSchema.partial();
 
 /** NetBox's own address and token. */
@@ -48,7 +48,7 @@ export const pluginNetBoxSchema = z.object({
   name: text.min(1),
   ...place,
   port,
-  /** Decides about HTTPS as well, as does port 443. */
+  /** Also selects HTTPS, as port 443 does. */
   verify_ssl: z.boolean().optional(),
   enabled: z.boolean().optional(),
   token_version: z.enum(['v1', 'v2']),
@@ -59,12 +59,12 @@ export const pluginNetBoxSchema = z.object({
 export type PluginNetBox = z.infer<typeof pluginNetBoxSchema>;
 export const pluginNetBoxChangeSchema = pluginNetBoxSchema.partial();
 
-/** As it is answered: without secrets, and with the number that NetBox names it by from then on. */
+/** An endpoint in a response: without secrets, and with the ID that the plugin uses for it from then on. */
 export const pluginProxmoxRowSchema = z.object({
   ...pluginProxmoxSchema.omit({ password: true, token_name: true, token_value: true }).shape,
   id: z.number().int(),
   enabled: z.boolean(),
-  /** Whether this server may change the cluster, which is decided here. */
+  /** Whether the aggregator's settings allow changes to the cluster. */
   allow_writes: z.boolean(),
 });
 export type PluginProxmoxRow = z.infer<typeof pluginProxmoxRowSchema>;

@@ -1,6 +1,9 @@
 import * as z from 'zod';
 
-/** The key of the request as NetBox's plugin reads it from `GET /auth/keys`: any other form counts as no key there. */
+/**
+ * The caller's key in the format that the NetBox plugin expects from `GET /auth/keys`. The plugin treats any other
+ * format as no key.
+ */
 export const pluginKeyRowSchema = z.object({
   id: z.number().int().positive(),
   label: z.string(),

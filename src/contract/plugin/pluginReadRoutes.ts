@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { route, segment, vmid } from '../routes.ts';
 
-/** Which registered endpoint is meant; whatever else the plugin sends is ignored. */
+/** Selects a registered endpoint. Other parameters from the plugin are ignored. */
 const choice = z.object({
   name: z.string().max(255).optional(),
   target_name: z.string().max(255).optional(),
@@ -16,24 +16,24 @@ const forPlugin = {
   reply: z.unknown(),
 } as const;
 
-/** What NetBox's plugin shows of Proxmox as it is. Secrets are taken out. */
+/** Proxmox responses that are passed through to the NetBox plugin, with secrets removed. */
 export const pluginReadRoutes = {
   guestConfig: route({
     ...forPlugin,
     path: '/proxmox/{node}/{kind}/{vmid}/config',
-    summary: 'Configuration of a guest as Proxmox has it',
+    summary: "Returns a guest's Proxmox configuration",
     params: z.strictObject({ node: segment, kind: z.enum(['qemu', 'lxc']), vmid }),
   }),
   nodeTime: route({
     ...forPlugin,
     path: '/proxmox/api2/nodes/{node}/time',
-    summary: 'Time and time zone of a node',
+    summary: "Returns a node's time and time zone",
     params: z.strictObject({ node: segment }),
   }),
   storageContent: route({
     ...forPlugin,
     path: '/proxmox/nodes/{node}/storage/{storage}/content',
-    summary: 'Volumes of a storage on a node',
+    summary: 'Lists the volumes of a storage on a node',
     params: z.strictObject({ node: segment, storage: segment }),
   }),
 } as const;

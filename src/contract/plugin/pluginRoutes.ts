@@ -10,11 +10,11 @@ import {
   pluginProxmoxSchema,
 } from './pluginEndpoints.ts';
 
-/** The plugin sends more than is read here, and newer ones still more. */
+/** Ignores the extra query parameters that the plugin sends. */
 const anyQuery = z.object({});
 const row = z.strictObject({ id: z.coerce.number().int().min(0) });
 
-/** Everything here is for the key that NetBox's plugin uses. */
+/** All of these routes require the NetBox plugin's key. */
 const forPlugin = { keyless: false, permission: 'netbox_plugin' } as const;
 
 const setUpSchema = z.object({ ok: z.boolean(), detail: z.string() });
@@ -24,13 +24,13 @@ const pendingDeletionSchema = deletionTargetSchema
   .extend({ tag: z.literal('proxbox-pending-deletion').optional() });
 const pendingDeletionReplySchema = z.object({ ok: z.boolean(), deletion_request_id: z.number().nullable() });
 
-/** What NetBox's plugin asks of its backend beside the HA reference. */
+/** The backend routes that the NetBox plugin calls, apart from the HA routes. */
 export const pluginRoutes = {
   pluginEndpoints: route({
     method: 'GET',
     path: '/proxmox/endpoints',
     ...forPlugin,
-    summary: 'Proxmox endpoints that NetBox registered',
+    summary: 'Lists the Proxmox endpoints that NetBox registered',
     params: noParams,
     query: anyQuery,
     reply: z.array(pluginProxmoxRowSchema),
@@ -39,7 +39,7 @@ export const pluginRoutes = {
     method: 'GET',
     path: '/proxmox/endpoints/{id}',
     ...forPlugin,
-    summary: 'One of them',
+    summary: 'Returns one registered Proxmox endpoint',
     params: row,
     query: anyQuery,
     reply: pluginProxmoxRowSchema,
@@ -48,7 +48,7 @@ export const pluginRoutes = {
     method: 'POST',
     path: '/proxmox/endpoints',
     ...forPlugin,
-    summary: 'Registers a Proxmox endpoint of NetBox; its number never changes',
+    summary: 'Registers a Proxmox endpoint from NetBox under a permanent ID',
     params: noParams,
     query: anyQuery,
     body: pluginProxmoxSchema,
@@ -58,7 +58,7 @@ export const pluginRoutes = {
     method: 'PUT',
     path: '/proxmox/endpoints/{id}',
     ...forPlugin,
-    summary: 'Changes a Proxmox endpoint; what is left out stays',
+    summary: 'Updates the given fields of a Proxmox endpoint',
     params: row,
     query: anyQuery,
     body: pluginProxmoxChangeSchema,
@@ -68,7 +68,7 @@ export const pluginRoutes = {
     method: 'GET',
     path: '/netbox/endpoint',
     ...forPlugin,
-    summary: 'The NetBox that registered, without its token',
+    summary: 'Returns the registered NetBox, without its token',
     params: noParams,
     query: anyQuery,
     reply: z.array(pluginNetBoxRowSchema),
@@ -77,7 +77,7 @@ export const pluginRoutes = {
     method: 'POST',
     path: '/netbox/endpoint',
     ...forPlugin,
-    summary: 'Registers address and token of NetBox; there is one',
+    summary: 'Registers the address and token of NetBox, replacing any earlier registration',
     params: noParams,
     query: anyQuery,
     body: pluginNetBoxSchema,
@@ -87,7 +87,7 @@ export const pluginRoutes = {
     method: 'PUT',
     path: '/netbox/endpoint/{id}',
     ...forPlugin,
-    summary: 'Changes address or token of NetBox; what is left out stays',
+    summary: 'Updates the given fields of the registered NetBox',
     params: row,
     query: anyQuery,
     body: pluginNetBoxChangeSchema,
@@ -98,12 +98,12 @@ export const pluginRoutes = {
     path: '/admin/encryption/status',
     ...forPlugin,
     summary:
-      'Whether credentials that NetBox sent can still be read; asked before NetBox changes its own key for them',
+      'Reports whether the stored credentials can be decrypted, which NetBox checks before rotating its own key',
     params: noParams,
     query: anyQuery,
     reply: z.object({
       attestation_version: z.literal(1),
-      /** Where our key is from: never from NetBox. */
+      /** The source of the encryption key, which is never NetBox. */
       active_key_source: z.literal('env'),
       encrypted_credentials_verified: z.boolean(),
     }),
@@ -112,7 +112,7 @@ export const pluginRoutes = {
     method: 'GET',
     path: '/extras/bootstrap-status',
     ...forPlugin,
-    summary: 'Whether the registered NetBox can be kept: it answers, takes the token and is new enough',
+    summary: 'Checks that the registered NetBox is reachable, accepts the token and has a supported version',
     params: noParams,
     query: anyQuery,
     reply: setUpSchema,
@@ -121,7 +121,7 @@ export const pluginRoutes = {
     method: 'POST',
     path: '/extras/custom-fields/reconcile',
     ...forPlugin,
-    summary: 'The same before a repair; the update that follows makes the custom fields that are missing',
+    summary: 'Checks NetBox before a repair, after which the next sync creates missing custom fields',
     params: noParams,
     query: anyQuery,
     reply: setUpSchema,
@@ -150,7 +150,7 @@ export const pluginRoutes = {
     method: 'GET',
     path: '/proxmox/version',
     ...forPlugin,
-    summary: 'Version of Proxmox of each cluster',
+    summary: 'Returns the Proxmox version of each cluster',
     params: noParams,
     query: z.object(selectorQuery.shape),
     reply: z.array(z.record(z.string(), z.unknown())),
@@ -159,7 +159,7 @@ export const pluginRoutes = {
     method: 'GET',
     path: '/proxmox/storage',
     ...forPlugin,
-    summary: 'Storages of each cluster with their size and how much of it is used',
+    summary: 'Lists the storages of each cluster with their size and usage',
     params: noParams,
     query: z.object(selectorQuery.shape),
     reply: z.array(z.record(z.string(), z.unknown())),
@@ -168,7 +168,7 @@ export const pluginRoutes = {
     method: 'GET',
     path: '/proxmox/sessions',
     ...forPlugin,
-    summary: 'How each cluster is logged in to, without secrets',
+    summary: 'Lists the connection details of each cluster, without secrets',
     params: noParams,
     query: z.object(selectorQuery.shape),
     reply: z.array(z.record(z.string(), z.unknown())),
@@ -177,7 +177,7 @@ export const pluginRoutes = {
     method: 'GET',
     path: '/proxmox/firewall/summary',
     ...forPlugin,
-    summary: 'Firewall rules of the clusters; none are reported',
+    summary: 'Returns an empty list, because firewall rules are not synced',
     params: noParams,
     query: anyQuery,
     reply: z.array(z.unknown()),
@@ -186,7 +186,7 @@ export const pluginRoutes = {
     method: 'GET',
     path: '/proxmox/datacenter/cpu-models',
     ...forPlugin,
-    summary: 'Custom CPU models of the clusters; none are reported',
+    summary: 'Returns an empty list, because custom CPU models are not synced',
     params: noParams,
     query: anyQuery,
     reply: z.array(z.unknown()),

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { noParams, route } from '../routes.ts';
 
-/** Flags of NetBox's plugin that say whether a field of an object that is there may be written again; sent as text. */
+/** An overwrite flag of the NetBox plugin, sent as text. */
 const flag = z.enum(['true', 'false']).optional();
 export const overwriteParameters = z.object({
   overwrite_device_role: flag,
@@ -28,7 +28,7 @@ export const overwriteParameters = z.object({
   overwrite_ip_address_dns_name: flag,
 });
 
-/** Kinds of objects that people can switch off in the plugin with `disabled`; any other word lets them be written. */
+/** A sync mode of the plugin. `disabled` turns off that kind of object, and any other value turns it on. */
 const mode = z.string().max(64).optional();
 export const syncModes = z.object({
   sync_mode_cluster: mode,
@@ -41,18 +41,18 @@ export const syncModes = z.object({
   sync_mode_ip_address: mode,
 });
 
-/** The plugin sends more than is read here; whatever else it asks for is how things are done anyway. */
+/** The query of a stage. Other parameters from the plugin are ignored. */
 export const stageQuerySchema = z.object({
   ...overwriteParameters.shape,
   ...syncModes.shape,
   parse_description_metadata: flag,
-  /** Numbers of the endpoints whose clusters are written. */
+  /** Comma-separated IDs of the endpoints to sync. */
   proxmox_endpoint_ids: z.string().max(255).optional(),
-  /** Numbers in NetBox of the virtual machines that are written alone, with commas. */
+  /** Comma-separated NetBox IDs that restrict the stage to these VMs. */
   netbox_vm_ids: z.string().max(4_096).optional(),
-  /** Tells the job from others. */
+  /** Identifies the job. */
   run_id: z.string().max(255).optional(),
-  /** Branch of NetBox that is written to instead. */
+  /** The NetBox branch to write to instead of the main schema. */
   netbox_branch_schema_id: z
     .string()
     .regex(/^[\w-]{0,64}$/)
@@ -60,7 +60,7 @@ export const stageQuerySchema = z.object({
 });
 export type StageQuery = z.infer<typeof stageQuerySchema>;
 
-/** Parts of an update, in the order in which the plugin asks for them. */
+/** The stages of a sync job, in the order in which the plugin requests them. */
 export const stagePaths = {
   devices: '/dcim/devices/create',
   storage: '/virtualization/virtual-machines/storage/create',
@@ -90,11 +90,12 @@ function stageRoute(name: StageName) {
   return route({
     ...onStream,
     path: `${stagePaths[name]}/stream`,
-    summary: `Writes a part of the difference to NetBox (${name}) and tells how it goes, as server-sent events`,
+    summary: `Runs one sync stage (${name}) and reports its progress as server-sent events`,
     params: noParams,
   });
 }
 
+/** The route of each stage. */
 export const stageRoutes = Object.fromEntries(
   (Object.keys(stagePaths) as StageName[]).map((name) => [name, stageRoute(name)]),
 ) as Record<StageName, ReturnType<typeof stageRoute>>;
@@ -108,26 +109,24 @@ const partsOfVm = {
   'vm-snapshots': 'snapshots/',
 } as const satisfies Partial<Record<StageName, string>>;
 
-/** The same for one virtual machine, by its number in NetBox. */
+/** The stage routes for a single VM, by its NetBox ID. */
 export const vmStageRoutes = (Object.keys(partsOfVm) as (keyof typeof partsOfVm)[]).map((stage) => ({
   stage,
   route: route({
     ...onStream,
     path: `/virtualization/virtual-machines/{id}/${partsOfVm[stage]}create/stream`,
-    summary: 'Writes the difference of one virtual machine to NetBox',
+    summary: 'Syncs one virtual machine to NetBox',
     params: oneVm,
   }),
 }));
 
-const fullUpdateQuerySchema = stageQuerySchema
-  .omit({ netbox_vm_ids: true, run_id: true })
-  .extend({
-    dry_run: z
-      .string()
-      .max(8)
-      .optional()
-      .describe('If true, nothing is written, and the reply lists the planned changes and the orphaned VMs.'),
-  });
+const fullUpdateQuerySchema = stageQuerySchema.omit({ netbox_vm_ids: true, run_id: true }).extend({
+  dry_run: z
+    .string()
+    .max(8)
+    .optional()
+    .describe('If true, nothing is written, and the reply lists the planned changes and the orphaned VMs.'),
+});
 export type FullUpdateQuery = z.infer<typeof fullUpdateQuerySchema>;
 
 /** All stages in one request. The plugin's standalone scheduler calls the stream. */

@@ -36,7 +36,7 @@ const objectTypes = {
 } as const;
 type ObjectKind = keyof typeof objectTypes;
 
-/** What a branch of netbox-branching changes. NetBox keeps these rows after the merge. */
+/** The changes in a netbox-branching branch. NetBox keeps these rows after the merge. */
 export class BranchChanges {
   readonly #rows: readonly ChangeRow[];
 
@@ -86,7 +86,7 @@ function ownerOf({ original_data: before, modified_data: after }: ChangeRow): nu
   return typeof id === 'number' ? id : null;
 }
 
-/** Reads the changes of a branch; `null` when the token may not view them. */
+/** Reads the changes of a branch. Returns `null` if the token cannot view them. */
 export async function readBranchChanges(
   client: NetBoxClient,
   branchId: number,
@@ -104,7 +104,7 @@ export async function readBranchSchema(client: NetBoxClient, branchId: number): 
   return rows.find(({ id, status }) => id === branchId && status === 'ready')?.schema_id ?? null;
 }
 
-/** Reads the plugin's apply jobs of one run or one branch; `null` when the token may not view them. */
+/** Reads the plugin's apply jobs for one run or one branch. Returns `null` if the token cannot view them. */
 export async function readApplyJobs(
   client: NetBoxClient,
   field: 'run_uuid' | 'branch_id',

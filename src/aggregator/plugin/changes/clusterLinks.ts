@@ -2,13 +2,14 @@ import * as z from 'zod';
 import { IntentRefusal } from '../../changes/intentRefusal.ts';
 import { ifAvailable, listRows, optionalText, relationId, statusOf } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 
 /** A Proxmox endpoint that the plugin registered with the aggregator. */
 export interface Registration {
-  /** The number under which the aggregator lists it. */
+  /** The aggregator's ID for the endpoint. */
   readonly id: number;
-  /** Its ID in NetBox; `null` when its name does not carry one. */
+  /** Its NetBox ID, or `null` if its name does not contain one. */
   readonly netboxId: number | null;
   /** Key of its cluster. */
   readonly cluster: string;
@@ -19,13 +20,13 @@ const flag = z.boolean().nullable().catch(null);
 const endpointSchema = z.object({ id: z.number(), name: optionalText, enabled: flag, allow_writes: flag });
 const linkSchema = z.object({ endpoint: relationId, netbox_cluster: relationId });
 
-/** Maps NetBox's virtual machines to the aggregator's clusters, and knows each endpoint's write switch in NetBox. */
+/** Maps NetBox VMs to the aggregator's clusters, and checks each endpoint's write setting in NetBox. */
 export class ClusterLinks {
   readonly #registrations: readonly Registration[];
   readonly #endpoints: readonly z.infer<typeof endpointSchema>[] | null;
   readonly #links: readonly z.infer<typeof linkSchema>[];
 
-  /** @param endpoints `null` when the token may not view them */
+  /** @param endpoints `null` if the token cannot view them */
   private constructor(
     registrations: readonly Registration[],
     endpoints: readonly z.infer<typeof endpointSchema>[] | null,
@@ -36,7 +37,7 @@ export class ClusterLinks {
     this.#links = links;
   }
 
-  /** @param client must not read a branch, so that a branch cannot turn on its own write switch */
+  /** @param client must not read a branch, so that a branch cannot enable writes for itself */
   static async read(client: NetBoxClient, registrations: readonly Registration[]): Promise<ClusterLinks> {
     const [endpoints, links] = await Promise.all([
       listRows(client, '/plugins/proxbox/endpoints/proxmox/', endpointSchema).catch((error: unknown) => {
@@ -74,18 +75,10 @@ export class ClusterLinks {
   clusterOf(vm: NetBoxVm, isNew = false): string {
     const keys = this.candidates(vm, isNew);
     if (keys === null)
-      throw new IntentRefusal(
-        409,
-        'cluster_unknown',
-        `${vm.name} is not in a NetBox cluster that belongs to a Proxmox endpoint. Assign it to one, or run Full Update to link the cluster.`,
-      );
+      throw new IntentRefusal(409, 'cluster_unknown', branchChangeMessages.clusterUnknown({ vm: vm.name }));
     const [key, other] = keys;
     if (key === undefined || other !== undefined)
-      throw new IntentRefusal(
-        409,
-        'guest_ambiguous',
-        `The NetBox cluster and the sync state of ${vm.name} do not point to one Proxmox cluster. Correct its cluster in NetBox and run Full Update. A branch cannot move a guest between clusters.`,
-      );
+      throw new IntentRefusal(409, 'guest_ambiguous', branchChangeMessages.clusterConflict({ vm: vm.name }));
     return key;
   }
 
@@ -96,27 +89,28 @@ export class ClusterLinks {
       throw new IntentRefusal(
         403,
         'endpoint_not_found',
-        `The Proxmox endpoint for ${cluster} is disabled or not registered with the aggregator. Enable it in NetBox and run Full Update.`,
+        branchChangeMessages.endpointUnavailable({ cluster }),
       );
     if (this.#endpoints === null)
       throw new IntentRefusal(
         403,
         'endpoint_writes_disabled',
-        `The NetBox token may not view Proxmox endpoints, so the write switch of ${cluster} cannot be checked. Give it that permission.`,
+        branchChangeMessages.endpointsForbidden({ cluster }),
       );
     const rows = this.#endpoints.filter(({ id }) => own.some(({ netboxId }) => netboxId === id));
     if (rows.length > 0 && rows.every((row) => row.allow_writes === false || row.enabled === false))
       throw new IntentRefusal(
         403,
         'endpoint_writes_disabled',
-        `The Proxmox endpoint ${rows[0]?.name ?? cluster} does not allow writes. Turn on "Allow Proxmox-side writes" for it in NetBox.`,
+        branchChangeMessages.writesDisabled({ endpoint: rows[0]?.name ?? cluster }),
       );
   }
 
   /** Returns the key of an endpoint's cluster. An endpoint that is not registered gets a label that no cluster key can equal. */
   clusterOfEndpoint(netboxId: number): string {
     return (
-      this.#registrations.find((one) => one.netboxId === netboxId)?.cluster ?? `NetBox endpoint ${netboxId}`
+      this.#registrations.find((one) => one.netboxId === netboxId)?.cluster ??
+      branchChangeMessages.netboxEndpoint({ id: netboxId })
     );
   }
 }

@@ -1,12 +1,13 @@
-import { plainText } from '../../../base/text.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
 import { type IntentDiff, readDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import type { IntentRefusal } from '../../changes/intentRefusal.ts';
 import { decisive, warning } from '../../changes/preflight/findings.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import { nameIn, vmidIn } from './matchVm.ts';
 
-/** Returns the verdict on a change that was decided without planning it. */
+/** Returns the verdict for a change that was rejected before planning. */
 export function verdictOf(diff: IntentDiff, index: number, finding: PlanFinding): PlanVerdict {
   return {
     ...headOf(diff, index),
@@ -22,17 +23,18 @@ export function verdictOf(diff: IntentDiff, index: number, finding: PlanFinding)
 }
 
 /**
- * Adapts a verdict to the plugin, which shows only its reason and message: the message names the guest, what will change and all
- * warnings. Deleting a VM whose guest is already gone must not block the merge.
+ * Adapts a verdict to the plugin, which shows only its reason and message. The message therefore includes the guest,
+ * the changes and all warnings. Deleting a VM whose guest no longer exists must not block the merge.
  */
 export function verdictForPlugin(
   planned: PlanVerdict,
   cluster: string,
   warnings: readonly string[],
 ): PlanVerdict {
-  const guest = `${planned.kind === 'lxc' ? 'CT' : 'VM'} ${planned.vmid}${planned.name === null ? '' : ` (${planned.name})`} in ${cluster}`;
+  const label = `${planned.kind === 'lxc' ? 'CT' : 'VM'} ${planned.vmid}${planned.name === null ? '' : ` (${planned.name})`}`;
+  const guest = branchChangeMessages.guestInCluster({ guest: label, cluster });
   if (planned.op === 'delete' && planned.reason === 'guest_missing') {
-    const message = `${guest} was not found in Proxmox, so no deletion will be requested.`;
+    const message = branchChangeMessages.alreadyDeleted({ guest });
     return {
       ...planned,
       verdict: 'warning',
@@ -45,13 +47,16 @@ export function verdictForPlugin(
   const worst = decisive(findings);
   const changes = planned.changes
     .filter(({ key, before, after }) => planned.op !== 'delete' && key !== 'vmid' && Boolean(before || after))
-    .map(({ key, after }) =>
-      key === 'description' ? 'notes' : `${key} ${plainText(after || 'to none', 60)}`,
-    );
+    .map(({ key, after }) => {
+      if (key === 'description') return branchChangeMessages.notes();
+      return after
+        ? branchChangeMessages.setValue({ key, value: plainText(after, 60) })
+        : branchChangeMessages.clearValue({ key });
+    });
   const effect = planned.no_change
-    ? 'Nothing changes.'
+    ? branchChangeMessages.noChange()
     : changes.length > 0
-      ? `Sets ${changes.join(', ')}.`
+      ? branchChangeMessages.sets({ changes: changes.join(', ') })
       : [];
   const sentences =
     worst?.verdict === 'blocked'
@@ -75,7 +80,14 @@ export function combinePlans(
   const blockers = plans.flatMap((plan) => plan.blockers);
   const blocked = verdicts.filter(({ verdict }) => verdict === 'blocked').length;
   const count = (op: string): number => verdicts.filter((verdict) => verdict.op === op).length;
-  const counts = `${count('create')} create, ${count('update')} update, ${count('delete')} delete by request`;
+  const counts = joinSentences(
+    branchChangeMessages.planSummary({
+      created: count('create'),
+      updated: count('update'),
+      deleted: count('delete'),
+    }),
+    blocked === 0 ? null : branchChangeMessages.planBlocked({ count: blocked }),
+  );
   const [only] = plans.length === 1 ? plans : [];
   return {
     permitted: blockers.length === 0 && blocked === 0,
@@ -84,7 +96,7 @@ export function combinePlans(
       // The plugin's plan summary page fails with an error 500 on a verdict without these three keys.
       .map((verdict) => ({ ...verdict, vm: verdict.name, level: verdict.verdict, code: verdict.reason })),
     summary: [
-      verdicts.length === 0 ? 'Nothing to do.' : `${counts}${blocked === 0 ? '' : `, ${blocked} blocked`}.`,
+      verdicts.length === 0 ? branchChangeMessages.nothingToDo() : counts,
       ...new Set(blockers.map(({ message }) => message)),
     ].join(' '),
     plan_hash: only?.plan_hash ?? null,

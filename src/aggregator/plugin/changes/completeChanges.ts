@@ -2,6 +2,7 @@ import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { IntentRefusal } from '../../changes/intentRefusal.ts';
 import { asNetBoxMeans } from '../../changes/netBoxWish.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import { completeCreation } from './completeCreation.ts';
 import { completeUpdate } from './completeUpdate.ts';
 import { type ChangeSource, type GuestResolver, orRefusal, type ResolvedChange } from './guestResolver.ts';
@@ -10,18 +11,18 @@ import { reserveVmid } from './newVmids.ts';
 import { payloadFor, withoutUnset } from './pluginPayload.ts';
 import { readVmParts, type VmParts } from './vmParts.ts';
 
-/** A change in the form that the planner takes. */
+/** A change in the form that the planner expects. */
 export interface CompletedChange {
   readonly diff: IntentDiff;
-  /** What will not be applied as NetBox shows it. */
+  /** Warnings about values in NetBox that will not be applied. */
   readonly warnings: readonly string[];
 }
 
 /**
- * Fills in what the plugin leaves out of the changes of one cluster: everything in a plan, and the disks, interfaces and VMID of
- * a new guest in an apply. A change that cannot be completed is replaced by its refusal.
+ * Adds the data that the plugin omits from one cluster's changes: everything in a plan, and the disks, interfaces and
+ * VMID of a new guest in an apply. A change that cannot be completed is replaced by its error.
  *
- * @param reserved VMIDs that are about to be used in this cluster; those chosen here are added
+ * @param reserved VMIDs that are about to be used in this cluster; newly chosen ones are added
  */
 export async function completeChanges(
   changes: readonly ResolvedChange[],
@@ -55,7 +56,7 @@ async function complete(
       warnings:
         diff.op === 'delete' || diff.payload?.disk_gb != null
           ? []
-          : [`${source.unread}, so its virtual disks were not compared.`],
+          : [branchChangeMessages.disksNotCompared({ cause: source.unread })],
     };
   const { vm, changes } = source;
   const kind = diff.kind === 'qemu' || diff.kind === 'lxc' ? diff.kind : kindOf(vm);
@@ -90,6 +91,6 @@ function asRefusal(error: unknown): never {
   throw new IntentRefusal(
     502,
     'not_readable',
-    `Data that this change needs cannot be read from NetBox or Proxmox: ${error.message.replace(/\.$/, '')}. Nothing was done.`,
+    branchChangeMessages.dataUnreadable({ reason: error.message.replace(/\.$/, '') }),
   );
 }

@@ -2,11 +2,12 @@ import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { isDiskKey, isNicKey } from '../../changes/guest/deviceRules.ts';
 import { IntentRefusal } from '../../changes/intentRefusal.ts';
 import { gibOfMb } from '../../changes/netBoxWish.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { NetBoxVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
 import type { NetBoxDisk, NetBoxInterface, VmParts } from './vmParts.ts';
 
-/** A payload with what was read from NetBox, and sentences about what will not be applied as NetBox shows it. */
+/** A payload completed from NetBox, with warnings about values that will not be applied. */
 export interface CompletedPayload {
   readonly payload: Payload;
   readonly warnings: readonly string[];
@@ -34,12 +35,9 @@ export function completeCreation(
     isClone &&
     parts.interfaces.some((card) => (card.untagged_vlan ?? card.primary_mac_address ?? card.bridge) !== null)
   )
-    warnings.push(
-      'A clone keeps the network interfaces of its template. VLANs, bridges and MAC addresses in NetBox are not applied.',
-    );
+    warnings.push(branchChangeMessages.cloneInterfaces());
   if (!isClone && parts.interfaces.length > 0) payload.nics = nicsOf(kind, parts.interfaces);
-  if (!isClone && parts.interfaces.length === 0)
-    warnings.push('The guest gets no network interface, because NetBox lists none.');
+  if (!isClone && parts.interfaces.length === 0) warnings.push(branchChangeMessages.noInterfaces());
   return { payload, warnings };
 }
 
@@ -47,11 +45,7 @@ function nodeOf({ name, device }: NetBoxVm, nodes: readonly string[]): string {
   const host = device?.name?.split('.', 1)[0]?.toLowerCase();
   const node = nodes.length === 1 ? nodes[0] : nodes.find((one) => one.toLowerCase() === host);
   if (node !== undefined) return node;
-  throw new IntentRefusal(
-    422,
-    'node_missing',
-    `${name} needs a node. Set the target node in its Proxmox VM intent.`,
-  );
+  throw new IntentRefusal(422, 'node_missing', branchChangeMessages.nodeRequired({ vm: name }));
 }
 
 /** `disk_gb` is in the plugin's unit here, which is MB. */
@@ -65,26 +59,18 @@ function disksOf(
   const [first, second] = disks;
   if (kind === 'lxc') {
     const root = disks.find(({ name }) => name === 'rootfs') ?? first;
-    if (second !== undefined)
-      warnings.push('Only the root disk of a container is created, because NetBox has no mount paths.');
+    if (second !== undefined) warnings.push(branchChangeMessages.rootDiskOnly());
     return given.rootfs === undefined ? { disk_gb: root?.size ?? vm.disk } : {};
   }
   const isClone = given.template_vmid !== undefined;
   if (first === undefined) {
-    if (vm.disk === null && !isClone) warnings.push('The guest gets no disk, because NetBox lists none.');
+    if (vm.disk === null && !isClone) warnings.push(branchChangeMessages.noDisks());
     return { disk_gb: vm.disk };
   }
   const unnamed = disks.filter(({ name }) => !isDiskKey(kind, name)).map(({ name }) => name);
   if (isClone && unnamed.length > 0 && second !== undefined)
-    throw new IntentRefusal(
-      422,
-      'disk_unclear',
-      `Name the disks of ${vm.name} as its template does, for example scsi0.`,
-    );
-  if (unnamed.length > 0)
-    warnings.push(
-      `Proxmox names disks like scsi0. Rename ${unnamed.join(', ')} in NetBox so that the sync can match by name.`,
-    );
+    throw new IntentRefusal(422, 'disk_unclear', branchChangeMessages.cloneDiskNames({ vm: vm.name }));
+  if (unnamed.length > 0) warnings.push(branchChangeMessages.renameDisks({ disks: unnamed.join(', ') }));
   if (isClone && unnamed.length > 0) return { disk_gb: first.size };
   const keys = keysFor(disks, 'scsi', (name) => isDiskKey(kind, name));
   return { disks: disks.map(({ size }, index) => ({ key: keys[index], size_gib: gibOfMb(size) })) };

@@ -5,6 +5,7 @@ import { isDiskKey } from '../../changes/guest/deviceRules.ts';
 import { gib } from '../../changes/guest/devices.ts';
 import { IntentRefusal } from '../../changes/intentRefusal.ts';
 import { gibOfMb } from '../../changes/netBoxWish.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { BranchChanges } from './branchChanges.ts';
 import type { CompletedPayload } from './completeCreation.ts';
 import type { NetBoxVm } from './netboxVms.ts';
@@ -15,7 +16,7 @@ export interface UpdateContext {
   readonly vm: NetBoxVm;
   readonly kind: GuestKind;
   readonly parts: VmParts;
-  /** `null` when it is not known what the branch changed. */
+  /** `null` if the branch's changes are unknown. */
   readonly changes: BranchChanges | null;
   /** The guest's configuration. */
   readonly live: Readonly<Record<string, string>>;
@@ -43,7 +44,7 @@ export function completeUpdate(
   context: UpdateContext,
 ): CompletedPayload & { readonly notes: string | null } {
   const { vm, parts, changes, live } = context;
-  // The target node says where the guest was created; it may have migrated since.
+  // The target node is where the guest was created. It may have migrated since.
   const { node: _node, ...payload }: Payload = given;
   const sent = splitNotes(typeof given.description === 'string' ? given.description : null);
   if (changes !== null) {
@@ -86,7 +87,11 @@ function changedDisk(
     throw new IntentRefusal(
       422,
       'disk_unclear',
-      `Disk "${name}" of ${vm.name} matches no disk in Proxmox. Give it its Proxmox name, such as ${kind === 'lxc' ? 'rootfs' : 'scsi1'}.`,
+      branchChangeMessages.diskNotFound({
+        disk: name,
+        vm: vm.name,
+        example: kind === 'lxc' ? 'rootfs' : 'scsi1',
+      }),
     );
   if (live[key] !== undefined) return { key, size_gib: gibOfMb(size) };
   const storage = parts.intent?.target_storage ?? live[liveDisks[0] ?? '']?.split(':', 1)[0];
@@ -110,11 +115,11 @@ function unappliedChanges({ vm }: UpdateContext, changes: BranchChanges): string
   const findings: readonly [boolean, string][] = [
     [
       changes.ofVm('disk', vm.id).some(({ action }) => action === 'delete'),
-      'Disks that the branch deletes stay in Proxmox.',
+      branchChangeMessages.disksNotDeleted(),
     ],
-    [changes.ofVm('interface', vm.id).length > 0, 'Changes to network interfaces are not applied.'],
-    [changes.isChanged('vm', vm.id, 'status'), 'The guest is not started or stopped to match its status.'],
-    [moved || changes.isChanged('vm', vm.id, 'device'), 'The guest is not migrated.'],
+    [changes.ofVm('interface', vm.id).length > 0, branchChangeMessages.interfacesNotApplied()],
+    [changes.isChanged('vm', vm.id, 'status'), branchChangeMessages.statusNotApplied()],
+    [moved || changes.isChanged('vm', vm.id, 'device'), branchChangeMessages.notMigrated()],
   ];
   return findings.flatMap(([applies, text]) => (applies ? text : []));
 }

@@ -11,6 +11,7 @@ import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { RegistrationRefusal } from '../registrationRefusal.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type BranchChanges, readApplyJobs, readBranchChanges, readBranchSchema } from './branchChanges.ts';
 import { ClusterLinks, type Registration } from './clusterLinks.ts';
 import { matchVm, nameIn, vmidIn } from './matchVm.ts';
@@ -23,7 +24,7 @@ export interface GuestResolverOptions {
   readonly openNetBox: () => Promise<NetBoxClient>;
 }
 
-/** Where a set of changes comes from: a plan names its branch, and the apply job names its run. */
+/** The source of a set of changes: the branch of a plan, or the run of an apply job. */
 export interface ChangeOrigin {
   readonly branchId: number | null;
   readonly runUuid: string | null;
@@ -34,11 +35,11 @@ export interface ChangeSource {
   readonly vm: NetBoxVm;
   /** Reads the VM as it will be after the merge. */
   readonly client: NetBoxClient;
-  /** `null` when the token may not view the branch's changes. */
+  /** `null` if the token cannot view the branch's changes. */
   readonly changes: BranchChanges | null;
 }
 
-/** A change with the cluster that it is meant for. */
+/** A change with its target cluster. */
 export interface ResolvedChange {
   readonly diff: IntentDiff;
   readonly cluster: IntentCluster;
@@ -46,7 +47,7 @@ export interface ResolvedChange {
   readonly source: ChangeSource | { readonly unread: string };
 }
 
-/** What can be known of a guest without NetBox. */
+/** The information about a guest that is available without NetBox. */
 export interface GuestHint {
   readonly vmid: number | null;
   readonly name?: string | null;
@@ -55,8 +56,9 @@ export interface GuestHint {
 }
 
 /**
- * Finds the guest that a request of the plugin means. The plugin sends branch changes with the ID of its first endpoint, whichever
- * cluster the VM is in, and VMIDs repeat across clusters, so the NetBox object decides. One instance serves one request.
+ * Finds the guest that a plugin request refers to. The plugin sends branch changes with the ID of its first endpoint
+ * regardless of the VM's cluster, and VMIDs repeat across clusters, so the NetBox object is decisive. Each instance
+ * serves one request.
  */
 export class GuestResolver implements Disposable {
   readonly #options: GuestResolverOptions;
@@ -87,7 +89,7 @@ export class GuestResolver implements Disposable {
     return probe;
   }
 
-  /** Resolves each change, or returns the refusal in its place. */
+  /** Resolves each change, or returns the error in its place. */
   async resolve(
     diffs: readonly IntentDiff[],
     origin: ChangeOrigin,
@@ -99,12 +101,14 @@ export class GuestResolver implements Disposable {
         const source = 'unread' in netbox ? null : (netbox.sources[index] ?? null);
         if (source instanceof IntentRefusal) throw source;
         if (source !== null && 'links' in netbox) return this.#throughNetBox(diff, source, netbox.links);
-        const unread =
-          'unread' in netbox
-            ? netbox.unread
-            : `NetBox shows no matching virtual machine ${nameIn(diff) ?? ''}`.trim();
+        const name = nameIn(diff);
+        const notFound =
+          name === null
+            ? branchChangeMessages.vmNotFound()
+            : branchChangeMessages.namedVmNotFound({ vm: name });
+        const unread = 'unread' in netbox ? netbox.unread : notFound;
         const node = diff.payload?.node ?? diff.proxmox_node;
-        const hint = { vmid: vmidIn(diff), name: nameIn(diff), isNew: diff.op === 'create' };
+        const hint = { vmid: vmidIn(diff), name, isNew: diff.op === 'create' };
         const cluster = await this.withoutNetBox(
           { ...hint, node: hint.isNew && typeof node === 'string' ? node : null },
           unread,
@@ -124,31 +128,33 @@ export class GuestResolver implements Disposable {
    */
   async clusterOfOperation(endpointId: number, vmid: number): Promise<IntentCluster> {
     const registration = this.#options.registrations.find(({ id }) => id === endpointId);
-    const cluster = this.#cluster(registration?.cluster ?? `number ${endpointId}`);
+    const cluster = this.#cluster(
+      registration?.cluster ?? branchChangeMessages.endpointId({ id: endpointId }),
+    );
     const netbox = await orUnread(
       this.main().then((client) => Promise.all([this.#links(), readVmsWithVmid(client, vmid)])),
     );
-    const notThere = (why: string): IntentRefusal =>
-      new IntentRefusal(404, 'vm_not_found_in_cluster', `${why} Run Full Update in NetBox, then try again.`);
+    const notThere = (message: string): IntentRefusal =>
+      new IntentRefusal(404, 'vm_not_found_in_cluster', message);
     if ('unread' in netbox) {
       if ((await this.withoutNetBox({ vmid }, netbox.unread)).key === cluster.key) return cluster;
-      throw notThere(`${cluster.key} has no guest ${vmid}.`);
+      throw notThere(branchChangeMessages.guestNotInCluster({ cluster: cluster.key, vmid }));
     }
     const [links, vms] = netbox;
     const own = vms.filter((vm) => links.candidates(vm)?.includes(cluster.key) === true);
     if (own.length === 0)
-      throw notThere(`NetBox has no virtual machine for guest ${vmid} of ${cluster.key}.`);
+      throw notThere(branchChangeMessages.guestNotInNetBox({ cluster: cluster.key, vmid }));
     links.requireWrites(cluster.key);
-    // The request does not say which of them the button was on, so each must be the live guest.
+    // The request does not identify which VM the button was on, so each of them must match the live guest.
     for (const vm of own) await this.#requireSameGuest(cluster, vm, null);
     return cluster;
   }
 
   /**
-   * Returns the cluster of a deletion, which names only a VMID and a node. The VM is gone from NetBox by then, but the deletion
-   * request there has a copy of it.
+   * Returns the cluster of a deletion, which has only a VMID and a node. The VM is already deleted in NetBox, but
+   * NetBox's deletion request has a copy of it.
    *
-   * @param requestId ID of that request; `null` for the newest one about this guest
+   * @param requestId ID of that request, or `null` for the guest's newest one
    * @throws IntentRefusal
    */
   async clusterOfDeletion(target: DeletionTarget, requestId: number | null): Promise<IntentCluster> {
@@ -160,7 +166,7 @@ export class GuestResolver implements Disposable {
     const key = this.#options.registrations.find(({ cluster }) => cluster === vm?.synced?.cluster)?.cluster;
     const cluster =
       key === undefined
-        ? await this.withoutNetBox(target, "NetBox's deletion request names no cluster")
+        ? await this.withoutNetBox(target, branchChangeMessages.requestWithoutCluster())
         : this.#cluster(key);
     links.requireWrites(cluster.key);
     if (vm?.name != null) await this.#requireRecorded(cluster, target.vmid, { ...vm, name: vm.name });
@@ -168,33 +174,41 @@ export class GuestResolver implements Disposable {
   }
 
   /**
-   * Returns the only registered cluster that can be meant. A cluster that cannot be read, or whose endpoint is disabled, might have
-   * the guest and therefore counts.
+   * Returns the only registered cluster that can match. A cluster that cannot be read, or whose endpoint is disabled,
+   * might have the guest and therefore counts as a match.
    *
-   * @param unread why NetBox did not decide
+   * @param unread the reason why NetBox could not be used
    * @throws IntentRefusal
    */
   async withoutNetBox(hint: GuestHint, unread: string): Promise<IntentCluster> {
     const { registrations, clusterOf } = this.#options;
     const refuse = (why: string, reason = 'guest_ambiguous'): IntentRefusal =>
-      new IntentRefusal(
-        409,
-        reason,
-        `${unread}, and ${why}. Nothing was done. Check the NetBox endpoint and its token in the plugin.`,
-      );
-    if (hint.vmid === null) throw refuse('the change names no VMID');
+      new IntentRefusal(409, reason, branchChangeMessages.unresolved({ cause: unread, detail: why }));
+    if (hint.vmid === null) throw refuse(branchChangeMessages.noVmidGiven());
     const keys = [...new Set(registrations.map(({ cluster }) => cluster))];
     const facts = await Promise.all(keys.map((key) => this.#facts(clusterOf(key))));
     const possible = keys.filter((_key, index) => mightHave(facts[index] ?? null, hint));
     const [key, other] = possible;
-    if (key === undefined) throw refuse(`no registered cluster fits VMID ${hint.vmid}`, 'guest_missing');
-    if (other !== undefined) throw refuse(`VMID ${hint.vmid} could be in ${possible.join(' or ')}`);
+    if (key === undefined)
+      throw refuse(branchChangeMessages.noClusterMatches({ vmid: hint.vmid }), 'guest_missing');
+    if (other !== undefined)
+      throw refuse(
+        branchChangeMessages.severalClustersMatch({ vmid: hint.vmid, clusters: possible.join(', ') }),
+      );
     const cluster = this.#cluster(key);
     if (keys.length === 1 || hint.isNew === true || hint.name == null) return cluster;
-    // The guest that was meant may be gone from another cluster, leaving a stranger as the only one with its VMID.
+    // The intended guest may have been deleted from another cluster, leaving an unrelated guest as the only one with
+    // its VMID.
     const live = await this.liveGuest(cluster, hint.vmid);
     if (live !== null && !isNameOfGuest(hint.name, live.name))
-      throw refuse(`guest ${hint.vmid} of ${key} is named ${live.name}, not ${hint.name}`);
+      throw refuse(
+        branchChangeMessages.nameMismatch({
+          vmid: hint.vmid,
+          cluster: key,
+          actualName: live.name,
+          expectedName: hint.name,
+        }),
+      );
     return cluster;
   }
 
@@ -267,17 +281,9 @@ export class GuestResolver implements Disposable {
     if (diff.op !== 'create') {
       const vmid = vmidOf(vm);
       if (vmid === null)
-        throw new IntentRefusal(
-          409,
-          'guest_missing',
-          `NetBox records no VMID for ${vm.name}. If the guest exists, run Full Update. If its creation failed, delete the virtual machine and add it again in a new branch.`,
-        );
+        throw new IntentRefusal(409, 'guest_missing', branchChangeMessages.vmidNotRecorded({ vm: vm.name }));
       if ([vm.synced?.vmid, vmidIn(diff)].some((other) => other != null && other !== vmid))
-        throw new IntentRefusal(
-          409,
-          'guest_ambiguous',
-          `NetBox records more than one VMID for ${vm.name}. Run Full Update, then try again.`,
-        );
+        throw new IntentRefusal(409, 'guest_ambiguous', branchChangeMessages.vmidConflict({ vm: vm.name }));
       await this.#requireSameGuest(cluster, vm, changes?.formerName(vm.id) ?? null);
     }
     return { diff, cluster, source };
@@ -303,11 +309,19 @@ export class GuestResolver implements Disposable {
     throw new IntentRefusal(
       409,
       'guest_replaced',
-      `Guest ${vmid} (${live.name}) of ${cluster.key} has another ${hasOtherUuid ? 'UUID' : 'name'} than NetBox recorded for ${name}. Run Full Update, then try again.`,
+      (hasOtherUuid ? branchChangeMessages.uuidChanged : branchChangeMessages.nameChanged)({
+        vmid,
+        name: live.name,
+        cluster: cluster.key,
+        vm: name,
+      }),
     );
   }
 
-  /** Reads a guest's own configuration, because the cluster's list shows a new name up to 10 s late. `null`: no such guest. */
+  /**
+   * Reads a guest's own configuration, because the cluster's list shows a new name up to 10 seconds late. Returns
+   * `null` if the guest does not exist.
+   */
   async liveGuest(cluster: IntentCluster, vmid: number) {
     try {
       const probe = this.probe(cluster);
@@ -320,7 +334,7 @@ export class GuestResolver implements Disposable {
       throw new IntentRefusal(
         502,
         'cluster_unreachable',
-        `Guest ${vmid} of ${cluster.key} cannot be read: ${error.message}. Try again when its node answers.`,
+        branchChangeMessages.guestUnreadable({ vmid, cluster: cluster.key, reason: error.message }),
       );
     }
   }
@@ -341,7 +355,7 @@ export class GuestResolver implements Disposable {
     throw new IntentRefusal(
       403,
       'endpoint_not_found',
-      `The Proxmox endpoint for ${key} is disabled or not registered. Enable it in NetBox.`,
+      branchChangeMessages.endpointUnavailable({ cluster: key }),
     );
   }
 }
@@ -361,11 +375,11 @@ export async function orUnread<T extends object>(
     return await reading;
   } catch (error) {
     if (!isNetBoxFailure(error) && !(error instanceof RegistrationRefusal)) throw error;
-    return { unread: `NetBox cannot be read (${error.message.replace(/\.$/, '')})` };
+    return { unread: branchChangeMessages.netboxUnreadable({ reason: error.message.replace(/\.$/, '') }) };
   }
 }
 
-/** Resolves with the refusal instead of rejecting with it. */
+/** Resolves with a change's rejection instead of throwing it. */
 export async function orRefusal<T>(work: Promise<T>): Promise<T | IntentRefusal> {
   try {
     return await work;

@@ -1,6 +1,7 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { splitNotes } from '../../../netbox/notes.ts';
 import { IntentRefusal } from '../../changes/intentRefusal.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type NetBoxVm, vmidOf } from './netboxVms.ts';
 
 /** Returns the name that a change carries. */
@@ -27,11 +28,11 @@ export function matchVm(diff: IntentDiff, vms: readonly NetBoxVm[]): NetBoxVm | 
   if (named.length <= 1) return named[0] ?? null;
   const [only, other] = named.filter((vm) => hasSameValues(diff, vm));
   if (only !== undefined && other === undefined) return only;
-  const clusters = named.map(({ cluster }) => cluster?.name ?? 'no cluster').join(', ');
+  const clusters = named.map(({ cluster }) => cluster?.name ?? branchChangeMessages.noCluster()).join(', ');
   throw new IntentRefusal(
     409,
     'guest_ambiguous',
-    `NetBox has several virtual machines named ${nameIn(diff)} with the same VMID (${clusters}), and the plugin does not say which one is meant. Change them in separate branches.`,
+    branchChangeMessages.severalVmsMatch({ vm: String(nameIn(diff)), clusters }),
   );
 }
 

@@ -29,7 +29,7 @@ interface Watch {
 const pollMs = 3_000;
 /** How long after a plan the apply job may appear. The validator plans once more when the merge starts. */
 const mergeWaitMs = 10 * 60_000;
-/** How long an apply job is waited for; the plugin ends it after one hour. */
+/** Maximum wait for an apply job. The plugin ends the job after one hour. */
 const jobWaitMs = 90 * 60_000;
 
 /** The result of a deletion that passed the plugin's own checks (branch intent, user's permission) and then hit its bug. */
@@ -52,7 +52,11 @@ export class MergeWatcher implements Disposable {
     this.#options = options;
   }
 
-  /** Watches a branch, replacing what an earlier plan of it asked for. @param earlierJobs its apply jobs at the time of the plan */
+  /**
+   * Watches a branch, replacing the deletions of any earlier plan.
+   *
+   * @param earlierJobs the branch's apply jobs at the time of the plan
+   */
   watch(branchId: number, deletions: readonly PlannedDeletion[], earlierJobs: readonly ApplyJob[]): void {
     this.#watches.get(branchId)?.timer?.dispose();
     const afterJobId = Math.max(0, ...earlierJobs.map(({ id }) => id));
@@ -81,9 +85,12 @@ export class MergeWatcher implements Disposable {
         return this.#schedule(branchId, watch);
       this.#watches.delete(branchId);
       if (mayBeMerged)
-        logger.warn('deletions of a NetBox branch were not filed: its apply job was not seen to finish', {
-          branchId,
-        });
+        logger.warn(
+          'the deletions of a NetBox branch were not filed because its apply job was not seen to finish',
+          {
+            branchId,
+          },
+        );
       return;
     }
     this.#watches.delete(branchId);

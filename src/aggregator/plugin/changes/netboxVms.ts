@@ -51,9 +51,9 @@ export interface SyncedGuest {
   readonly uuid: string | undefined;
 }
 
-/** A NetBox virtual machine, with both records of which guest it stands for. */
+/** A NetBox VM with both of its links to a guest: the plugin's and the sync's. */
 export interface NetBoxVm extends z.infer<typeof vmSchema> {
-  /** The plugin's sync state; `null` when the VM has none or the token may not view it. */
+  /** The plugin's sync state, or `null` if the VM has none or the token cannot view it. */
   readonly state: z.infer<typeof syncStateSchema> | null;
   readonly synced: SyncedGuest | null;
 }
@@ -93,7 +93,7 @@ const deletionRequestSchema = z.object({
   metadata_snapshot: z.object({ custom_field_data: z.unknown() }).nullable().catch(null),
 });
 
-/** Reads what a deletion request in NetBox kept of its VM: the request with this ID, or else the newest one for the guest. */
+/** Reads the copy of a VM in a NetBox deletion request: the request with this ID, or else the guest's newest one. */
 export async function readDeletedVm(
   client: NetBoxClient,
   { vmid, node }: { readonly vmid: number; readonly node: string },

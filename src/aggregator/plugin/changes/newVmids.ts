@@ -5,6 +5,7 @@ import { IntentRefusal } from '../../changes/intentRefusal.ts';
 import { isNumberFree } from '../../changes/probe/guestNumber.ts';
 import { ifAvailable, listRows, relationId } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { ClusterLinks } from './clusterLinks.ts';
 import { type NetBoxVm, readVms, readVmsWithVmid, syncStatesPath } from './netboxVms.ts';
 
@@ -33,11 +34,7 @@ export async function reserveVmid(
     reserved.add(vmid);
     return vmid;
   }
-  throw new IntentRefusal(
-    409,
-    'vmid_taken',
-    `${cluster.key} reported no free VMID. Enter one in the VM's sync state.`,
-  );
+  throw new IntentRefusal(409, 'vmid_taken', branchChangeMessages.noFreeVmid({ cluster: cluster.key }));
 }
 
 /** A guest that was created for a NetBox VM. */

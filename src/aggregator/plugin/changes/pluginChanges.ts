@@ -14,6 +14,7 @@ import { diffsHash } from '../../changes/plan/planHash.ts';
 import { blocked } from '../../changes/preflight/findings.ts';
 import { toWireRun } from '../../changes/runs/runView.ts';
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
+import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type ApplyJob, readApplyJobs } from './branchChanges.ts';
 import { combinePlans, combineRuns, refusedRun, verdictForPlugin, verdictOf } from './combinedReplies.ts';
 import { type CompletedChange, completeChanges } from './completeChanges.ts';
@@ -31,10 +32,10 @@ export interface PluginChangesOptions {
 /** A change with its position in the request. */
 type Indexed<T> = T & { readonly index: number };
 
-/** How long an apply is waited for. The plugin waits one hour and records an unfinished change as not applied. */
+/** Maximum wait for an apply. The plugin waits one hour and records an unfinished change as not applied. */
 const applyWaitMs = 55 * 60_000;
 
-/** Plans and applies what NetBox's plugin sends. Each change goes to the cluster of its NetBox object. */
+/** Plans and applies the NetBox plugin's changes. Each change goes to the cluster of its NetBox object. */
 export class PluginChanges implements Disposable {
   readonly #options: PluginChangesOptions;
   readonly #merges: MergeWatcher;
@@ -94,16 +95,15 @@ export class PluginChanges implements Disposable {
       if (!plan.permitted || branchId === null || deletions.length === 0) return plan;
       const jobs = await readApplyJobs(await resolver.main(), 'branch_id', branchId).catch(() => null);
       if (jobs !== null) this.#merges.watch(branchId, deletions, jobs);
-      const unwatched =
-        "The plugin's apply jobs cannot be read with the NetBox token, so request the deletions in the Proxbox console after the merge.";
+      const unwatched = branchChangeMessages.applyJobsForbidden();
       return jobs === null ? { ...plan, summary: `${plan.summary} ${unwatched}` } : plan;
     });
   }
 
   /**
-   * Applies changes, as one run per cluster. A cluster that refuses its changes does not stop the others.
+   * Applies changes as one run per cluster. A cluster that rejects its changes does not stop the others.
    *
-   * @throws IntentRefusal before anything is done, when a change cannot be resolved or the only cluster refuses
+   * @throws IntentRefusal before anything is changed, if a change cannot be resolved or the only cluster rejects it
    */
   apply(request: ApplyRequest, waits: boolean, actor: IntentActor): Promise<IntentRun> {
     return this.#withResolver(async (resolver) => {
@@ -197,13 +197,14 @@ export class PluginChanges implements Disposable {
       return [];
     } catch (error) {
       if (!isNetBoxFailure(error)) throw error;
-      return [
-        `VMID ${vmid} could not be recorded in NetBox (${error.message}). Adopt the virtual machine in the next sync.`,
-      ];
+      return [branchChangeMessages.vmidNotSaved({ vmid: String(vmid), reason: error.message })];
     }
   }
 
-  /** Applying a deletion files an approval request. The run's name keeps two aggregators from filing it twice. */
+  /**
+   * Applies a deletion, which files an approval request. The fixed run ID prevents two aggregators from filing it
+   * twice.
+   */
   async #fileDeletion(
     cluster: IntentCluster,
     diff: IntentDiff,
@@ -212,7 +213,9 @@ export class PluginChanges implements Disposable {
   ): Promise<void> {
     const actor = await planner.renewed();
     if (actor === null) throw new Error("NetBox's key is no longer valid");
-    const reason = `Deleted in NetBox by merging the branch ${plainText(job.branch_name ?? String(job.branch_id), 100)}`;
+    const reason = branchChangeMessages.deletedByMerge({
+      branch: plainText(job.branch_name ?? String(job.branch_id), 100),
+    });
     await this.#options.intent.apply.start(cluster, actor, {
       runUuid: `${job.run_uuid}.delete-${diff.netbox_id}`,
       diffs: [{ ...diff, reason }],

@@ -1,6 +1,7 @@
 import { isNetBoxFailure } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
+import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import { type NodeRecord, readCredential, readNodeRecords } from './nodeRecords.ts';
 import { readHardware } from './readHardware.ts';
 import { SshFailure, withSshSession } from './sshSession.ts';
@@ -35,20 +36,15 @@ export async function discoverHardware(options: DiscoveryOptions): Promise<Stage
   const { warnings } = result;
   try {
     const { nodes, skipped } = await readNodeRecords(options.client, options.endpointId);
-    if (skipped.length > 0)
-      warnings.push(
-        `Hardware discovery skipped ${skipped.join(', ')}. A node needs a device and an SSH credential in NetBox.`,
-      );
+    if (skipped.length > 0) warnings.push(hardwareDiscoveryMessages.skipped({ nodes: skipped.join(', ') }));
     const queue = [...nodes];
     const work = async (): Promise<void> => {
       for (let node = queue.shift(); node !== undefined; node = queue.shift()) {
         const writer = new HardwareWriter(options.client, options.message);
         const errors = await discoverNode(node, writer, options);
-        for (const error of errors) warnings.push(`Hardware discovery of ${node.name}: ${error}.`);
-        for (const value of writer.kept)
-          warnings.push(
-            `Hardware discovery of ${node.name} kept ${value}. Clear it in NetBox to take the discovered one.`,
-          );
+        for (const error of errors)
+          warnings.push(hardwareDiscoveryMessages.failed({ node: node.name, reason: error }));
+        warnings.push(...writer.warnings);
         result.created += writer.created;
         result.updated += writer.updated;
       }
@@ -56,27 +52,22 @@ export async function discoverHardware(options: DiscoveryOptions): Promise<Stage
     await Promise.all(Array.from({ length: nodesAtOnce }, work));
   } catch (error) {
     if (!isNetBoxFailure(error)) throw error;
-    warnings.push(
-      `Hardware discovery cannot read the nodes and their SSH credentials from NetBox: ${error.message}`,
-    );
+    warnings.push(hardwareDiscoveryMessages.nodesUnreadable({ reason: error.message }));
   }
   return result;
 }
 
-/** Returns what failed. */
+/** Discovers one node and returns its errors. */
 async function discoverNode(
   node: NodeRecord,
   writer: HardwareWriter,
   options: DiscoveryOptions,
 ): Promise<readonly string[]> {
   const { host } = node;
-  if (host === null) return ['the device has no primary IP address'];
+  if (host === null) return [hardwareDiscoveryMessages.noAddress()];
   try {
     const credential = await readCredential(options.client, node);
-    if (credential === null)
-      return [
-        'the plugin does not return its SSH credential. It refuses a node whose ID is also the device ID of another node',
-      ];
+    if (credential === null) return [hardwareDiscoveryMessages.credentialUnavailable()];
     const {
       username,
       port,
@@ -96,8 +87,10 @@ async function discoverNode(
     await writer.save(node, facts, options.writesMacs);
     return facts.errors;
   } catch (error) {
-    if (error instanceof SshFailure) return [`SSH to ${host} failed: ${error.message}`];
-    if (isNetBoxFailure(error)) return [`a request to NetBox failed: ${error.message.replace(/\.$/, '')}`];
+    if (error instanceof SshFailure)
+      return [hardwareDiscoveryMessages.sshFailed({ host, reason: error.message })];
+    if (isNetBoxFailure(error))
+      return [hardwareDiscoveryMessages.netboxFailed({ reason: error.message.replace(/\.$/, '') })];
     throw error;
   }
 }

@@ -10,6 +10,7 @@ import {
 } from '../../netbox/listRows.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 
+/** The NetBox API paths that hardware discovery writes to. */
 export const hardwarePaths = {
   device: '/dcim/devices/',
   deviceState: '/plugins/proxbox/sync-state/devices/',
@@ -68,7 +69,7 @@ const credentialSchema = z.object({
 
 export type NodeCredential = z.infer<typeof credentialSchema>;
 
-/** What NetBox has of a node whose hardware can be discovered. */
+/** The NetBox objects of a node whose hardware can be discovered. */
 export interface NodeRecord {
   readonly id: number;
   readonly name: string;
@@ -132,8 +133,8 @@ export async function readNodeRecords(
 }
 
 /**
- * Fetches a node's SSH credential. The plugin takes the ID of the node or of its device and answers 404 when a number could be
- * either, so both are tried, and the answer must name this node.
+ * Fetches a node's SSH credential. The plugin accepts the ID of the node or of its device, and returns 404 if an ID
+ * could be either. Both IDs are tried, and the response must refer to this node.
  */
 export async function readCredential(client: NetBoxClient, node: NodeRecord): Promise<NodeCredential | null> {
   for (const id of new Set([node.id, node.device.id])) {

@@ -1,8 +1,9 @@
 import { redactText } from '../../../base/redact.ts';
 import { plainText } from '../../../base/text.ts';
+import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import type { RunCommand } from './sshSession.ts';
 
-/** A physical network interface. `null`: not reported. */
+/** A physical network interface. Values are `null` if not reported. */
 export interface NicFacts {
   readonly name: string;
   readonly mac: string;
@@ -15,17 +16,17 @@ export interface NicFacts {
   } | null;
 }
 
-/** What a node reports of its hardware. `null`: not reported. */
+/** A node's hardware. Values are `null` if not reported. */
 export interface HardwareFacts {
   readonly serial: string | null;
   readonly manufacturer: string | null;
   readonly product: string | null;
   readonly nics: readonly NicFacts[];
-  /** One sentence for each command that failed. */
+  /** One message for each command that failed. */
   readonly errors: readonly string[];
 }
 
-/** What firmware reports in fields that the vendor left empty. */
+/** Placeholders that firmware reports for fields that the vendor left empty. */
 const placeholder =
   /^(not specified|not applicable|none|n\/a|default string|to be filled by o\.e\.m\.|system (serial number|manufacturer|product name)|chassis serial number|0+|0123456789)$/i;
 
@@ -33,9 +34,10 @@ const placeholder =
 const linkLine = /^\d+: ([A-Za-z0-9][\w.-]{0,14}): .*\blink\/ether ((?:[\da-f]{2}:){5}[\da-f]{2})/;
 
 /**
- * Reads a node's hardware with `dmidecode -t 1`, `dmidecode -t 3`, `ip -o link show` and `ethtool NAME`, which all only read.
+ * Reads a node's hardware with the read-only commands `dmidecode -t 1`, `dmidecode -t 3`, `ip -o link show` and
+ * `ethtool NAME`.
  *
- * @param nicNames the interfaces to look at
+ * @param nicNames the interfaces to inspect
  */
 export async function readHardware(
   run: RunCommand,
@@ -48,7 +50,12 @@ export async function readHardware(
     const result = plain.isSuccess ? plain : await run(`${prefix}${command}`);
     if (result.isSuccess) return result.stdout;
     const reason = plainText(redactText(result.stderr.trim() || plain.stderr.trim()), 150);
-    errors.set(command.split(' ', 1)[0] ?? '', `"${command}" failed${reason === '' ? '' : `: ${reason}`}`);
+    errors.set(
+      command.split(' ', 1)[0] ?? '',
+      reason === ''
+        ? hardwareDiscoveryMessages.commandFailed({ command })
+        : hardwareDiscoveryMessages.commandFailedWithReason({ command, reason }),
+    );
     return null;
   };
   const asRoot = usesSudo ? 'sudo -n ' : '/usr/sbin/';

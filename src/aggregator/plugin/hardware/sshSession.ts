@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Client, ServerHostKeyAlgorithm } from 'ssh2';
+import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 
-/** Where and how to log in. */
+/** An SSH server and the credentials for it. */
 export interface SshTarget {
   readonly host: string;
   readonly port: number;
@@ -20,7 +21,7 @@ export interface CommandResult {
 
 export type RunCommand = (command: string) => Promise<CommandResult>;
 
-/** A failed SSH session. The message says why and contains no secret. */
+/** A failed SSH session. The message gives the reason and contains no secrets. */
 export class SshFailure extends Error {
   readonly code: 'hostKey' | 'login' | 'connection' | 'output';
 
@@ -57,9 +58,11 @@ export async function withSshSession<T>(
     const client = new (await import('ssh2')).default.Client();
     let onAbort = (): void => undefined;
     const ended = new Promise<never>((_resolve, reject) => {
-      onAbort = () => reject(new SshFailure('connection', 'the host did not answer in time'));
+      onAbort = () => reject(new SshFailure('connection', hardwareDiscoveryMessages.timeout()));
       client.on('error', (error) => reject(toFailure(error)));
-      client.on('close', () => reject(new SshFailure('connection', 'the host closed the connection')));
+      client.on('close', () =>
+        reject(new SshFailure('connection', hardwareDiscoveryMessages.connectionClosed())),
+      );
     });
     signal.addEventListener('abort', onAbort);
     try {
@@ -75,7 +78,9 @@ export async function withSshSession<T>(
   }
   throw new SshFailure(
     'hostKey',
-    `its host key (${presented[0] ?? 'none of a supported type'}) is not the pinned one. Verify the key on the node before you update the SSH credential`,
+    hardwareDiscoveryMessages.hostKeyMismatch({
+      fingerprint: presented[0] ?? hardwareDiscoveryMessages.noSupportedKey(),
+    }),
   );
 }
 
@@ -108,7 +113,7 @@ function connect(
         },
       });
     } catch {
-      reject(new SshFailure('login', 'the private key cannot be read. Store one without a passphrase'));
+      reject(new SshFailure('login', hardwareDiscoveryMessages.invalidPrivateKey()));
     }
   });
 }
@@ -116,24 +121,23 @@ function connect(
 function toFailure({ message, level }: Error & { readonly level?: string }): SshFailure {
   if (/host denied|no matching host key/i.test(message)) return new SshFailure('hostKey', message);
   if (level === 'client-authentication')
-    return new SshFailure(
-      'login',
-      'the login was refused. Check the user and the key or password of the SSH credential',
-    );
-  return new SshFailure('connection', `${message}. Check the address, the port and the firewall`);
+    return new SshFailure('login', hardwareDiscoveryMessages.loginRejected());
+  return new SshFailure('connection', hardwareDiscoveryMessages.connectionFailed({ reason: message }));
 }
 
 function exec(client: Client, command: string): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
     client.exec(command, (error, channel) => {
       if (error !== undefined)
-        return reject(new SshFailure('connection', `the host refused to run a command: ${error.message}`));
+        return reject(
+          new SshFailure('connection', hardwareDiscoveryMessages.commandRejected({ reason: error.message })),
+        );
       const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
       let bytes = 0;
       const collect = (chunks: Buffer[]) => (chunk: Buffer) => {
         bytes += chunk.length;
         if (bytes <= maxOutputBytes) chunks.push(chunk);
-        else reject(new SshFailure('output', `"${command}" printed more than 1 MiB`));
+        else reject(new SshFailure('output', hardwareDiscoveryMessages.outputTooLarge({ command })));
       };
       channel.on('data', collect(output.stdout));
       channel.stderr.on('data', collect(output.stderr));

@@ -1,19 +1,20 @@
 import * as z from 'zod';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import { hardwarePaths, type NodeRecord } from './nodeRecords.ts';
 import type { HardwareFacts } from './readHardware.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Longest serial number of a NetBox device. */
+/** Maximum length of a NetBox device's serial number. */
 const maxSerialLength = 50;
 
 /** Writes one node's discovered hardware to NetBox, only where it differs, and counts the writes. */
 export class HardwareWriter {
   created = 0;
   updated = 0;
-  /** Values that a user entered and that differ from the discovered ones. */
-  readonly kept: string[] = [];
+  /** Warnings about values that a user entered and that differ from the discovered ones. */
+  readonly warnings: string[] = [];
   readonly #client: NetBoxClient;
   readonly #message: string;
 
@@ -23,18 +24,21 @@ export class HardwareWriter {
     this.#message = message;
   }
 
-  /** What the node did not report stays as it is. */
+  /** Writes the discovered values. Fields that the node did not report are left unchanged. */
   async save(
-    { device, state, interfaces }: NodeRecord,
+    { name: node, device, state, interfaces }: NodeRecord,
     facts: HardwareFacts,
     writesMacs: boolean,
   ): Promise<void> {
     const { serial, manufacturer, product } = facts;
     if (serial !== null && serial.length <= maxSerialLength && device.serial !== serial) {
-      // The sync state has the serial number of the last discovery, which tells ours from a user's.
+      // The sync state has the last discovered serial number, which distinguishes it from one that a user entered.
       if (device.serial === null || device.serial === state?.hardware_chassis_serial)
         await this.#send('PATCH', hardwarePaths.device, { id: device.id, serial });
-      else this.kept.push(`the serial number ${device.serial} (discovered: ${serial})`);
+      else
+        this.warnings.push(
+          hardwareDiscoveryMessages.serialPreserved({ node, current: device.serial, discovered: serial }),
+        );
     }
     const chassis = {
       hardware_chassis_serial: serial,
@@ -57,14 +61,17 @@ export class HardwareWriter {
             nic_link: link.isUp,
           },
         );
-      if (writesMacs) await this.#writeMac(card, mac);
+      if (writesMacs) await this.#writeMac(node, card, mac);
     }
   }
 
-  async #writeMac(card: NodeRecord['interfaces'][number], mac: string): Promise<void> {
+  async #writeMac(node: string, card: NodeRecord['interfaces'][number], mac: string): Promise<void> {
     const primary = card.primary_mac_address?.mac_address.toUpperCase() ?? null;
     if (primary !== null) {
-      if (primary !== mac) this.kept.push(`the MAC address ${primary} of ${card.name} (discovered: ${mac})`);
+      if (primary !== mac)
+        this.warnings.push(
+          hardwareDiscoveryMessages.macPreserved({ node, nic: card.name, current: primary, discovered: mac }),
+        );
       return;
     }
     const fields = { mac_address: mac, assigned_object_type: 'dcim.interface', assigned_object_id: card.id };

@@ -10,12 +10,12 @@ import { StagedPlan } from './stagedPlan.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOf } from './stageScope.ts';
 
-/** The difference of all that a job of the plugin is about. */
+/** The comparison result for the whole scope of a plugin job. */
 export interface ComparedJob {
-  /** Without the clusters that could not be read, or whose endpoint NetBox does not show. */
+  /** Excludes clusters that could not be read, or whose endpoint is not visible in NetBox. */
   readonly scope: JobScope;
   readonly plan: NetBoxPlan;
-  /** What of the plan the job writes. */
+  /** The part of the plan that the job writes. */
   readonly part: NetBoxPlan;
   /** By cluster. */
   readonly gone: ReadonlyMap<string, GoneOfCluster>;
@@ -31,12 +31,12 @@ export interface JobComparison {
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
-/** Writes nothing. Resolves with `null` for a token that may not see what the plugin's settings allow. */
+/** Compares a job's scope without writing. Resolves with `null` if the token cannot view the plugin's settings. */
 export async function compareJob(options: JobComparison): Promise<ComparedJob | null> {
   const { client, request, scope, fleet, onProgress } = options;
   const comparison = await compareWithNetBox({
     client,
-    // A request brings what may be written of its own cluster only.
+    // A request includes the overwrite flags and sync modes of only its own cluster.
     config: { ...request.netbox, readsPluginChoices: true },
     fleet,
     changed: null,

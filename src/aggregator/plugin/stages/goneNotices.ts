@@ -1,11 +1,12 @@
 import type { GoneGuest } from '../../../netbox/plan.ts';
 import { sweepCodeOf } from '../../netbox/goneGuests.ts';
 import type { StageRequest } from './stageRequest.ts';
+import { syncStageMessages } from './syncStageMessages.ts';
 
-/** The job's log cuts a line at 600 characters. */
+/** The job log truncates lines at 600 characters. */
 const longestNames = 250;
 
-/** The guests that a cluster has no more. */
+/** The orphaned VMs of one cluster. */
 export interface GoneOfCluster {
   readonly gone: readonly GoneGuest[];
   /** Whether _Delete orphan VMs_ is on in the plugin's settings. */
@@ -14,19 +15,22 @@ export interface GoneOfCluster {
 
 type Asker = Pick<StageRequest, 'cluster' | 'netbox' | 'job'>;
 
-/** What jobs have said of guests that are gone. A job marks only those that the log of an earlier one has named, all and no others. */
+/**
+ * Tracks the orphaned VMs that jobs have reported. A job marks them only if an earlier job logged exactly the same
+ * list.
+ */
 export class GoneNotices {
   /** By NetBox and cluster. */
   readonly #named = new Map<string, { readonly code: string | null; readonly job: string }>();
 
-  /** Whether this job is to mark them. */
+  /** Whether this job should mark the orphans. */
   isDue(asker: Asker, { gone, isSweepOn }: GoneOfCluster): boolean {
     const named = this.#named.get(keyOf(asker));
     if (!isSweepOn || named === undefined || asker.job === null) return false;
     return named.job !== asker.job && named.code === sweepCodeOf(unmarkedOf(gone));
   }
 
-  /** Lines for the job's log about those that are not marked. */
+  /** Returns the job log lines about the unmarked orphans, and records that they were reported. */
   tell(asker: Asker, { gone, isSweepOn }: GoneOfCluster): string[] {
     const unmarked = unmarkedOf(gone);
     this.forget(asker);
@@ -34,28 +38,27 @@ export class GoneNotices {
     const sync = `proxbox-aggregator sync --cluster ${asker.cluster}`;
     const names = namesOf(unmarked);
     if (names.length > longestNames)
-      return [
-        `${unmarked.length} guests are gone from Proxmox and stay in NetBox. See them in the Proxbox console or with: ${sync} --dry-run`,
-      ];
+      return [syncStageMessages.manyOrphans({ count: unmarked.length, command: `${sync} --dry-run` })];
     if (asker.job !== null) this.#named.set(keyOf(asker), { code: sweepCodeOf(unmarked), job: asker.job });
-    const next =
+    return [
       isSweepOn && asker.job !== null
-        ? 'The next update marks that, because Delete orphan VMs is on.'
-        : `To mark that, clean up in the Proxbox console or run: ${sync} --sweep ${sweepCodeOf(gone)}`;
-    return [`Gone from Proxmox and still in NetBox: ${names}. ${next}`];
+        ? syncStageMessages.orphansToMark({ names })
+        : syncStageMessages.orphansFound({ names, command: `${sync} --sweep ${sweepCodeOf(gone)}` }),
+    ];
   }
 
-  /** They are named once more before they are marked, also when somebody has taken the mark off. */
+  /** Requires the orphans to be reported again before they are marked, for example after a user removed the mark. */
   forget(asker: Asker): void {
     this.#named.delete(keyOf(asker));
   }
 }
 
-/** The line for the job's log about guests that were marked. */
+/** Returns the job log line about the VMs that were marked. */
 export function markedText(marked: readonly GoneGuest[]): string {
-  return `Gone from Proxmox and marked as decommissioning: ${namesOf(marked)}. Delete them under Soft-deleted VMs.`;
+  return syncStageMessages.orphansMarked({ names: namesOf(marked) });
 }
 
+/** Returns the orphans that are not marked yet. */
 export function unmarkedOf(gone: readonly GoneGuest[]): GoneGuest[] {
   return gone.filter(({ isMarked }) => !isMarked);
 }

@@ -1,13 +1,14 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
+import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 import { takeUpdateLock } from '../../netbox/updateLock.ts';
 
-/** How long the next stage of a job is waited for, milliseconds. The plugin pauses up to 16 s before it repeats one. */
+/** Maximum wait for a job's next stage. The plugin pauses for up to 16 seconds before retrying one. */
 export const nextStageMs = 20_000;
 
-/** How long another update of the same NetBox is waited for, and the pause between looks, milliseconds. */
+/** Maximum wait for another sync of the same NetBox, and the retry interval. */
 const lockWaitMs = 30 * 60_000;
 const lockPauseMs = 500;
 
@@ -17,15 +18,15 @@ export interface JobHoldOptions<Memory> {
   readonly clock: Clock;
 }
 
-/** A NetBox that nobody else of this machine updates, with what was learnt of it since. */
+/** The client of a locked NetBox, and the state that was collected under the lock. */
 export interface HeldNetBox<Memory> {
   readonly client: NetBoxClient;
   readonly memory: Memory;
 }
 
 /**
- * Keeps other updates away from a NetBox between the stages of a job, and gives it to one stage at a time. An update in between
- * would write what the next stage has planned, which would then be there twice.
+ * Keeps a NetBox locked between the stages of a job, and grants it to one stage at a time. A sync in between would
+ * write the changes that the next stage has already planned, creating duplicates.
  */
 export class JobHold<Memory> implements Disposable {
   readonly #options: JobHoldOptions<Memory>;
@@ -39,10 +40,10 @@ export class JobHold<Memory> implements Disposable {
   }
 
   /**
-   * Waits for its turn, which lasts until {@link leave}.
+   * Waits for the lock, which the caller holds until {@link leave}.
    *
-   * @param branch schema of the branch that is read and written; `null` for none
-   * @throws Error when another update does not end
+   * @param branch schema ID of the branch to read and write, or `null` for the main schema
+   * @throws Error if another sync does not finish in time
    */
   async take(
     netbox: ResolvedNetBox,
@@ -59,15 +60,14 @@ export class JobHold<Memory> implements Disposable {
         this.#lapse?.dispose();
         return held;
       }
-      if (clock.monotonicMs() > untilMs)
-        throw new Error('another update of this NetBox runs and does not end');
+      if (clock.monotonicMs() > untilMs) throw new Error(netboxSyncMessages.lockTimeout());
       onWaiting();
       await delay(clock, lockPauseMs);
       signal.throwIfAborted();
     }
   }
 
-  /** Ends a turn. NetBox stays held for a moment when another stage may follow. */
+  /** Ends a stage. NetBox stays locked briefly if another stage may follow. */
   leave(mayGoOn: boolean): void {
     this.#isTaken = false;
     if (mayGoOn && this.#held !== null)
@@ -79,7 +79,7 @@ export class JobHold<Memory> implements Disposable {
     return this.#held !== null;
   }
 
-  /** The next turn begins without what was learnt. */
+  /** Discards the collected state before the next stage. */
   outdate(): void {
     this.#isOutdated = true;
   }

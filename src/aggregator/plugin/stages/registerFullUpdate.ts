@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type FullUpdateQuery, fullUpdateRoutes } from '../../../contract/plugin/stageRoutes.ts';
 import type { Change, GoneGuest } from '../../../netbox/plan.ts';
+import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import { identityOf } from '../../serve/identityRoutes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
@@ -11,15 +12,19 @@ import { ClusterFailure, type StageRequest } from './stageRequest.ts';
 import { sumOf, warningsOf } from './stageResult.ts';
 import { stageOrder } from './stageScope.ts';
 import { stageTargets } from './stageTargets.ts';
+import { syncStageMessages } from './syncStageMessages.ts';
 
-/** What a full update wrote, and one sentence for each cluster or object that it could not write. */
+/** The result of a full update, with one error for each cluster or object that could not be written. */
 interface FullUpdateResult extends StageResult {
   readonly errors: readonly string[];
   /** Only in a dry run: the VMs whose guests no longer exist. */
   readonly orphans?: readonly GoneGuest[];
 }
 
-/** All stages of all clusters in one request, as the plugin's standalone scheduler asks for them. */
+/**
+ * Registers the routes that run all stages of all clusters in one request, which the plugin's standalone scheduler
+ * calls.
+ */
 export function registerFullUpdate(registrar: RouteRegistrar, options: StageRoutesOptions): void {
   registrar.route(fullUpdateRoutes.fullUpdate, async ({ query }, request, reply) => {
     const requests = await stageRequests(options, query, request);
@@ -27,7 +32,7 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
       ? previewAll
       : runAll)(options, requests, reply, () => undefined);
     if (errors.length > 0)
-      throw ReplyError.application(502, 'The update of NetBox is incomplete', summaryOf(errors));
+      throw ReplyError.application(502, syncStageMessages.incomplete(), summaryOf(errors));
     return {
       status: 'completed',
       created,
@@ -41,9 +46,10 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
   registrar.route(fullUpdateRoutes.fullUpdateStream, async ({ query }, request, reply) => {
     const requests = await stageRequests(options, query, request);
     reply.hijack();
-    // The scheduler takes the first `error` event for a failure and closes the connection, which would end the update.
+    // The scheduler treats the first `error` event as a failure and closes the connection, which would abort the
+    // sync.
     const stream = new StageStream(reply.raw, 'full-update', options.clock, 'step');
-    stream.step('started', 'Comparing all clusters with NetBox');
+    stream.step('started', syncStageMessages.comparingAll());
     const result = await (isDryRun(query) ? previewAll : runAll)(
       options,
       requests,
@@ -53,7 +59,7 @@ export function registerFullUpdate(registrar: RouteRegistrar, options: StageRout
     for (const orphan of result.orphans ?? [])
       stream.reportOrphan(
         orphanRow(orphan),
-        `${orphan.label} (${orphan.cluster}/${orphan.vmid}) no longer exists in Proxmox`,
+        syncStageMessages.orphan({ label: orphan.label, cluster: orphan.cluster, vmid: orphan.vmid }),
       );
     if (result.errors.length > 0) stream.fail(summaryOf(result.errors));
     else stream.complete(result, []);
@@ -99,16 +105,19 @@ async function runAll(
       ending.signal.throwIfAborted();
       results.push(await runner.run(request, () => undefined, ending.signal));
     } catch (error) {
-      failures.set(request.cluster, error instanceof Error ? error.message : 'unexpected failure');
+      failures.set(
+        request.cluster,
+        error instanceof Error ? error.message : netboxSyncMessages.unexpectedError(),
+      );
       if (!(error instanceof ClusterFailure)) break;
     }
   }
   const total = sumOf(results);
   const warnings = [...new Set(total.warnings)];
   const errors = [...failures.values(), ...total.failed];
-  // The scheduler keeps only whether the update failed.
+  // The scheduler records only success or failure, so the details go to the log.
   for (const message of [...errors, ...warnings].slice(0, 100))
-    logger.warn('full update of NetBox', { message });
+    logger.warn('warning or error in a full NetBox update', { message });
   return { ...total, warnings, errors };
 }
 
@@ -123,7 +132,7 @@ async function previewAll(
   reply.raw.once('close', () => abort.abort());
   // Keyed, because the plans of several clusters can create the same tag or platform.
   const actions = new Map<string, Change['action']>();
-  const warnings = new Set(['Dry run: nothing was written to NetBox.']);
+  const warnings = new Set([syncStageMessages.dryRun()]);
   const orphans: GoneGuest[] = [];
   const errors: string[] = [];
   runner.noteNewJob();
@@ -136,7 +145,7 @@ async function previewAll(
       for (const warning of warningsOf(preview.plan)) warnings.add(warning);
       orphans.push(...preview.orphans);
     } catch (error) {
-      errors.push(error instanceof Error ? error.message : 'unexpected failure');
+      errors.push(error instanceof Error ? error.message : netboxSyncMessages.unexpectedError());
       if (!(error instanceof ClusterFailure)) break;
     }
   }
@@ -162,5 +171,8 @@ function orphanRow({ id, label, cluster, vmid }: GoneGuest) {
 }
 
 function summaryOf(errors: readonly string[]): string {
-  return [...errors.slice(0, 5), ...(errors.length > 5 ? [`and ${errors.length - 5} more`] : [])].join('; ');
+  return [
+    ...errors.slice(0, 5),
+    ...(errors.length > 5 ? [syncStageMessages.more({ count: errors.length - 5 })] : []),
+  ].join('; ');
 }

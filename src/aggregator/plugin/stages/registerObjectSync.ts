@@ -1,22 +1,21 @@
 import { type ObjectKind, objectSyncRoutes } from '../../../contract/plugin/objectSyncRoutes.ts';
 import type { Change } from '../../../netbox/plan.ts';
+import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import { identityOf } from '../../serve/identityRoutes.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import type { Plugin } from '../plugin.ts';
 import { stageOf } from './stageScope.ts';
 import { stageTargets } from './stageTargets.ts';
+import { syncStageMessages } from './syncStageMessages.ts';
 
-/** "Sync now" of single objects. The answer is an error unless the object is in NetBox as it is in Proxmox. */
+/** Registers the _Sync Now_ routes for single objects. They return an error unless the object ends up in sync. */
 export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): void {
   for (const kind of Object.keys(objectSyncRoutes) as ObjectKind[])
     registrar.route(objectSyncRoutes[kind], async ({ query }, request) => {
       const [target, ...others] = await stageTargets(plugin, query);
       if (target === undefined || others.length > 0)
-        throw ReplyError.application(
-          422,
-          'Say with proxmox_endpoint_ids which one registered endpoint is meant.',
-        );
+        throw ReplyError.application(422, syncStageMessages.oneEndpointRequired());
       const { cluster } = target;
       const machine = `vm:${cluster}/${query.vmid ?? ''}`;
       const objects: Partial<Readonly<Record<ObjectKind, string>>> = {
@@ -48,7 +47,10 @@ export function registerObjectSync(registrar: RouteRegistrar, plugin: Plugin): v
       const result = await plugin.stages
         .run(wanted, () => undefined, new AbortController().signal)
         .catch((error: unknown) => {
-          throw ReplyError.application(502, error instanceof Error ? error.message : 'it failed');
+          throw ReplyError.application(
+            502,
+            error instanceof Error ? error.message : netboxSyncMessages.unexpectedError(),
+          );
         });
       if (result.failed.length > 0) throw ReplyError.application(502, result.failed.join('; '));
       return {

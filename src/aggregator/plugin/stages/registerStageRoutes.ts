@@ -4,6 +4,7 @@ import type { Logger } from '../../../base/logger.ts';
 import { type StageQuery, stageRoutes, vmStageRoutes } from '../../../contract/plugin/stageRoutes.ts';
 import type { Change } from '../../../netbox/plan.ts';
 import type { SyncProgress, SyncStep } from '../../netbox/compareWithNetBox.ts';
+import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import { identityOf } from '../../serve/identityRoutes.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
@@ -13,6 +14,7 @@ import { sumOf } from './stageResult.ts';
 import type { StageRunner } from './stageRunner.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
 import { idsOf, stageTargets } from './stageTargets.ts';
+import { syncStageMessages } from './syncStageMessages.ts';
 
 export interface StageRoutesOptions {
   readonly plugin: Plugin;
@@ -22,14 +24,14 @@ export interface StageRoutesOptions {
 }
 
 const steps: Readonly<Record<SyncStep, string>> = {
-  waiting: 'Waiting for another update of this NetBox',
-  clusters: 'Reading the cluster',
-  guests: 'Reading the configurations of its guests',
-  netbox: 'Reading NetBox',
-  writing: 'Writing to NetBox',
+  waiting: syncStageMessages.waiting(),
+  clusters: syncStageMessages.readingCluster(),
+  guests: syncStageMessages.readingGuests(),
+  netbox: syncStageMessages.readingNetBox(),
+  writing: syncStageMessages.writing(),
 };
 
-/** The stages of the plugin's jobs. Each request starts its work, and ends it when the plugin goes away. */
+/** Registers the stages of the plugin's sync jobs. A stage is aborted when the plugin disconnects. */
 export function registerStageRoutes(registrar: RouteRegistrar, options: StageRoutesOptions): void {
   for (const stage of stageOrder)
     registrar.route(stageRoutes[stage], async ({ query }, request, reply) => {
@@ -39,13 +41,13 @@ export function registerStageRoutes(registrar: RouteRegistrar, options: StageRou
     });
   for (const { stage, route } of vmStageRoutes)
     registrar.route(route, async ({ params, query }, request, reply) => {
-      // The first stage writes all that belongs to the machine, so that the others find little left.
+      // The first stage writes all of the VM's objects, which leaves little for the later ones.
       const choice = machines(new Set([params.id]), () => true);
       await answer(options, request, reply, query, { stage, choice });
     });
 }
 
-/** What belongs to virtual machines, by their numbers in NetBox. */
+/** Selects the changes that belong to the VMs with these NetBox IDs. */
 function machines(wanted: ReadonlySet<number>, isPart: (change: Change) => boolean): StageChoice {
   return {
     name: `machines ${[...wanted].join()}`,
@@ -73,9 +75,14 @@ async function answer(
   const onProgress = ({ step, done, of }: SyncProgress): void =>
     stream.step(
       'progress',
-      step === 'writing' && of !== null ? `${steps[step]}: ${done} of ${of}` : steps[step],
+      step === 'writing' && of !== null
+        ? syncStageMessages.writingProgress({ done, total: of })
+        : steps[step],
     );
-  stream.step('started', `Comparing ${targets.map(({ cluster }) => cluster).join(', ')} with NetBox`);
+  stream.step(
+    'started',
+    syncStageMessages.comparing({ clusters: targets.map(({ cluster }) => cluster).join(', ') }),
+  );
   try {
     const results: StageResult[] = [];
     const leftOut: string[] = [];
@@ -89,8 +96,8 @@ async function answer(
     if (results.length === 0) throw new Error(leftOut.join('; '));
     stream.complete(sumOf(results), leftOut);
   } catch (error) {
-    const message = error instanceof Error ? error.message : 'it failed';
-    logger.warn('a stage of an update of NetBox failed', { stage: what.stage, cause: message });
+    const message = error instanceof Error ? error.message : netboxSyncMessages.unexpectedError();
+    logger.warn('a NetBox sync stage failed', { stage: what.stage, cause: message });
     stream.fail(message);
   }
 }

@@ -4,7 +4,7 @@ import { type NetBoxClient, NetBoxRefusal } from '../../netbox/netboxClient.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOrder } from './stageScope.ts';
 
-/** The scope of a job that leaves nothing out. */
+/** Returns the scope of a job for all clusters and stages. */
 export function fullUpdateOf({ registered }: Pick<StageRequest, 'registered'>): JobScope {
   return {
     clusters: [...registered].flatMap(([key, id]) => (id === null ? [] : key)),
@@ -25,10 +25,10 @@ const parametersSchema = z.object({
 });
 
 /**
- * The clusters and stages of the job that has sent a request, from NetBox's list of jobs. The request does not say which job that
- * is, so of several that may be it only what all of them want counts.
+ * Looks up the clusters and stages of the job that sent a request in NetBox's job list. The request does not identify
+ * its job, so with several candidates the result is their intersection.
  *
- * @returns `null` when that cannot be told, also for a token that may not view jobs
+ * @returns `null` if the scope cannot be determined, or the token cannot view jobs
  */
 export async function readRunningJob(
   client: NetBoxClient,
@@ -65,7 +65,7 @@ async function listRunning(client: NetBoxClient): Promise<unknown[]> {
       ['fields', 'id,status,data'],
     ]);
   } catch (error) {
-    // A proxy in front of NetBox may refuse the route with a page of its own.
+    // A proxy in front of NetBox may block the route with its own error page.
     const isRefused = error instanceof HttpFailure && error.httpStatus !== null;
     if (error instanceof NetBoxRefusal || isRefused) return [];
     throw error;

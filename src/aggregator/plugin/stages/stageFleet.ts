@@ -6,6 +6,7 @@ import type { SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import { fleetAccess } from '../../netbox/fleetAccess.ts';
 import type { RunFleet } from '../../netbox/netboxRun.ts';
 import { ClusterFailure } from './stageRequest.ts';
+import { syncStageMessages } from './syncStageMessages.ts';
 
 export interface StageFleetOptions {
   readonly collector: FleetCollector;
@@ -14,10 +15,13 @@ export interface StageFleetOptions {
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
-/** How long a cluster may take to list its guests, milliseconds. */
+/** Maximum wait for a cluster's guest list. */
 const patienceMs = 60_000;
 
-/** These clusters alone. One whose guests do not come in time is left out; with none left, reading fails with {@link ClusterFailure}. */
+/**
+ * Returns access to these clusters only. One whose guest list times out is skipped. If none is left, reading fails
+ * with {@link ClusterFailure}.
+ */
 export function stageFleet(keys: readonly string[], options: StageFleetOptions): RunFleet {
   const { collector, readers, clock, onProgress } = options;
   let read: string[] = [];
@@ -25,7 +29,7 @@ export function stageFleet(keys: readonly string[], options: StageFleetOptions):
     const areRead = await Promise.all(keys.map((key) => readAnew(key, collector, clock)));
     read = keys.filter((_key, index) => areRead[index]);
     if (read.length === 0)
-      throw new ClusterFailure(`${keys.join(', ')}: its list of guests did not come within a minute`);
+      throw new ClusterFailure(syncStageMessages.guestListTimeout({ clusters: keys.join(', ') }));
     return read;
   };
   const snapshot = () => {
@@ -51,10 +55,10 @@ export function stageFleet(keys: readonly string[], options: StageFleetOptions):
 }
 
 /**
- * Reads a cluster until its list of guests is one from now. A round ends without lists that are late, which is right for a screen and
- * wrong for an update that ends with "done".
+ * Polls a cluster until its guest list is current. A poll can finish without slow lists, which is acceptable for
+ * display but not for a sync.
  *
- * @returns false when the list does not come
+ * @returns false if the list does not arrive in time
  */
 async function readAnew(
   cluster: string,
@@ -66,7 +70,7 @@ async function readAnew(
     await collector.refresh(cluster);
     const record = collector.records(cluster)?.clusters[0];
     const { readAtMs, error } = record?.sections.resources ?? { readAtMs: null, error: null };
-    // Whoever compares says why such a cluster cannot be used.
+    // The comparison reports why such a cluster cannot be used.
     if (record === undefined || record.freshness.error !== null || error !== null) return true;
     if (readAtMs !== null && readAtMs >= startedMs) return true;
   } while (clock.now() - startedMs < patienceMs);

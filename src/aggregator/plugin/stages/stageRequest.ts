@@ -2,42 +2,45 @@ import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import type { Change } from '../../../netbox/plan.ts';
 import type { ResolvedNetBox } from '../../netbox/resolveNetBox.ts';
 
-/** A part of a cluster's objects. */
+/** A subset of a cluster's objects. */
 export interface StageChoice {
-  /** Tells it from others. */
+  /** Identifies the selection. */
   readonly name: string;
-  /** Key of the cluster, node or guest that NetBox must have in the end; `null` for none. */
+  /** Key of the cluster, node or guest that must exist in NetBox afterward, or `null`. */
   readonly object: string | null;
-  /** @param ids numbers in NetBox by key */
+  /** @param ids NetBox IDs by key */
   isWanted(change: Change, ids: ReadonlyMap<string, number>): boolean;
 }
 
-/** What a job of the plugin is going to ask for, in the order of the stages. */
+/** The clusters and stages that a plugin job will request, in order. */
 export interface JobScope {
   readonly clusters: readonly string[];
   readonly stages: readonly StageName[];
 }
 
 export interface StageRequest {
-  /** What the whole job is about, where the caller knows; `null` has it written stage by stage. Left out: NetBox is asked. */
+  /**
+   * The job's scope, if the caller knows it. `null` writes stage by stage. If omitted, the scope is looked up in
+   * NetBox.
+   */
   readonly scope?: JobScope | null;
   readonly stage: StageName;
   /** Key of the cluster. */
   readonly cluster: string;
-  /** All clusters that the job may be about, each with NetBox's number of its endpoint where that is known. */
+  /** All clusters that the job may cover, each with its endpoint's NetBox ID if known. */
   readonly registered: ReadonlyMap<string, number | null>;
   readonly netbox: ResolvedNetBox;
-  /** Schema of the branch of NetBox that is read and written instead; `null` for none. */
+  /** Schema ID of the NetBox branch to read and write, or `null` for the main schema. */
   readonly branch: string | null;
-  /** Kinds of objects that are left alone, see `switchedOff`. */
+  /** The disabled sync modes. */
   readonly off: readonly string[];
-  /** What is written of the stage alone, or in its place; `null` for all of it. */
+  /** The objects to write instead of the whole stage, or `null` for the whole stage. */
   readonly choice: StageChoice | null;
-  /** Tells the job from others; the plugin sends it with the stage of machines only. */
+  /** Identifies the job. The plugin sends it only with the VM stage. */
   readonly job: string | null;
-  /** Stands in NetBox's change log. */
+  /** Recorded in NetBox's change log. */
   readonly startedBy: string;
 }
 
-/** A cluster cannot be used; others can. The message names it and says why. */
+/** One cluster cannot be synced, but others still can. The message includes the cluster and the reason. */
 export class ClusterFailure extends Error {}

@@ -3,8 +3,9 @@ import type { AdoptionQuestion, Change, NetBoxPlan } from '../../../netbox/plan.
 import { nameOfKey } from '../../netbox/nameOfKey.ts';
 import type { WriteOutcome } from '../../netbox/writePlan.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
+import { syncStageMessages } from './syncStageMessages.ts';
 
-/** What the plugin is told of what was written. */
+/** Converts a write outcome to the stage result for the plugin. */
 export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): StageResult {
   const count = (action: Change['action']): number =>
     outcome.written.filter((change) => change.action === action).length;
@@ -18,7 +19,7 @@ export function resultOf(outcome: WriteOutcome, warnings: readonly string[]): St
   };
 }
 
-/** Whether nothing could be written at all, rather than some objects that NetBox refuses each time. */
+/** Whether the whole stage failed, as opposed to a few objects that NetBox always rejects. */
 function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
   const present = new Set([...ids.keys()].map((key) => key.slice(0, key.indexOf(':'))));
   return (
@@ -28,18 +29,18 @@ function hasFailed({ written, failed, ids }: WriteOutcome): boolean {
   );
 }
 
-/** Why NetBox has no object of this key. */
+/** Returns the reason why NetBox has no object for this key. */
 export function whyMissing(key: string, { questions }: NetBoxPlan): string {
   const name = nameOfKey(key);
   const asked = questions.find((question) => `${name}/`.startsWith(`${nameOfKey(question.key)}/`));
-  return asked === undefined ? `${name} is not in Proxmox, or cannot be written` : questionText(asked);
+  return asked === undefined ? syncStageMessages.objectMissing({ name }) : questionText(asked);
 }
 
 function questionText({ key, label, origin }: AdoptionQuestion): string {
-  return `${label} (${nameOfKey(key)}) is in NetBox already, ${origin}. Nothing was written of it. If it is the same, adopt it in the Proxbox console or with: proxbox-aggregator sync --adopt ${nameOfKey(key)}`;
+  return syncStageMessages.question({ label, name: nameOfKey(key), origin });
 }
 
-/** What a comparison has found beside changes: of all clusters, or of those that are picked (`null`: of none in particular). */
+/** Formats a plan's problems, questions and remarks for the selected clusters. Shared objects have the cluster `null`. */
 export function warningsOf(
   plan: NetBoxPlan,
   isPicked: (cluster: string | null) => boolean = () => true,
@@ -53,6 +54,7 @@ export function warningsOf(
   ];
 }
 
+/** Combines several stage results into one. */
 export function sumOf(results: readonly StageResult[]): StageResult {
   return {
     created: results.reduce((sum, { created }) => sum + created, 0),

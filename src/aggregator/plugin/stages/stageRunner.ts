@@ -23,11 +23,12 @@ import { StagedPlan } from './stagedPlan.ts';
 import { ClusterFailure, type JobScope, type StageRequest } from './stageRequest.ts';
 import { resultOf, sumOf, warningsOf, whyMissing } from './stageResult.ts';
 import { stageOf, stageOrder } from './stageScope.ts';
+import { syncStageMessages } from './syncStageMessages.ts';
 import { WrittenJob } from './writtenJob.ts';
 
 export interface StageRunnerOptions {
   readonly openClient: (netbox: ResolvedNetBox) => NetBoxClient;
-  /** These clusters alone. */
+  /** Creates access to these clusters only. */
   readonly openFleet: (clusters: readonly string[], onProgress: (progress: SyncProgress) => void) => RunFleet;
   readonly clock: Clock;
 }
@@ -39,23 +40,23 @@ export interface ClusterPreview {
 }
 
 interface Comparison {
-  /** Names it in NetBox's change log. */
+  /** Identifies the run in NetBox's change log. */
   readonly run: string;
   readonly plan: NetBoxPlan;
   readonly staged: StagedPlan;
   readonly done: Set<StageName>;
 }
 
-/** What the stages of a job leave for the next. */
+/** The state that a job's stages share. */
 interface JobMemory {
-  /** Left out until NetBox was asked; `null` when it does not tell. */
+  /** Unset until it is looked up, and `null` if the lookup fails. */
   scope?: JobScope | null;
   written: WrittenJob | null;
-  /** Key of its first cluster, where it is about all clusters and stages. */
+  /** Key of the job's first cluster, if the job covers all clusters and stages. */
   fullUpdateBeganWith?: string;
-  /** Of clusters that are written stage by stage, by what was compared, and how. */
+  /** Comparisons for stage-by-stage writes, by cluster and options. */
   readonly comparisons: Map<string, Comparison>;
-  /** By cluster, as its last comparison has found. */
+  /** By cluster, from its last comparison. */
   readonly gone: Map<string, GoneOfCluster>;
   /** The plugin's endpoint of each cluster that was compared. */
   readonly endpoints: Map<string, PluginEndpoint>;
@@ -63,23 +64,26 @@ interface JobMemory {
   readonly ended: Set<string>;
 }
 
-/** One request at its turn. */
+/** A request that holds the job lock. */
 interface Turn extends HeldNetBox<JobMemory> {
   readonly request: StageRequest;
   readonly onProgress: (progress: SyncProgress) => void;
 }
 
 /**
- * Writes the difference between clusters and NetBox for the plugin's jobs, which ask for one cluster and one stage after the other.
- * Where NetBox tells what the job is about, all of it is written with its first stage, so that each kind of object takes one request
- * for all clusters. Else a cluster is compared once and written stage by stage. A stage that comes again, because it failed, begins
- * with a new comparison of its cluster.
+ * Runs the stages of the plugin's sync jobs, which request one cluster and one stage at a time. If NetBox reveals the
+ * job's scope, the whole job is written with its first stage, so that each kind of object needs one request for all
+ * clusters. Otherwise, each cluster is compared once and written stage by stage. A retried stage compares its cluster
+ * again.
  */
 export class StageRunner implements Disposable {
   readonly #options: StageRunnerOptions;
   readonly #hold: JobHold<JobMemory>;
   readonly #notices = new GoneNotices();
-  /** Forgotten when a job begins alike, and known again once that has turned out to be one. */
+  /**
+   * The first cluster of the last full update. Cleared when a job starts the same way, and restored if that job is a
+   * full update too.
+   */
   #fullUpdateBeganWith: string | null = null;
   #wroteAtMs: number | null = null;
   #toldAtMs: number | null = null;
@@ -98,20 +102,22 @@ export class StageRunner implements Disposable {
     });
   }
 
-  /** When a job that is over has written last, epoch milliseconds; `null` when none has. */
+  /** The time of the last write by a finished job, in epoch milliseconds, or `null` if there was none. */
   get wroteAtMs(): number | null {
     if (!this.#hold.isHeld) this.#toldAtMs = this.#wroteAtMs;
     return this.#toldAtMs;
   }
 
-  /** Nothing that was read so far is used for the stages that follow. */
+  /** Discards all cached data, so that the following stages read again. */
   noteNewJob(): void {
     this.#hold.outdate();
   }
 
   /**
-   * @throws ClusterFailure when the cluster cannot be read
-   * @throws Error with a sentence for people when NetBox cannot be talked to
+   * Runs one stage.
+   *
+   * @throws ClusterFailure if the cluster cannot be read
+   * @throws Error with a user-facing message if NetBox is unreachable
    */
   async run(
     request: StageRequest,
@@ -171,7 +177,7 @@ export class StageRunner implements Disposable {
     this.#hold.dispose();
   }
 
-  /** `null` when the stage is to be written by itself. */
+  /** Returns this stage's part of a job that is written at once, or `null` if the stage must be written separately. */
   async #shareOfJob(turn: Turn): Promise<StageResult | null> {
     const { memory, request } = turn;
     if (memory.scope === undefined) await this.#writeJob(turn);
@@ -179,8 +185,8 @@ export class StageRunner implements Disposable {
   }
 
   /**
-   * A job that begins as the last _Full Update_ did is compared as another one. NetBox is asked what it is about only when there is
-   * something to write.
+   * Writes the whole job. One that starts like the last _Full Update_ is assumed to be another one, and its scope is
+   * looked up only if there is something to write.
    */
   async #writeJob(turn: Turn): Promise<void> {
     const { client, memory, request, onProgress } = turn;
@@ -243,7 +249,7 @@ export class StageRunner implements Disposable {
     return [await discoverHardware({ client, endpointId: endpoint.id, writesMacs, message, signal })];
   }
 
-  /** Names the guests that are gone, or marks them. */
+  /** Reports or marks the orphaned VMs. */
   async #seeToGone(turn: Turn): Promise<StageResult> {
     const { request, memory } = turn;
     const found = (): GoneOfCluster => {
@@ -251,7 +257,7 @@ export class StageRunner implements Disposable {
       return { gone, isSweepOn: isSweepOn && !request.off.includes('sync_mode_vm') };
     };
     const isDue = (): boolean => this.#notices.isDue(request, found());
-    // The job may have been compared long ago.
+    // The job's comparison may be outdated by now.
     const fresh = isDue() ? await this.#compare(turn) : null;
     if (fresh === null || !isDue()) return { ...sumOf([]), warnings: this.#notices.tell(request, found()) };
     const due = unmarkedOf(found().gone);
@@ -276,7 +282,10 @@ export class StageRunner implements Disposable {
       onProgress,
     });
     const [missing] = unread;
-    if (missing !== undefined) throw new ClusterFailure(`${missing.cluster} ${missing.why}`);
+    if (missing !== undefined)
+      throw new ClusterFailure(
+        syncStageMessages.clusterUnavailable({ cluster: missing.cluster, reason: missing.why }),
+      );
     for (const [key, endpoint] of endpoints) memory.endpoints.set(key, endpoint);
     if (choice === null)
       memory.gone.set(cluster, {
@@ -297,7 +306,7 @@ export class StageRunner implements Disposable {
     run: string,
   ): Promise<WriteOutcome> {
     const { clock } = this.#options;
-    // Other plans may want to make what is made now, if only a tag.
+    // Cached plans may create the same shared objects, such as tags.
     if (part.changes.length > 0) memory.comparisons.clear();
     const outcome = await writePlan(part, client, {
       clock,

@@ -2,7 +2,7 @@ import { type StageName, stagePaths } from '../../../contract/plugin/stageRoutes
 import type { NetBoxKind } from '../../../netbox/kinds.ts';
 import type { Change } from '../../../netbox/plan.ts';
 
-/** The stages as a job asks for them. */
+/** The stages in the order in which a job requests them. */
 export const stageOrder = Object.keys(stagePaths) as readonly StageName[];
 
 /** Objects of guests, by the stage that writes them. */
@@ -23,7 +23,7 @@ const stagesOfNodes: Partial<Record<NetBoxKind, StageName>> = {
   ipAddress: 'network-interfaces',
 };
 
-/** Records that the plugin itself keeps beside NetBox's objects. */
+/** The plugin's own records. */
 const stagesOfRecords: Partial<Record<NetBoxKind, StageName>> = {
   pluginCluster: 'devices',
   clusterState: 'devices',
@@ -43,10 +43,10 @@ const stagesOfRecords: Partial<Record<NetBoxKind, StageName>> = {
   backupJob: 'backup-routines',
 };
 
-/** The stage that a change belongs to; `null` for what is only written with something that names it. */
+/** Returns the stage of a change, or `null` for a shared object that is written with the change that refers to it. */
 export function stageOf({ action, kind, subject }: Change): StageName | null {
   if (kind === 'tag' && action === 'update') return 'virtual-machines';
-  // It would keep the address, and so the interface, from being removed.
+  // The record would otherwise block the removal of the address and its interface.
   if (kind === 'guestAddress' && action === 'remove') return 'vm-interfaces';
   const stages = subject?.startsWith('vm:') === true ? stagesOfGuests : stagesOfNodes;
   return stagesOfRecords[kind] ?? stages[kind] ?? null;

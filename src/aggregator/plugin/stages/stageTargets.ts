@@ -6,11 +6,12 @@ import type { Plugin } from '../plugin.ts';
 import { netboxIdOf } from '../pluginEndpoints.ts';
 import { RegistrationRefusal } from '../registrationRefusal.ts';
 import type { StageRequest } from './stageRequest.ts';
+import { syncStageMessages } from './syncStageMessages.ts';
 
 /**
- * The clusters that a request of the plugin is about, each with the NetBox that it is written to and how.
+ * Returns the clusters that a plugin request selects, each with its NetBox settings.
  *
- * @throws ReplyError when there is none, or NetBox's own address is not known
+ * @throws ReplyError if there are none, or NetBox is not registered
  */
 export async function stageTargets(
   plugin: Plugin,
@@ -24,14 +25,13 @@ export async function stageTargets(
   const chosen = new Set(
     [...(idsOf(query.proxmox_endpoint_ids) ?? clusters.keys())].flatMap((id) => clusters.get(id) ?? []),
   );
-  if (chosen.size === 0)
-    throw ReplyError.application(422, 'No Proxmox endpoint of these numbers is registered and enabled.');
+  if (chosen.size === 0) throw ReplyError.application(422, syncStageMessages.noEndpoint());
   const registered = new Map<string, number | null>();
   const sites = { ...netbox.sites };
   for (const { id, fields } of endpoints) {
     const cluster = clusters.get(id);
     if (cluster === undefined) continue;
-    // Two endpoints of one cluster may differ in what they allow.
+    // Two endpoints of one cluster may have different settings.
     registered.set(cluster, registered.has(cluster) ? null : netboxIdOf(String(fields.name)));
     if (typeof fields.site_slug === 'string' && fields.site_slug !== '') sites[cluster] = fields.site_slug;
   }
@@ -43,7 +43,7 @@ export async function stageTargets(
     job: query.run_id || null,
     netbox: {
       ...netbox,
-      // They come with the request.
+      // The request already contains them.
       readsPluginChoices: false,
       parsesMetadata: query.parse_description_metadata === 'true',
       overwrite: overwritesOf(netbox.overwrite, query),
@@ -52,16 +52,16 @@ export async function stageTargets(
   }));
 }
 
-/** Numbers with commas between them; `null` when none are given, which means all. */
+/** Parses comma-separated IDs. Returns `null`, meaning all, if there are none. */
 export function idsOf(text: string | undefined): ReadonlySet<number> | null {
   if (text === undefined || text.trim() === '') return null;
   const ids = text.split(',').map((part) => part.trim());
   if (ids.some((id) => !/^\d{1,15}$/.test(id)))
-    throw ReplyError.application(422, 'Expected numbers with commas between them.');
+    throw ReplyError.application(422, syncStageMessages.invalidIds());
   return new Set(ids.map(Number));
 }
 
-/** The plugin's flags; what it does not send is as configured. */
+/** Returns the request's overwrite flags, with the configured ones as defaults. */
 function overwritesOf(configured: OverwriteFlags, query: StageQuery): OverwriteFlags {
   const given = Object.keys(overwriteParameters.shape).flatMap((name) => {
     const value = query[name as keyof StageQuery];

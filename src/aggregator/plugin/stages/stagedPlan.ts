@@ -3,13 +3,13 @@ import { keepNeeded } from '../../../netbox/selection.ts';
 import { isRef } from '../../../netbox/wanted.ts';
 
 /**
- * A plan that is written in parts. What was written by one part is known to the next by its number, and a field that names an object
- * of a later part is written with that one: a machine's primary address when its addresses are.
+ * A plan that is written in parts. Each part uses the IDs that earlier parts created. A field that refers to an
+ * object in a later part is written with that part, as a VM's primary address is with its addresses.
  */
 export class StagedPlan {
   readonly #plan: NetBoxPlan;
   #left: readonly Change[];
-  /** Changes of which a field waits for the object that it names. */
+  /** Changes with a field whose target does not exist yet. */
   #waiting: readonly Change[] = [];
   #ids: ReadonlyMap<string, number>;
 
@@ -19,12 +19,12 @@ export class StagedPlan {
     this.#ids = plan.ids;
   }
 
-  /** Numbers in NetBox by key, those of what was written included. */
+  /** NetBox IDs by key, including those of the objects written so far. */
   get ids(): ReadonlyMap<string, number> {
     return this.#ids;
   }
 
-  /** The next part: these changes, and the objects that they cannot do without. */
+  /** Returns the next part: the selected changes and their dependencies. */
   take(isWanted: (change: Change) => boolean): NetBoxPlan {
     const kept = keepNeeded(this.#left, isWanted);
     const taken = new Set(kept);
@@ -53,7 +53,7 @@ export class StagedPlan {
     };
   }
 
-  /** Takes the numbers that NetBox gave to what was written. */
+  /** Stores the IDs that NetBox assigned to the written objects. */
   note(ids: ReadonlyMap<string, number>): void {
     this.#ids = ids;
   }

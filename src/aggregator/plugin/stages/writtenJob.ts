@@ -6,11 +6,11 @@ import type { JobScope } from './stageRequest.ts';
 import { resultOf, warningsOf } from './stageResult.ts';
 import { stageOf } from './stageScope.ts';
 
-/** A job that was written at once. Each stage that the plugin then asks for is told its share, once. */
+/** A job that was written at once. Each stage that the plugin requests afterward gets its part of the result, once. */
 export class WrittenJob {
   readonly #plan: NetBoxPlan;
   readonly #outcome: WriteOutcome;
-  /** Stages that were not asked for so far, by cluster. */
+  /** The stages that have not been requested yet, by cluster. */
   readonly #open: Map<string, readonly StageName[]>;
   readonly #stages: readonly StageName[];
   #isFirst = true;
@@ -22,13 +22,16 @@ export class WrittenJob {
     this.#open = new Map(clusters.map((cluster) => [cluster, stages]));
   }
 
-  /** `null` for a stage that was not a part of it, or comes again: nothing is told of that cluster from then on. */
+  /**
+   * Returns a stage's result. Returns `null` for a repeated or out-of-scope stage, and for all later stages of that
+   * cluster.
+   */
   take(cluster: string, stage: StageName): StageResult | null {
     const open = this.#open.get(cluster) ?? [];
     const place = open.indexOf(stage);
     this.#open.set(cluster, place < 0 ? [] : open.slice(place + 1));
     if (place < 0) return null;
-    // The plugin skips the stages of what is switched off.
+    // The plugin skips the stages of disabled sync modes.
     const due = open.slice(0, place + 1);
     const isFirstOfCluster = open.length === this.#stages.length;
     const isFirst = this.#isFirst;

@@ -11,7 +11,7 @@ import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
 
-/** Follows one cluster of 60 guests, which is read by lists alone, and notes the updates that are asked for. */
+/** Watches one cluster of 60 guests without polling its nodes, and records the requested syncs. */
 function follow() {
   const clock = new FakeClock();
   const changes = new Emitter<FleetDelta>(() => undefined);
@@ -49,13 +49,13 @@ function follow() {
   };
 }
 
-describe('following changes into NetBox', () => {
-  it('updates what has changed at once, and everything once after five minutes', async () => {
+describe('NetBox syncs that are triggered by changes', () => {
+  it('sync the changed guests immediately, and everything after five minutes', async () => {
     const { clock, updates, tell, guests, follower } = follow();
     const [first = assert.fail(), second = assert.fail()] = guests;
     tell([{ ...first, cpuRatio: 0.9 }]);
     await clock.advance(10_000);
-    assert.deepEqual(updates, [], 'its load is not kept in NetBox');
+    assert.deepEqual(updates, [], 'NetBox does not store the load');
     tell([{ ...first, name: 'renamed' }]);
     await clock.advance(1_000);
     tell([{ ...second, status: 'stopped' }]);
@@ -68,7 +68,7 @@ describe('following changes into NetBox', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('reads everything when much has changed at once', async () => {
+  it('sync everything if many guests change at once', async () => {
     const { clock, updates, tell, guests, follower } = follow();
     tell(guests.map((guest) => ({ ...guest, status: 'stopped' })));
     await clock.advance(20 * 60_000);
@@ -76,7 +76,7 @@ describe('following changes into NetBox', () => {
     follower.dispose();
   });
 
-  it('looks at everything some time after a guest is gone', async () => {
+  it('sync everything five minutes after a guest is deleted', async () => {
     const { clock, updates, tell, guests, follower } = follow();
     tell([], [guests[0]?.id ?? '']);
     await clock.advance(60_000);
@@ -86,7 +86,7 @@ describe('following changes into NetBox', () => {
     follower.dispose();
   });
 
-  it('forgets no change while another update runs', async () => {
+  it('keep changes pending while another sync is running', async () => {
     const { clock, updates, tell, guests, follower, setBusy } = follow();
     setBusy(true);
     for (const guest of guests.slice(0, 2)) {

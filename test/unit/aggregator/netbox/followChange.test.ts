@@ -15,8 +15,8 @@ import { startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
 
 const vms = '/virtualization/virtual-machines/';
 
-describe('a guest that somebody stops in Proxmox', () => {
-  it('is offline in NetBox within ten seconds, and its late appearance in the cluster list costs nothing', async () => {
+describe('a guest that a user stops in Proxmox', () => {
+  it("is offline in NetBox within ten seconds, without a second sync when the cluster's list catches up", async () => {
     const netbox = await startStandIn();
     const clock = new FakeClock(Date.now());
     const changed = new Emitter<FleetDelta>(() => undefined);
@@ -56,7 +56,7 @@ describe('a guest that somebody stops in Proxmox', () => {
       clock,
       logger: nullLogger,
     });
-    /** Lets so much time pass, and each update that begins meanwhile end. */
+    /** Advances the clock, waiting for each sync that starts to finish. */
     const pass = async (forMs: number): Promise<void> => {
       for (let passedMs = 0; passedMs < forMs; passedMs += 250) {
         await clock.advance(250);
@@ -75,7 +75,7 @@ describe('a guest that somebody stops in Proxmox', () => {
       assert.equal(await statusInNetBox(), 'offline');
       const { lastUpdate } = keeper.state;
       assert.equal(lastUpdate?.requests.writes, 1);
-      assert.equal(refreshes, 1, 'the clusters are read all the time as it is');
+      assert.equal(refreshes, 1, 'continuous polling makes another refresh unnecessary');
 
       const guest = buildGuest(101, { node: 'pve1', name: 'web', status });
       records.guests = [guest];

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { FollowPace } from '../../../../src/aggregator/netbox/followPace.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-describe('updates of NetBox that follow changes', () => {
-  /** Longest wait of changes that come so often, each followed by a comparison that takes so long; seconds. */
+describe('the throttle for triggered NetBox syncs', () => {
+  /** Returns the longest delay in seconds for changes at this interval and comparisons of this duration. */
   const longestWait = async (everyS: number, tookS: number, forS: number): Promise<number> => {
     const clock = new FakeClock();
     const pace = new FollowPace(clock);
@@ -18,12 +18,12 @@ describe('updates of NetBox that follow changes', () => {
     return longest;
   };
 
-  it('come at once for single changes', async () => {
+  it('does not delay single changes', async () => {
     assert.equal(await longestWait(20, 3, 3_600), 0.5);
-    assert.equal(await longestWait(5, 3, 80), 0.5, 'also when a few come one after the other');
+    assert.equal(await longestWait(5, 3, 80), 0.5, 'a short burst is not delayed either');
   });
 
-  it('leave NetBox alone for three times as long when something changes all the time', async () => {
+  it('waits three times the comparison time under constant changes', async () => {
     assert.ok(Math.abs((await longestWait(0, 3, 3_600)) - 9) < 1);
     assert.ok((await longestWait(0, 30, 3_600)) > 80);
   });

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { netboxSyncMessages } from '../../../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
 import { writePlan } from '../../../../src/aggregator/netbox/writePlan.ts';
 import { systemClock } from '../../../../src/base/clock.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
 import { sweepPlan } from '../../../../src/netbox/gone.ts';
+import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import type { FleetSource, GuestNic, GuestParts } from '../../../../src/netbox/source.ts';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { macOf, type UpdateOptions, update } from '../../../support/netbox/netboxFleet.ts';
@@ -28,7 +30,7 @@ const card = (index: number, ...addresses: string[]): GuestNic => ({
   addresses,
 });
 
-/** A guest whose agent calls its cards so. */
+/** Returns the parts of a guest whose agent reports its NICs under these names. */
 const reporting = (cards: Readonly<Record<string, GuestNic>>): Partial<GuestParts> => ({
   nics: Object.values(cards),
   inside: Object.entries(cards).map(([name, { mac, addresses }]) => ({
@@ -46,7 +48,7 @@ const cloudInit = {
 };
 
 for (const [place, start] of placesWithPlugin())
-  describe(`records of the parts of guests in ${place}`, function () {
+  describe(`the plugin's records of guest parts in ${place}`, function () {
     this.timeout(place.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
 
@@ -57,13 +59,13 @@ for (const [place, start] of placesWithPlugin())
     });
     afterEach(() => netbox.stop());
 
-    /** Updates NetBox, which takes it all and has nothing to change afterwards. */
+    /** Syncs, and asserts that NetBox accepted everything and that no difference remains. */
     const settle = async (fleet: FleetSource, options: UpdateOptions = {}): Promise<void> => {
       const { plan, outcome } = await update(netbox, fleet, options);
       assert.deepEqual([plan.problems, outcome?.failed], [[], []]);
       assert.deepEqual((await update(netbox, fleet, options)).plan.changes, []);
     };
-    /** Each interface inside a guest with its card and its addresses. */
+    /** Returns each agent interface with its NIC and its addresses. */
     const inside = async (): Promise<Row> => {
       const links = await netbox.all(`${own}/guest-vm-interface-addresses/`);
       return Object.fromEntries(
@@ -82,7 +84,7 @@ for (const [place, start] of placesWithPlugin())
     const addresses = async (): Promise<unknown[]> =>
       (await netbox.all(ips)).filter(isOfGuest).map(({ address }) => address);
 
-    it('tell what cloud-init is given, in whole keys, unless that is not to be overwritten', async () => {
+    it('store cloud-init settings with complete keys, unless overwriting is off', async () => {
       const given = async () =>
         (await netbox.all(`${own}/vm-cloudinit/`)).map((row) => [
           row.ciuser,
@@ -103,7 +105,7 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual(await given(), [['', '', false, '']]);
     });
 
-    it('link disks to their storage, and cards to the bridge of the node that the guest is on', async () => {
+    it("link disks to their storage, and NICs to the bridge on the guest's node", async () => {
       const on = (node: string): FleetSource => ({
         ...registeredFleet(
           { 101: { node, parts: { nics: [card(0), { ...card(1), bridge: 'vnet7' }] } } },
@@ -124,7 +126,7 @@ for (const [place, start] of placesWithPlugin())
         ]),
       });
       await settle(on('pve1'));
-      // The machine, its link and those of its cards.
+      // The writes are for the VM, its sync state and the sync states of its NICs.
       assert.equal((await update(netbox, on('pve2'))).sent.writes, 3);
       await settle(on('pve2'));
       const disks = await netbox.all(`${own}/sync-state/virtual-disks/`);
@@ -145,7 +147,7 @@ for (const [place, start] of placesWithPlugin())
       );
     });
 
-    it('follow the interfaces that the agent reports, and stay while it is silent', async () => {
+    it("follow the agent's interfaces, and are kept while it does not respond", async () => {
       const nics = [card(0, '10.1.0.5/24', '10.2.0.5/24'), card(1, '10.3.0.5/24')];
       await settle(
         web({
@@ -185,7 +187,7 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual((await update(netbox, changed)).plan.changes, []);
     });
 
-    it('cost one write for a migration that is followed', async () => {
+    it('cost one write for an incremental sync of a migration', async () => {
       const on = (node: string): FleetSource =>
         registeredFleet({ 101: { name: 'web', node } }, { nodes: [{}, { name: 'pve2', ip: '192.0.2.99' }] });
       await settle(on('pve1'));
@@ -193,7 +195,7 @@ for (const [place, start] of placesWithPlugin())
       assert.equal(nameOf((await netbox.named('/virtualization/virtual-machines/', 'web')).device), 'pve2');
     });
 
-    it('cost three writes for another address that is followed first and compared later', async () => {
+    it('cost three writes for a new address with an incremental and a full sync', async () => {
       await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
       const changed = web(reporting({ eth0: card(0, '10.1.0.6/24') }));
       const followed = await update(netbox, changed, { changed: ['vm:prod/101'] });
@@ -201,13 +203,13 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.6/24'] });
     });
 
-    it('stay while the agent is silent and only the length of a prefix changes', async () => {
+    it('are kept if only a prefix length changes while the agent does not respond', async () => {
       await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
       await settle(web({ nics: [card(0, '10.1.0.5/16')] }));
       assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.5/16'] });
     });
 
-    it('name a new address beside a former one that people wrote on or translate', async () => {
+    it('refer to a new address object if the old one has a description or NAT', async () => {
       await settle(web(reporting({ eth0: card(0, '10.1.0.5/24', '10.1.0.6/24') })));
       const [described, translated] = (await netbox.all(ips)).filter(isOfGuest).map(({ id }) => Number(id));
       await netbox.change(ips, described ?? 0, { description: 'in the firewall' });
@@ -218,7 +220,7 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual(await inside(), { eth0: ['net0', '10.1.0.7/24'] });
     });
 
-    it('name a new address that has nothing of what stood on the former one', async () => {
+    it('refer to a new address object that does not inherit the old DNS name', async () => {
       await settle(web(reporting({ eth0: card(0, '10.1.0.5/24') })));
       await netbox.change(ips, Number((await netbox.all(ips)).find(isOfGuest)?.id), { dns_name: 'five' });
       await settle(web(reporting({ eth0: card(0, '10.1.0.6/24') })), {
@@ -228,7 +230,7 @@ for (const [place, start] of placesWithPlugin())
       assert.equal(made?.dns_name, 'host-101');
     });
 
-    it('follow an address to another guest, whose former owner gets a new one', async () => {
+    it('follow an address that moves to another guest', async () => {
       const both = (first: string, second: string): FleetSource =>
         registeredFleet({
           101: { parts: reporting({ eth0: card(0, first) }) },
@@ -240,7 +242,7 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual(await addresses(), ['10.1.0.5/24', '10.1.0.7/24']);
     });
 
-    it('keep no address, card or machine from being removed', async () => {
+    it('do not block the removal of an address, interface or VM', async () => {
       await settle(web(reporting({ eth0: card(0, '10.1.0.5/24'), eth1: card(1, '10.3.0.5/24') })));
       const changed = web({ nics: [card(0, '10.1.0.6/24')] });
       await settle(changed, { changed: ['vm:prod/101'] });
@@ -264,7 +266,7 @@ for (const [place, start] of placesWithPlugin())
     });
   });
 
-describe('a token that may not see a kind of record of the parts of guests', () => {
+describe('a token that cannot view one kind of guest part record', () => {
   const kinds = {
     'vm-cloudinit': 'cloud-init record',
     'guest-vm-interfaces': 'guest interface',
@@ -272,7 +274,7 @@ describe('a token that may not see a kind of record of the parts of guests', () 
     'sync-state/vm-interfaces': 'interface link',
   };
   for (const [route, noun] of Object.entries(kinds))
-    it(`is told so of every ${noun}, and writes the rest`, async () => {
+    it(`gets a problem for the kind "${noun}" and writes the rest`, async () => {
       const netbox = await startStandIn({ hasPlugin: true });
       try {
         await registerEndpoint(netbox);
@@ -285,8 +287,13 @@ describe('a token that may not see a kind of record of the parts of guests', () 
         });
         const { plan, outcome } = await update(netbox, fleet);
         assert.deepEqual(
-          [plan.problems.map(({ label, text }) => `${label} ${text}`), outcome?.failed],
-          [[`every ${noun} is left out: NetBox does not list them: No permission.`], []],
+          [plan.problems.map(({ label, text }) => `${label}: ${text}`), outcome?.failed],
+          [
+            [
+              `${netboxFindingMessages.allOfKind({ kind: noun })}: ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: 'No permission.' }) })}`,
+            ],
+            [],
+          ],
         );
         assert.deepEqual(
           plan.changes.filter(({ action }) => action === 'remove'),

@@ -6,7 +6,7 @@ import type { Guest } from '../../../../src/contract/model/guest.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 
-/** Watches one cluster with so many nodes, each with one machine, and notes what is asked and seen. */
+/** Polls one cluster with this many nodes, each with one VM, and records the requests and results. */
 function watch(nodeCount: number, get: ClusterPaths['get']) {
   const clock = new FakeClock();
   const asked: string[] = [];
@@ -34,8 +34,8 @@ function watch(nodeCount: number, get: ClusterPaths['get']) {
   return { clock, asked, seen, records, guestWatch };
 }
 
-describe('a watch over guests', () => {
-  it('sees within five seconds what the list of the cluster does not show yet', async () => {
+describe('the guest poller', () => {
+  it("detects a change within five seconds, before the cluster's list shows it", async () => {
     let status = 'running';
     const { clock, seen, records, guestWatch } = watch(1, async () => [
       { vmid: 101, name: 'web', status, cpus: 2 },
@@ -45,7 +45,7 @@ describe('a watch over guests', () => {
     status = 'stopped';
     await clock.advance(5_000);
     assert.equal(seen.at(-1)?.status, 'stopped');
-    // A record that changes for another reason meanwhile does not bring the old state back.
+    // A record that changes for another reason must not restore the old status.
     const [guest = assert.fail()] = records.guests;
     assert.equal(guest.status, 'running');
     assert.equal(guestWatch.latest(guest).status, 'stopped');
@@ -54,7 +54,7 @@ describe('a watch over guests', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('asks a node that does not answer once, and goes on with the others', async () => {
+  it('sends only one request to an unresponsive node, and keeps polling the others', async () => {
     const { clock, asked, guestWatch } = watch(2, (path) =>
       path.startsWith('/nodes/pve1/') ? new Promise(() => undefined) : Promise.resolve([]),
     );
@@ -63,7 +63,7 @@ describe('a watch over guests', () => {
     guestWatch.dispose();
   });
 
-  it('goes by the list of the cluster where a node refuses its own', async () => {
+  it("falls back to the cluster's list if a node's request fails", async () => {
     let works = true;
     const { clock, seen, guestWatch } = watch(1, async () => {
       if (!works) throw new Error('no');
@@ -77,10 +77,10 @@ describe('a watch over guests', () => {
     guestWatch.dispose();
   });
 
-  it('asks the nodes of a large cluster in turn, 25 a second, each of them once in four seconds at most', async () => {
+  it('polls at most 25 nodes per second, and each node at most every four seconds', async () => {
     const { clock, asked, guestWatch } = watch(60, async () => []);
     await clock.advance(1_000);
-    assert.ok(asked.length <= 30, `${asked.length} were asked in the first second`);
+    assert.ok(asked.length <= 30, `${asked.length} requests in the first second`);
     await clock.advance(2_900);
     assert.equal(new Set(asked).size, 60);
     assert.equal(asked.length, 60);
@@ -89,7 +89,7 @@ describe('a watch over guests', () => {
     guestWatch.dispose();
   });
 
-  it('asks no node of a fleet whose lists tell as soon', async () => {
+  it('does not poll a fleet of more than 200 nodes', async () => {
     const { clock, asked, guestWatch } = watch(201, async () => []);
     await clock.advance(60_000);
     assert.deepEqual(asked, []);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { cliMessages } from '../../../../src/aggregator/cli/cliMessages.ts';
 import { showProgress } from '../../../../src/aggregator/cli/syncProgress.ts';
 import type { FleetCollector } from '../../../../src/aggregator/collector.ts';
 import type { SyncProgress } from '../../../../src/aggregator/netbox/compareWithNetBox.ts';
@@ -11,7 +12,7 @@ import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { fleetOf } from '../../../support/netbox/netboxFleet.ts';
 import { type NetBoxUnderTest, startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
 
-describe('updates of NetBox on a schedule', () => {
+describe('scheduled NetBox syncs', () => {
   const everyMs = 30 * 60_000;
   let netbox: NetBoxUnderTest;
   let clock: FakeClock;
@@ -25,7 +26,7 @@ describe('updates of NetBox on a schedule', () => {
     const source = fleetOf({ guests: { 101: { name: 'web' } } });
     keeper = new NetBoxSyncService({
       config,
-      // Only what follows changes looks at it.
+      // Only the change trigger uses the collector.
       collector: {} as FleetCollector,
       openFleet: () => ({ paths: [], refresh: async () => source.records, readParts: async () => source }),
       openClient: () => openNetBox(config, () => new Uint8Array()),
@@ -44,7 +45,7 @@ describe('updates of NetBox on a schedule', () => {
     while (keeper.state.running !== null) await settle();
   };
 
-  it('come at their time, say who started them, and go on after one that failed', async () => {
+  it('run on time, record who started them, and continue after a failure', async () => {
     const standIn = netbox.standIn ?? assert.fail();
     assert.equal(keeper.state.nextUpdateAtMs, clock.now() + everyMs);
     await pass(everyMs - 1);
@@ -58,7 +59,7 @@ describe('updates of NetBox on a schedule', () => {
     assert.match(JSON.stringify(standIn.requests.at(-1)?.body), /started by the schedule/);
   });
 
-  it('leave out one while another update runs', async () => {
+  it('are skipped while another sync is running', async () => {
     const other = takeUpdateLock(netbox.url, clock) ?? assert.fail();
     await pass(everyMs);
     other.dispose();
@@ -68,7 +69,7 @@ describe('updates of NetBox on a schedule', () => {
   });
 });
 
-describe('the progress of the command sync', () => {
+describe('the progress output of the sync command', () => {
   const printed = (isTerminal: boolean): string => {
     const steps: SyncProgress[] = [
       { step: 'clusters', done: 0, of: null },
@@ -84,16 +85,16 @@ describe('the progress of the command sync', () => {
     return text;
   };
 
-  it('is one plain line for each step in a log', () => {
-    assert.equal(printed(false), 'Reading clusters …\nWriting …\n');
+  it('is one plain line per step in a log', () => {
+    assert.equal(printed(false), `${cliMessages.progressClusters()}…\n${cliMessages.progressWriting()}…\n`);
   });
 
-  it('is one line that counts on a terminal, and is gone in the end', () => {
+  it('is one updating line on a terminal, which is cleared at the end', () => {
     assert.deepEqual(printed(true).split('\r\u001b[K'), [
       '',
-      'Reading clusters …',
-      'Writing 1 of 2 …',
-      'Writing 2 of 2 …',
+      `${cliMessages.progressClusters()}…`,
+      `${cliMessages.progressCount({ step: cliMessages.progressWriting(), done: 1, total: 2 })}…`,
+      `${cliMessages.progressCount({ step: cliMessages.progressWriting(), done: 2, total: 2 })}…`,
       '',
     ]);
   });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import { buildCluster } from '../../../support/fleetBuilders.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { type NetBoxUnderTest, places, placesWithPlugin } from '../../../support/netbox/netboxUnderTest.ts';
@@ -12,7 +13,7 @@ const namesOf = async (netbox: NetBoxUnderTest, path: string): Promise<string[]>
   (await netbox.all(path)).map(({ name }) => String(name)).sort();
 
 for (const [place, start] of places())
-  describe(`a cluster that another configuration calls otherwise, in ${place}`, function () {
+  describe(`a cluster that another configuration synced under another key, in ${place}`, function () {
     this.timeout(place.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
     beforeEach(async () => {
@@ -21,7 +22,7 @@ for (const [place, start] of places())
     });
     afterEach(() => netbox.stop());
 
-    it('is asked about, then kept on with all its members, and nothing is there twice', async () => {
+    it('is adopted with all of its members after a question, without duplicates', async () => {
       const guests = { 101: { name: 'web' }, 102: { name: 'web' }, 103: { name: 'db' } };
       await update(netbox, fleetOf({ guests }));
       const { 103: _gone, ...left } = guests;
@@ -30,7 +31,7 @@ for (const [place, start] of places())
       assert.deepEqual(asked.plan.changes, []);
       assert.deepEqual(
         asked.plan.questions.map(({ key, origin }) => [key, origin]),
-        [['cluster:production', 'kept for a cluster that is called "prod" elsewhere']],
+        [['cluster:production', netboxChangeMessages.originOtherConfig({ cluster: 'prod' })]],
       );
       const { outcome, plan } = await update(netbox, renamed, { adopt: ['cluster:production'] });
       assert.deepEqual(outcome?.failed, []);
@@ -44,7 +45,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, renamed)).plan.changes, []);
     });
 
-    it('is another one when its guests are others', async () => {
+    it('is treated as a different cluster if its guests differ', async () => {
       await update(netbox, fleetOf({ guests: { 101: { name: 'web' }, 102: { name: 'db' } } }));
       const other = fleetOf({
         key: 'paris',
@@ -58,7 +59,7 @@ for (const [place, start] of places())
   });
 
 for (const [place, start] of placesWithPlugin())
-  describe(`what another backend of the plugin has kept in ${place}`, function () {
+  describe(`objects that another plugin backend synced, in ${place}`, function () {
     this.timeout(place.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
     beforeEach(async () => {
@@ -75,7 +76,7 @@ for (const [place, start] of placesWithPlugin())
       guests: { 101: { name: 'web' }, 102: { name: 'web' } },
     });
 
-    it('is found by its links and VMIDs, whatever it is called, and goes on as ours', async () => {
+    it('are matched by their links and VMIDs regardless of their names', async () => {
       const endpoint = await netbox.put(`${own}/endpoints/proxmox/`, {
         name: 'prod',
         domain: host,

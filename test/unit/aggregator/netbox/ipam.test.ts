@@ -91,7 +91,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     assert.equal(unknown.plan.problems.length, 1);
   });
 
-  it('only remarks on addresses that NetBox rightly has elsewhere', async () => {
+  it('reports addresses that NetBox correctly has elsewhere only as remarks', async () => {
     const netbox = use();
     await netbox.put(addresses, { address: '10.50.0.9/24', role: 'vrrp' });
     const other = await netbox.put(vms, { name: 'firewall', cluster: await putCluster(netbox, 'Other') });
@@ -146,7 +146,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
       );
   });
 
-  it('works with a token that may not view VRFs, prefixes and ranges', async () => {
+  it('works with a token that cannot view VRFs, prefixes and ranges', async () => {
     const netbox = use();
     Object.assign(netbox.standIn ?? {}, {
       interfere: ({ path }: { path: string }) =>
@@ -156,7 +156,7 @@ describeOnNetBox('IP addresses', (use, isReal) => {
     assert.equal((await rowsOf('10.1.0.5')).length, 1);
   });
 
-  it('does not send an existing address to an interface that NetBox refused', async () => {
+  it('does not assign an existing address to an interface that NetBox rejected', async () => {
     const netbox = use();
     await netbox.put(addresses, { address: '10.1.0.5/24' });
     Object.assign(netbox.standIn ?? {}, {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { confirmGone } from '../../../../src/aggregator/netbox/goneGuests.ts';
+import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import {
   joined,
   on,
@@ -114,7 +116,7 @@ describeOnNetBox('matching', (use, isReal) => {
     assert.equal((await update(netbox, fleet)).plan.ids.get('device:prod/pve1'), device);
   });
 
-  it('gives a guest with a reused VMID a VM of its own, and lists the former one as gone', async () => {
+  it('creates a new VM for a reused VMID, and lists the previous VM as an orphan', async () => {
     const netbox = use();
     await update(netbox, fleetOf({ guests: { 110: { name: 'runner', parts: { uuid: 'a' } } } }));
     const { id } = await netbox.named(vms, 'runner');
@@ -194,7 +196,7 @@ describeOnNetBox('matching', (use, isReal) => {
 
   if (isReal) return;
 
-  it('leaves out a guest whose VM the token cannot see, and names a second VM of one guest', async () => {
+  it('skips a guest whose VM the token cannot see, and reports a duplicate VM', async () => {
     const netbox = use();
     const tables = netbox.standIn?.tables ?? assert.fail();
     const fleet = fleetOf({ guests: { 101: { name: 'router' } } });
@@ -206,7 +208,10 @@ describeOnNetBox('matching', (use, isReal) => {
     assert.deepEqual([hidden.plan.problems.map(({ label }) => label), hidden.sent.writes], [['router'], 0]);
     tables.isVisible = () => true;
     const copy = await netbox.put(vms, { name: 'router', cluster: plain(cluster), custom_fields });
-    assert.match((await update(netbox, fleet)).plan.problems[0]?.text ?? '', new RegExp(`${id} .* ${copy} `));
+    assert.match(
+      (await update(netbox, fleet)).plan.problems[0]?.text ?? '',
+      messagePattern(netboxFindingMessages.duplicateObject, { syncedId: Number(id), otherId: copy }),
+    );
   });
 
   it('asks about a manually entered VM although it has the proxbox tag', async () => {
@@ -223,7 +228,7 @@ describeOnNetBox('matching', (use, isReal) => {
     ]);
   });
 
-  it('names the device of a node that has left, and leaves out templates on request', async () => {
+  it('reports the device of a removed node, and skips templates on request', async () => {
     const netbox = use();
     const guests = { 900: { template: true } };
     await update(netbox, fleetOf({ nodes: twoNodes, guests }));

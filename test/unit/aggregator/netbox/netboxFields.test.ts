@@ -20,8 +20,8 @@ interface Document {
   readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
 }
 
-describe('what the stand-in knows of NetBox', () => {
-  it('covers every kind that is kept', () => {
+describe("the stand-in's NetBox schema", () => {
+  it('covers every synced kind', () => {
     assert.deepEqual(
       Object.keys(netboxFields)
         .filter((path) => !/\/(endpoints|regions|settings|services|journal-entries)\//.test(path))

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { sweepCodeOf } from '../../../../src/aggregator/netbox/goneGuests.ts';
+import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import {
   nicWith,
   on,
@@ -79,7 +80,13 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     assert.notEqual(sweepCodeOf(gone), code);
     assert.deepEqual(
       gone[0]?.deletion.deletes.map((text) => text.replace(/ \(TCP.*/i, '')),
-      ['disk scsi0', 'interface net0', `MAC address ${macOf(101)}`, 'IP address 10.1.0.6/24', 'service ssh'],
+      [
+        'disk scsi0',
+        'interface net0',
+        netboxChangeMessages.macAddress({ address: macOf(101) }),
+        netboxChangeMessages.ipAddress({ address: '10.1.0.6/24' }),
+        'service ssh',
+      ],
     );
     assert.deepEqual((await update(netbox, fleetOf(), { sweep: 'delete' })).outcome?.failed, []);
     assert.deepEqual(await netbox.all(vms), []);
@@ -162,7 +169,7 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     assert.equal((await netbox.all(disks)).length, 3);
   });
 
-  it('leaves out a tag that NetBox restricts to devices', async () => {
+  it('skips a tag that NetBox restricts to devices', async () => {
     const netbox = use();
     await netbox.put(paths.tags, { name: 'backup', slug: 'backup', object_types: ['dcim.device'] });
     const { plan } = await settle(netbox, fleetOf({ guests: { 101: { tags: ['backup', 'web'] } } }));
@@ -173,7 +180,7 @@ describeOnNetBox('ownership per field', (use, isReal) => {
     );
   });
 
-  it('writes nothing after an upgrade from 0.2.0, and goes on maintaining what that release wrote', async () => {
+  it('writes nothing after an upgrade from 0.2.0, and keeps maintaining what that release wrote', async () => {
     const netbox = use();
     const nics = partsOf(101).nics.map((nic) => ({ ...nic, vlan: 20 }));
     const fleet = fleetOf({ guests: { 101: { tags: ['old'], parts: { notes: 'Shop\nmore', nics } } } });

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { settingsPath } from '../../../support/netbox/netboxFields.ts';
 import { update } from '../../../support/netbox/netboxFleet.ts';
@@ -30,7 +32,7 @@ const devicesOf = async (netbox: NetBoxUnderTest): Promise<unknown[]> =>
   (await netbox.all('/dcim/devices/')).map(({ name }) => name);
 
 for (const [place, start] of placesWithPlugin())
-  describe(`the general settings of the plugin in ${place}`, function () {
+  describe(`the plugin's global settings in ${place}`, function () {
     this.timeout(place.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
     let endpoint: number;
@@ -42,7 +44,7 @@ for (const [place, start] of placesWithPlugin())
     });
     afterEach(() => netbox.stop());
 
-    it('name devices unless the endpoint does, and a new template renames those that people did not', async () => {
+    it("name devices unless the endpoint has a template, and keep users' names", async () => {
       await set(netbox, { node_device_name_template: '{node}.{cluster}' });
       await update(netbox, fleet);
       assert.deepEqual(await devicesOf(netbox), ['pve1.prod', 'pve2.prod']);
@@ -54,7 +56,7 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
-    it('give roles unless the endpoint or the node does, to guests that people gave none', async () => {
+    it('give a default role unless the endpoint, the node or a user chose one', async () => {
       const general = await role(netbox, 'general');
       await set(netbox, { default_role_qemu: general, default_role_lxc: general });
       await update(netbox, fleet);
@@ -74,11 +76,11 @@ for (const [place, start] of placesWithPlugin())
     });
   });
 
-describe('the general settings of the plugin', () => {
+describe("the plugin's global settings", () => {
   let netbox: NetBoxUnderTest;
   afterEach(() => netbox.stop());
 
-  it('give the role in place of that for the kind of guest, before NetBox had types', async () => {
+  it('replace the guest type role in NetBox versions without VM types', async () => {
     netbox = await startStandIn({ hasPlugin: true, release: '4.5' });
     await registerEndpoint(netbox);
     await set(netbox, { default_role_qemu: await role(netbox, 'server') });
@@ -86,7 +88,7 @@ describe('the general settings of the plugin', () => {
     assert.deepEqual(await rolesOf(netbox), ['server', 'server', 'server', 'Container (LXC)']);
   });
 
-  it('take back no name and no role when the token may not see them, which is said', async () => {
+  it('cause a remark but no changes if the token cannot view them', async () => {
     netbox = await startStandIn({ hasPlugin: true });
     await registerEndpoint(netbox);
     await set(netbox, {
@@ -100,7 +102,7 @@ describe('the general settings of the plugin', () => {
     assert.deepEqual([plan.changes, plan.problems], [[], []]);
     assert.match(
       plan.remarks.map(({ text }) => text).join(),
-      /general settings, which NetBox does not show: No permission/,
+      messagePattern(netboxFindingMessages.settingsUnreadable, { reason: 'No permission.' }),
     );
   });
 });

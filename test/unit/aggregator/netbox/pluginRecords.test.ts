@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import type { ClusterExtras } from '../../../../src/netbox/source.ts';
 import {
   endpointHost as host,
@@ -81,7 +82,7 @@ const withRecords = (more: Partial<ClusterExtras> = {}, parts: object = { snapsh
 });
 
 for (const [place, start] of placesWithPlugin())
-  describe(`records of the plugin in ${place}`, function () {
+  describe(`the plugin's records in ${place}`, function () {
     this.timeout(place.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
 
@@ -93,7 +94,7 @@ for (const [place, start] of placesWithPlugin())
 
     const register = (more: object = {}): Promise<number> => registerEndpoint(netbox, more);
 
-    it('have a snapshot on the storage of the first disk, by which the dashboard counts it', async () => {
+    it("link a snapshot to the first disk's storage, by which the dashboard counts it", async () => {
       await register();
       const disks = [{ key: 'scsi0', sizeBytes: 2 ** 30, storage: 'nas' }];
       await update(netbox, withRecords({}, { snapshots, disks }));
@@ -101,7 +102,7 @@ for (const [place, start] of placesWithPlugin())
       assert.equal(idOf(snapshot?.proxmox_storage), (await netbox.named(`${own}/storage/`, 'nas')).id);
     });
 
-    it('decide about site, tenant and the names of devices, also for a guest that is written alone', async () => {
+    it('determine the site, tenant and device names, also in an incremental sync', async () => {
       const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
       const tenant = await netbox.put('/tenancy/tenants/', { name: 'Shop', slug: 'shop' });
       await register({ site, tenant, node_device_name_template: '{node}.{cluster_slug}' });
@@ -121,7 +122,7 @@ for (const [place, start] of placesWithPlugin())
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
-    it('link its clusters, nodes and guests to the objects of NetBox, and do not change again', async () => {
+    it('link clusters, nodes and guests to their NetBox objects, with no writes on a repeat', async () => {
       const endpoint = await register();
       const { outcome } = await update(netbox, withRecords());
       assert.deepEqual(outcome?.failed, []);
@@ -149,7 +150,7 @@ for (const [place, start] of placesWithPlugin())
       assert.ok(again.sent.reads <= 25, `${again.sent.reads} reads`);
     });
 
-    it('become stale when Proxmox has them no more, and only when all of them were read', async () => {
+    it('become stale only if a complete Proxmox list no longer has them', async () => {
       await register();
       await update(netbox, withRecords());
       const unread = withRecords(
@@ -170,7 +171,7 @@ for (const [place, start] of placesWithPlugin())
       assert.equal((await netbox.all(`${own}/task-history/`)).length, 1);
     });
 
-    it('cost no request for backups where the token of Proxmox sees none', async () => {
+    it('cost no request for backups if the Proxmox token cannot list any', async () => {
       await register();
       await update(netbox, withRecords());
       const reads = async (more: Partial<ClusterExtras>) =>
@@ -178,7 +179,7 @@ for (const [place, start] of placesWithPlugin())
       assert.equal(await reads({ backups: [], hasAllBackups: false }), (await reads({})) - 1);
     });
 
-    it('lose what Proxmox has no more, and call nothing good that is not known', async () => {
+    it('clear removed values, and never report an unknown state as healthy', async () => {
       await register();
       await update(netbox, withRecords({ backupJobs: [{ ...backupJob, node: 'pve1' }] }));
       const routine = async () => (await netbox.all(`${own}/backup-routines/`))[0];
@@ -203,10 +204,10 @@ for (const [place, start] of placesWithPlugin())
       assert.equal((await netbox.all(`${own}/proxmox-nodes/`))[0]?.online, false);
     });
 
-    it('are left out for a cluster that the plugin has no endpoint for', async () => {
+    it('are skipped for a cluster without a plugin endpoint', async () => {
       const { plan, outcome } = await update(netbox, withRecords());
       assert.deepEqual(outcome?.failed, []);
       assert.deepEqual(await netbox.all(`${own}/proxmox-clusters/`), []);
-      assert.match(plan.remarks.map(({ text }) => text).join(), /has no Proxmox endpoint in the plugin/);
+      assert.ok(plan.remarks.some(({ code }) => code === netboxFindingMessages.noPluginEndpoint.code));
     });
   });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { pluginRuleMessages } from '../../../../src/aggregator/netbox/pluginRuleMessages.ts';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { settingsPath } from '../../../support/netbox/netboxFields.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
@@ -57,11 +58,14 @@ for (const [place, start] of placesWithPlugin())
       await set({ enable_tenant_name_regex: true });
       const { plan } = await update(netbox, fleet);
       assert.deepEqual(await column('tenant'), ['acme', 'other', null, null, 'acme', 'acme']);
-      assert.deepEqual(plan.problems.map(({ label }) => label).sort(), ['Tenant rules', slow, 'gone-1']);
+      assert.deepEqual(
+        plan.problems.map(({ label }) => label).sort(),
+        [pluginRuleMessages.tenantRules(), slow, 'gone-1'].sort(),
+      );
       assert.equal((await update(netbox, fleet)).sent.writes, 0);
     });
 
-    it("take the endpoint's rules in place of the general ones, and the cluster's tenant last", async () => {
+    it("prefer the endpoint's rules to the global ones, and use the cluster's tenant last", async () => {
       const fleet = registeredFleet({ 101: { name: 'web' }, 102: { name: 'db' } });
       await set({ enable_tenant_name_regex: true, tenant_name_regex_rules: [rule('.', 'other')] });
       await netbox.change('/plugins/proxbox/endpoints/proxmox/', endpoint, {
@@ -257,7 +261,7 @@ for (const [place, start] of placesWithPlugin())
     it('report unsupported settings only once they are changed', async () => {
       const reported = async (): Promise<unknown[]> =>
         (await update(netbox, registeredFleet({}), { isDryRun: true })).plan.remarks.map(
-          ({ text }) => text.split(' ', 1)[0],
+          ({ params }) => params.name,
         );
       assert.deepEqual(await reported(), []);
       await set({ ignore_ipv6_link_local_addresses: false, bulk_batch_size: 10 });

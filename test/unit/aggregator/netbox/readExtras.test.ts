@@ -7,7 +7,7 @@ describe('the backups that are read for the plugin', () => {
   const restoring = { '/storage': { 'Datastore.AllocateSpace': 1 }, '/vms': { 'VM.Backup': 1 } };
   const backup = (storage: string) => ({ volid: `${storage}:backup/a`, vmid: 101, content: 'backup' });
 
-  /** @param off nodes that are off */
+  /** @param off the offline nodes */
   const read = (permissions: object, ...off: string[]): Promise<ClusterExtras> => {
     const answers: Record<string, unknown> = {
       '/access/permissions': permissions,
@@ -24,7 +24,7 @@ describe('the backups that are read for the plugin', () => {
     return readExtras({ key: 'prod', get }, { nodes });
   };
 
-  it('are all there are for a token that may restore them, while every node that has some is on', async () => {
+  it('are complete if the token may restore them and all nodes with backup storage are online', async () => {
     const { backups, hasAllBackups } = await read(restoring);
     assert.deepEqual([backups.map(({ storage }) => storage), hasAllBackups], [['local', 'nas'], true]);
     assert.equal((await read({ '/storage': { 'Datastore.Allocate': 1 } })).hasAllBackups, true);
@@ -32,14 +32,14 @@ describe('the backups that are read for the plugin', () => {
     assert.deepEqual([withoutOne.backups.length, withoutOne.hasAllBackups], [2, false]);
   });
 
-  it('may be more than a token that only looks is shown', async () => {
+  it('may be incomplete for an audit-only token', async () => {
     const auditor = { '/storage': { 'Datastore.Audit': 1 }, '/vms': { 'VM.Audit': 1 } };
     assert.equal((await read(auditor)).hasAllBackups, false);
   });
 });
 
 describe('the storages that are read for the plugin', () => {
-  it('have its names of settings, their lists in one order, and nothing that it has no field for', async () => {
+  it("use the plugin's field names, sort their lists, and omit other settings", async () => {
     const row = {
       storage: 'pbs',
       type: 'pbs',

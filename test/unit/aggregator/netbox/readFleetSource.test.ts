@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
+import { netboxSyncMessages } from '../../../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { readFleetSource } from '../../../../src/aggregator/netbox/readFleetSource.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { netboxConfigSchema } from '../../../../src/contract/netboxConfig.ts';
+import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { wantedObjects } from '../../../../src/netbox/wantedObjects.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 
 describe('guests whose configuration cannot be read', () => {
-  it('are problems of the comparison, and those on a node that is off are not asked for', async () => {
+  it('are reported as problems, without requests to offline nodes', async () => {
     const asked: string[] = [];
     const get = async (path: string): Promise<unknown> => {
       asked.push(path);
@@ -36,8 +38,10 @@ describe('guests whose configuration cannot be read', () => {
     assert.deepEqual(
       problems.map(({ text }) => text),
       [
-        'disks and interfaces were not read: no answer in time',
-        'disks and interfaces were not read: pve2 is offline',
+        netboxFindingMessages.guestConfigUnreadable({ reason: 'no answer in time' }),
+        netboxFindingMessages.guestConfigUnreadable({
+          reason: netboxSyncMessages.nodeOffline({ node: 'pve2' }),
+        }),
       ],
     );
   });

@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
+import { netboxSyncMessages } from '../../../../src/aggregator/netbox/netboxSyncMessages.ts';
+import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
 import type { Interference } from '../../../support/netbox/netboxStandIn.ts';
 import { type NetBoxUnderTest, startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
 
 const vms = '/virtualization/virtual-machines/';
 
-/** Answers one path in NetBox's place. */
+/** Replaces NetBox's response to every request. */
 const answering =
   (status: number, body: string, headers: Record<string, string> = {}): Interference =>
   () => ({ status, body, headers });
 
-describe('a NetBox that does not do as asked', function () {
+describe('a sync with a NetBox that fails or rejects requests', function () {
   this.timeout(30_000);
   let netbox: NetBoxUnderTest;
 
@@ -25,15 +28,15 @@ describe('a NetBox that does not do as asked', function () {
   };
   const guests = { 101: {}, 102: {}, 103: {}, 104: {} };
 
-  it('is named when a login page stands in front of it', async () => {
+  it('reports a login page in front of NetBox', async () => {
     interfere(answering(200, '<!doctype html><title>Sign in</title>', { 'content-type': 'text/html' }));
     await assert.rejects(
       update(netbox, fleetOf()),
-      /answered 200 with a web page \("Sign in"\) instead of data.*login page/,
+      messagePattern(netboxSyncMessages.htmlResponse, { status: 200, title: ' ("Sign in")' }),
     );
   });
 
-  it('is asked for its release when a proxy leaves that out of its answers', async () => {
+  it('requests the version if a proxy removes the version header', async () => {
     await netbox.stop();
     netbox = await startStandIn({ release: '4.5', namesRelease: false });
     const { outcome } = await update(netbox, fleetOf({ guests }));
@@ -41,25 +44,32 @@ describe('a NetBox that does not do as asked', function () {
     assert.partialDeepStrictEqual((await netbox.all(vms))[0], { role: { slug: 'virtual-machine-qemu' } });
   });
 
-  it('is too old by the release that it names beside its answers', async () => {
+  it('rejects a version that is too old', async () => {
     interfere(answering(200, '{"results":[]}', { 'api-version': '4.4' }));
-    await assert.rejects(update(netbox, fleetOf()), /is release 4\.4; 4\.5 is the oldest/);
+    await assert.rejects(
+      update(netbox, fleetOf()),
+      messagePattern(netboxSyncMessages.versionTooOld, { version: '4.4', minVersion: '4.5' }),
+    );
   });
 
-  it('has removed nothing when a proxy answers with an error and no text', async () => {
+  it("does not treat a proxy's empty error response as a successful removal", async () => {
     await update(netbox, fleetOf({ guests: { 101: {} } }));
     interfere(({ method }) => (method === 'DELETE' ? { status: 503, body: '' } : null));
     await assert.rejects(
       update(netbox, fleetOf({ guests: { 101: { parts: { disks: [] } } } })),
-      /answered 503 without a reason/,
+      messagePattern(netboxSyncMessages.emptyError, { status: 503 }),
     );
   });
 
-  it('is not followed to another host', async () => {
+  it('does not follow a redirect to another host', async () => {
     const elsewhere = await startStandIn();
     interfere(answering(302, '', { location: `${elsewhere.url}/api/status/?next=secret` }));
     await assert.rejects(update(netbox, fleetOf()), (error: Error) => {
-      assert.match(error.message, /sends elsewhere \(to http:\/\/127\.0\.0\.1:\d+\/api\/status\/\)/);
+      assert.match(
+        error.message,
+        messagePattern(netboxSyncMessages.redirectedTo, { target: `${elsewhere.url}/api/status/` }),
+      );
+      assert.doesNotMatch(error.message, /next=secret/);
       return true;
     });
     assert.deepEqual(elsewhere.standIn?.requests, []);
@@ -71,14 +81,14 @@ describe('a NetBox that does not do as asked', function () {
       body: '{"error":"index row size exceeds maximum","exception":"OperationalError","netbox_version":"4.7.3"}',
       why: 'index row size exceeds maximum',
     },
-    'the page of a traceback': {
+    'a traceback page': {
       headers: { 'content-type': 'text/html' },
       body: '<!DOCTYPE html><html><head><title>IntegrityError at /api/</title></head><pre>Traceback</pre></html>',
-      why: 'NetBox failed ("IntegrityError at /api/")',
+      why: netboxSyncMessages.serverError({ title: ' ("IntegrityError at /api/")' }),
     },
   };
   for (const [what, { why, ...answer }] of Object.entries(failures))
-    it(`gets everything but the object that makes it fail with ${what}`, async () => {
+    it(`writes everything except the object that causes ${what}`, async () => {
       interfere(({ method, path, body }) =>
         method === 'POST' && path === vms && JSON.stringify(body).includes('guest-103')
           ? { status: 500, ...answer }
@@ -94,7 +104,7 @@ describe('a NetBox that does not do as asked', function () {
       assert.equal((await netbox.all('/ipam/ip-addresses/')).length, 4);
     });
 
-  it('gets the rest when the token has no right for one kind', async () => {
+  it('writes the rest if the token lacks the permission for one kind', async () => {
     interfere(({ method, path }) =>
       method === 'POST' && path === '/virtualization/virtual-disks/'
         ? { status: 403, body: '{"detail":"You do not have permission to perform this action."}' }
@@ -112,7 +122,7 @@ describe('a NetBox that does not do as asked', function () {
     assert.equal(requests?.length, 1);
   });
 
-  it('gets nothing that it could not be found again by, when the token may not make custom fields', async () => {
+  it('writes no untrackable objects if the token cannot create custom fields', async () => {
     interfere(({ method, path }) =>
       method === 'POST' && path === '/extras/custom-fields/'
         ? { status: 403, body: '{"detail":"You do not have permission to perform this action."}' }
@@ -125,7 +135,7 @@ describe('a NetBox that does not do as asked', function () {
         'proxbox: You do not have permission to perform this action.',
         'proxmox_vm_id: You do not have permission to perform this action.',
         'proxbox_owned: You do not have permission to perform this action.',
-        'prod: is left out, because the custom field proxbox could not be made',
+        `prod: ${netboxSyncMessages.customFieldFailed({ name: 'proxbox' })}`,
       ],
     );
     assert.deepEqual(await netbox.all(vms), []);
@@ -134,7 +144,7 @@ describe('a NetBox that does not do as asked', function () {
     assert.equal((await netbox.all(vms)).length, 4);
   });
 
-  it('keeps what the token may not remove, and is told so', async () => {
+  it('reports the objects that the token cannot remove', async () => {
     await update(netbox, fleetOf({ guests }));
     interfere(({ method }) =>
       method === 'DELETE'
@@ -147,11 +157,13 @@ describe('a NetBox that does not do as asked', function () {
     );
     assert.deepEqual(
       outcome?.failed.map(({ change, why }) => `${change.label} ${why}`),
-      ['guest-101 scsi0 could not be removed: You do not have permission to perform this action.'],
+      [
+        `guest-101 scsi0 ${netboxSyncMessages.removalFailed({ reason: 'You do not have permission to perform this action.' })}`,
+      ],
     );
   });
 
-  it('gets nothing of a kind that the token may not list, because it might be there', async () => {
+  it('skips a kind that the token cannot list', async () => {
     interfere(({ method, path }) =>
       method === 'GET' && path === '/virtualization/virtual-disks/'
         ? { status: 403, body: '{"detail":"You do not have permission to perform this action."}' }
@@ -163,14 +175,14 @@ describe('a NetBox that does not do as asked', function () {
     assert.deepEqual(
       plan.problems.map(({ label, text }) => `${label} ${text}`),
       [
-        'every disk is left out: NetBox does not list them: You do not have permission to perform this action.',
+        `${netboxFindingMessages.allOfKind({ kind: 'disk' })} ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: 'You do not have permission to perform this action.' }) })}`,
       ],
     );
     assert.deepEqual(await netbox.all(vms).then((rows) => rows.length), 4);
   });
 
   for (const release of ['4.6', '4.7'] as const)
-    it(`names an object that was deleted while ${release} was written to, and makes it the next time`, async () => {
+    it(`reports an object that was deleted during a write to ${release}, and recreates it next time`, async () => {
       await netbox.stop();
       netbox = await startStandIn({ release });
       await update(netbox, fleetOf({ guests }));
@@ -196,7 +208,7 @@ describe('a NetBox that does not do as asked', function () {
       assert.equal((await netbox.all(vms)).length, 4);
     });
 
-  it('ends the same after an update that died on its way, and holds nothing twice', async function () {
+  it('reaches the same result after an interrupted sync, without duplicates', async function () {
     this.timeout(30_000);
     const fleet = fleetOf({ guests: { 101: {}, 102: { name: 'guest-101', tags: ['a', 'b'] } } });
     const picture = async (): Promise<string[]> => {
@@ -225,14 +237,14 @@ describe('a NetBox that does not do as asked', function () {
       let sent = 0;
       interfere(({ method }) => {
         if (method !== 'GET') sent += 1;
-        // The line is cut: an answer that nobody can read.
+        // Simulate a broken connection with an unreadable response.
         return sent > last ? { status: 502, body: '<html>' } : null;
       });
       await update(netbox, fleet).catch(() => undefined);
       interfere(() => null);
       const { outcome } = await update(netbox, fleet);
       assert.deepEqual(outcome?.failed, []);
-      assert.deepEqual(await picture(), whole, `died after ${last} writes`);
+      assert.deepEqual(await picture(), whole, `interrupted after ${last} writes`);
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     }
   });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { WriteOutcome } from '../../../../src/aggregator/netbox/writePlan.ts';
+import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import { nicWith, putDevice } from '../../../support/netbox/existingData.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { type NetBoxUnderTest, places } from '../../../support/netbox/netboxUnderTest.ts';
@@ -21,7 +22,7 @@ const refusalsOf = (outcome: WriteOutcome | null): string[] =>
   (outcome?.failed ?? []).map(({ change, why }) => `${change.label}: ${why}`);
 
 for (const [place, start] of places())
-  describe(`updating ${place}`, function () {
+  describe(`a sync to ${place}`, function () {
     this.timeout(place.includes('real') ? 300_000 : 30_000);
     let netbox: NetBoxUnderTest;
 
@@ -31,7 +32,7 @@ for (const [place, start] of places())
     });
     afterEach(() => netbox.stop());
 
-    it('makes clusters, nodes and guests with their parts, and has nothing to do the next time', async () => {
+    it('creates clusters, nodes and guests with their parts, and has nothing to do on a repeat', async () => {
       const file = { key: 'scsi0', sizeBytes: 2 ** 35, storage: 'nas', format: 'qcow2' };
       const fleet = fleetOf({
         guests: {
@@ -69,7 +70,7 @@ for (const [place, start] of places())
 
       const again = await update(netbox, fleet);
       assert.deepEqual(again.plan.changes, []);
-      // Tags, types, roles and custom fields are known from the rows that name them.
+      // Tags, types, roles and custom fields are read from the rows that contain them.
       assert.deepEqual(again.sent, { reads: 8, writes: 0 });
     });
 
@@ -96,7 +97,7 @@ for (const [place, start] of places())
       assert.equal(choiceOf((await netbox.named(vms, 'guest-101')).status), 'offline');
     });
 
-    it('keeps names, tags and comments that people changed, and descriptions when told so', async () => {
+    it("keeps users' names, tags and comments, and their descriptions if overwriting is off", async () => {
       const fleet = fleetOf({ guests: { 101: { name: 'web' } } });
       await update(netbox, fleet);
       const tag = await netbox.put('/extras/tags/', { name: 'Billing', slug: 'billing' });
@@ -118,7 +119,7 @@ for (const [place, start] of places())
       assert.deepEqual(slugsOf(shop), ['billing', 'proxbox']);
     });
 
-    it('colours tags as Proxmox does, unless a user created them', async () => {
+    it("uses Proxmox's tag colors, except on tags that a user created", async () => {
       await netbox.put('/extras/tags/', { name: 'db', slug: 'db', color: '00ff00' });
       await netbox.put('/extras/tags/', { name: 'old', slug: 'old' });
       const colors = new Map(['db', 'old', 'Web'].map((tag) => [tag, '1e88e5']));
@@ -138,7 +139,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
-    it("makes the tags of the plugin's usual backend with its own, and does not miss one later", async () => {
+    it("creates proxbox-api's tags once, and does not recreate a deleted one", async () => {
       const fleet = fleetOf({ guests: { 101: {} } });
       await update(netbox, fleet);
       const tags = await netbox.all('/extras/tags/');
@@ -150,7 +151,7 @@ for (const [place, start] of places())
       assert.equal((await update(netbox, fleet)).sent.writes, 0);
     });
 
-    it('follows a new colour of a tag, unless people have chosen one since', async () => {
+    it("updates a tag's color unless a user has changed it", async () => {
       const colored = (color: string | null) => ({
         ...fleetOf({ guests: { 101: { tags: ['db', 'web'] }, 102: {} } }),
         tagColors: new Map([
@@ -160,7 +161,7 @@ for (const [place, start] of places())
       const tag = (name: string) => netbox.named('/extras/tags/', name);
       await update(netbox, colored('1e88e5'));
       await netbox.change('/extras/tags/', Number((await tag('db')).id), { color: '00ff00' });
-      // Neither colours that were not read nor an update of another guest make it forget.
+      // The recorded color must survive both unread colors and an incremental sync of another guest.
       assert.deepEqual((await update(netbox, colored(null))).plan.changes, []);
       await update(netbox, colored('aa0000'), { changed: ['vm:prod/102'] });
       await update(netbox, colored('aa0000'));
@@ -168,7 +169,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, colored('aa0000'))).plan.changes, []);
     });
 
-    it('puts long notes into the comments, and empties them only when they were ours', async () => {
+    it('puts long notes into the comments, and clears only comments that it wrote', async () => {
       const noted = (notes: string) => fleetOf({ guests: { 101: { parts: { notes } } } });
       await update(netbox, noted('Shop\n\nAsk Ada first'));
       const described = async () => {
@@ -183,7 +184,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, noted('Shop'))).plan.changes, []);
     });
 
-    it('follows a guest that is renamed in Proxmox, and takes off tags that it lost there', async () => {
+    it('renames a VM and removes tags that the guest no longer has', async () => {
       await update(netbox, fleetOf({ guests: { 101: { name: 'web', tags: ['old', 'kept'] } } }));
       const { outcome } = await update(
         netbox,
@@ -194,7 +195,7 @@ for (const [place, start] of places())
       assert.equal((await netbox.all(vms)).length, 1);
     });
 
-    it('asks about a guest that people entered, and adopts it without doubling it', async () => {
+    it('asks about a manually entered VM, and adopts it without a duplicate', async () => {
       await update(netbox, fleetOf());
       const cluster = await netbox.named(clusters, 'prod');
       const byHand = await netbox.put(vms, { name: 'Web', cluster: cluster.id, description: 'by hand' });
@@ -216,7 +217,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
-    it('takes the interface and the disk of an adopted guest as people entered them', async () => {
+    it('keeps the manually entered interface and disk of an adopted VM', async () => {
       await update(netbox, fleetOf());
       const cluster = (await netbox.named(clusters, 'prod')).id;
       const machine = await netbox.put(vms, { name: 'web', cluster });
@@ -247,7 +248,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
-    it('calls a new guest as it is configured, while the list of Proxmox does not know that yet', async () => {
+    it("uses a new guest's configured name before Proxmox's list shows it", async () => {
       const listed = { name: 'VM 101', parts: { name: 'web' } };
       await update(netbox, fleetOf({ guests: { 101: listed } }));
       assert.deepEqual(
@@ -258,7 +259,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, fleetOf({ guests: { 101: known } }))).plan.changes, []);
     });
 
-    it('gives guests of one name, and of names that are too long, names that NetBox takes', async () => {
+    it('adjusts duplicate and overlong names for NetBox', async () => {
       const long = 'a-very-long-name-that-somebody-made-up-in-a-good-mood-'.padEnd(80, 'x');
       const fleet = fleetOf({ guests: { 101: { name: 'web' }, 102: { name: 'WEB' }, 103: { name: long } } });
       const { plan, outcome } = await update(netbox, fleet);
@@ -268,11 +269,15 @@ for (const [place, start] of places())
         long.slice(0, 64),
         'web',
       ]);
-      assert.equal(plan.remarks.filter(({ text }) => /^is called/.test(text)).length, 2);
+      const codes = [netboxFindingMessages.nameTaken.code, netboxFindingMessages.nameTruncated.code];
+      assert.deepEqual(
+        plan.remarks.map(({ code }) => code).filter((code) => codes.includes(code)),
+        codes,
+      );
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
-    it('says which object NetBox refused, and writes the rest', async () => {
+    it('reports the object that NetBox rejected, and writes the rest', async () => {
       const fleet = fleetOf({ guests: { 101: { maxMemoryBytes: 2 ** 60 }, 102: {}, 103: {} } });
       const { outcome } = await update(netbox, fleet);
       const refused = outcome?.failed.map(({ change, why }) => [change.key, why]) ?? [];
@@ -283,7 +288,7 @@ for (const [place, start] of places())
       assert.equal((await netbox.all(vms)).length, 3);
     });
 
-    it('makes the new address of a guest its primary one at once', async () => {
+    it("makes a guest's new address its primary address immediately", async () => {
       const withAddress = (address: string) =>
         fleetOf({
           guests: {
@@ -303,7 +308,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, withAddress('10.1.0.9/16'))).plan.changes, []);
     });
 
-    it('moves an address that another guest has now, and makes it the primary one there', async () => {
+    it('moves an address to the guest that now has it, as its primary address', async () => {
       const withAddress = (vmid: number, address: string) => ({
         parts: { nics: partsOf(vmid).nics.map((nic) => ({ ...nic, addresses: [address] })) },
       });
@@ -324,7 +329,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, moved)).plan.changes, []);
     });
 
-    it('removes disks and cards that a guest lost, and changes a MAC address in its place', async () => {
+    it('removes deleted disks and NICs, and updates a MAC address in place', async () => {
       const two = {
         disks: [
           ...(partsOf(101).disks ?? []),
@@ -361,7 +366,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, less)).plan.changes, []);
     });
 
-    it('keeps a card that the guest lost while it has an address that people wrote on', async () => {
+    it('keeps a deleted NIC while it has an address with user data', async () => {
       await update(netbox, fleetOf({ guests: { 101: {} } }));
       const id = Number(idOf((await netbox.all(vms))[0]?.primary_ip4));
       await netbox.change(addresses, id, { description: 'allowed in the firewall' });
@@ -369,7 +374,7 @@ for (const [place, start] of places())
       assert.ok((await netbox.all(addresses)).some((address) => address.id === id));
     });
 
-    it('knows a cluster again that was renamed in Proxmox and moved to another site in NetBox', async () => {
+    it('recognizes a cluster that was renamed in Proxmox and moved to another site in NetBox', async () => {
       await update(netbox, fleetOf({ guests: { 101: {} } }));
       const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
       const device = await netbox.named(devices, 'pve1');
@@ -388,7 +393,7 @@ for (const [place, start] of places())
       assert.equal((await netbox.all(vms)).length, 1);
     });
 
-    it('puts nodes into the site of a cluster that people entered or moved', async () => {
+    it('puts nodes into the site of a cluster that a user entered or moved', async () => {
       const berlin = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
       const type = await netbox.put('/virtualization/cluster-types/', { name: 'Any', slug: 'any' });
       const scope = { scope_type: 'dcim.site', scope_id: berlin };
@@ -431,7 +436,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
-    it('makes custom fields anew that somebody deleted, and no guest twice', async () => {
+    it('recreates deleted custom fields without duplicating VMs', async () => {
       await update(netbox, fleetOf({ guests: { 101: {}, 102: {} } }));
       for (const { id } of await netbox.all(customFields)) await netbox.remove(customFields, Number(id));
       const stopped = fleetOf({ guests: { 101: { status: 'stopped' }, 102: {} } });
@@ -450,7 +455,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, renamed)).plan.changes, []);
     });
 
-    it('gives new objects the default of a custom field that people made required', async () => {
+    it('gives new objects the default value of a required custom field', async () => {
       await netbox.put(customFields, {
         name: 'tier',
         type: 'text',
@@ -467,7 +472,7 @@ for (const [place, start] of places())
       );
     });
 
-    it('names a required custom field that has no default, and writes the rest', async () => {
+    it('reports a required custom field without a default, and writes the rest', async () => {
       const field = { type: 'text', object_types: ['virtualization.virtualmachine'], required: true };
       await netbox.put(customFields, { ...field, name: 'tier', default: 'silver' });
       await netbox.put(customFields, { ...field, name: 'cost_centre' });
@@ -476,7 +481,7 @@ for (const [place, start] of places())
       assert.notDeepEqual(await netbox.all(devices), []);
     });
 
-    it('says once that a custom field is not there for virtual machines, and writes the rest', async () => {
+    it('reports once that a custom field is not enabled for VMs, and writes the rest', async () => {
       await update(netbox, fleetOf({ guests: { 101: {} } }));
       const { id } = await netbox.named(customFields, 'proxmox_vm_id');
       await netbox.change(customFields, Number(id), { object_types: ['dcim.device'] });
@@ -484,9 +489,7 @@ for (const [place, start] of places())
       const { plan, outcome } = await update(netbox, fleet);
       assert.deepEqual(
         plan.problems.map(({ text }) => text),
-        [
-          'NetBox has a custom field proxmox_vm_id that is not for virtual machines; add them to its object types',
-        ],
+        [netboxFindingMessages.customFieldNotAssigned({ name: 'proxmox_vm_id', types: 'virtual machines' })],
       );
       assert.deepEqual(refusalsOf(outcome), []);
       assert.equal(choiceOf((await netbox.named(vms, 'guest-101')).status), 'offline');
@@ -494,7 +497,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, fleet)).plan.changes, []);
     });
 
-    it('reads and writes one guest alone as it would among all', async () => {
+    it('writes a single guest in an incremental sync as a full sync would', async () => {
       const guests = { 101: { name: 'web' }, 102: { name: 'db' }, 103: { name: 'shop' } };
       await update(netbox, fleetOf({ guests }));
       const changed = fleetOf({
@@ -519,7 +522,7 @@ for (const [place, start] of places())
       );
     });
 
-    it('gives the address of a guest that is gone to the one that has it now, and its name once that is free', async () => {
+    it("gives an orphan's address to its successor, and its name once that is available", async () => {
       const first = { name: 'web', parts: { hostName: 'web' } };
       await update(netbox, fleetOf({ guests: { 101: first } }));
       const anew = fleetOf({
@@ -537,7 +540,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, anew)).plan.changes, []);
     });
 
-    it('tells guests that are gone from a cluster that was read whole, and does nothing about them', async () => {
+    it('lists orphaned VMs only for a completely read cluster, without changing them', async () => {
       await update(netbox, fleetOf({ guests: { 101: {}, 102: {} } }));
       const { plan } = await update(netbox, fleetOf({ guests: { 101: {} } }));
       assert.deepEqual(plan.changes, []);

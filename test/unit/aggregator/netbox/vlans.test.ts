@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { netboxSyncMessages } from '../../../../src/aggregator/netbox/netboxSyncMessages.ts';
+import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
 import type { FleetSource } from '../../../../src/netbox/source.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { fleetOf, partsOf, update } from '../../../support/netbox/netboxFleet.ts';
 import type { Row } from '../../../support/netbox/netboxRow.ts';
 import { type NetBoxUnderTest, places, startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
@@ -9,7 +12,7 @@ const groups = '/ipam/vlan-groups/';
 const cards = '/virtualization/interfaces/';
 const sites = { prod: 'berlin', lab: 'berlin' };
 
-/** Guests whose card has this tag, by VMID. */
+/** Returns a fleet whose guests have these VLAN tags, by VMID. */
 function tagged(tags: Readonly<Record<number, number | null>>, key = 'prod'): FleetSource {
   const guests = Object.entries(tags).map(([vmid, vlan]) => {
     const nics = partsOf(Number(vmid)).nics.map((nic) => ({ ...nic, vlan, addresses: null }));
@@ -44,7 +47,7 @@ for (const [place, start] of places())
     });
     afterEach(() => netbox.stop());
 
-    it('are made once for a site, for guests and nodes of all its clusters', async () => {
+    it('are created once per site, for the guests and nodes of all its clusters', async () => {
       const [prod, lab] = [tagged({ 101: 20, 102: null }), tagged({ 103: 20 }, 'lab')];
       const own = [{ name: 'vmbr0.40', type: 'vlan', active: true, vlan: 40, addresses: [] }];
       const fleet: FleetSource = {
@@ -76,7 +79,7 @@ for (const [place, start] of places())
       assert.deepEqual((await update(netbox, fleet, { sites })).plan.changes, []);
     });
 
-    it('that people made are used as they are: that of the site, else of its region, else a global one', async () => {
+    it('that users created are reused, preferring the site, then the region, then the global scope', async () => {
       const region = await netbox.put('/dcim/regions/', { name: 'East', slug: 'east' });
       await netbox.change('/dcim/sites/', berlin, { region });
       const paris = await netbox.put('/dcim/sites/', { name: 'Paris', slug: 'paris' });
@@ -103,7 +106,7 @@ for (const [place, start] of places())
       assert.deepEqual(await netbox.all(vlans), before);
     });
 
-    it('follow the tag, and leave what people chose', async () => {
+    it("follow the Proxmox tag, and keep users' choices", async () => {
       await update(netbox, tagged({ 101: 20, 102: 20, 103: null, 104: 20 }), { sites });
       const [, , third, fourth] = await netbox.all(cards);
       const byHand = await netbox.put(vlans, { vid: 99, name: 'by hand' });
@@ -123,7 +126,7 @@ for (const [place, start] of places())
     });
   });
 
-describe('a VLAN that cannot be told', () => {
+describe('an ambiguous or unavailable VLAN', () => {
   let netbox: NetBoxUnderTest;
   let berlin: number;
 
@@ -141,11 +144,11 @@ describe('a VLAN that cannot be told', () => {
     ];
   };
 
-  it('from another one is left to people, whose choice stays', async () => {
+  it('is left to the user if its VID is duplicated', async () => {
     await netbox.put(vlans, { vid: 20, name: 'one', site: berlin });
     const other = await netbox.put(vlans, { vid: 20, name: 'other', site: berlin });
     assert.deepEqual(await problems(), [
-      'guest-101 net0 gets no VLAN: NetBox has several VLANs 20. Choose the right one on the interface there, and it stays',
+      `guest-101 net0 ${netboxFindingMessages.vlanAmbiguous({ vid: 20 })}`,
     ]);
     await netbox.change(cards, Number((await netbox.named(cards, 'net0')).id), {
       mode: 'access',
@@ -154,7 +157,7 @@ describe('a VLAN that cannot be told', () => {
     assert.deepEqual([await problems(), await vlansOf(netbox)], [[], [['access', 'other']]]);
   });
 
-  it('to be for the site is neither used nor made again', async () => {
+  it('is neither used nor duplicated if its scope is unknown', async () => {
     const parent = await netbox.put('/dcim/regions/', { name: 'Europe', slug: 'europe' });
     const region = await netbox.put('/dcim/regions/', { name: 'East', slug: 'east', parent });
     await netbox.change('/dcim/sites/', berlin, { region });
@@ -165,11 +168,14 @@ describe('a VLAN that cannot be told', () => {
       scope_id: parent,
     });
     await netbox.put(vlans, { vid: 20, name: 'shop', group });
-    assert.match((await problems()).join(), /a VLAN 20 in a group that may be for another site/);
+    assert.match(
+      (await problems()).join(),
+      messagePattern(netboxFindingMessages.vlanScopeUnknown, { vid: 20 }),
+    );
     assert.equal((await netbox.all(vlans)).length, 1);
   });
 
-  it('from that of another tenant by its number goes by the tenant of the cluster', async () => {
+  it("is selected by the cluster's tenant", async () => {
     await update(netbox, tagged({ 101: null }), { sites });
     const tenant = await netbox.put('/tenancy/tenants/', { name: 'Shop', slug: 'shop' });
     const other = await netbox.put('/tenancy/tenants/', { name: 'Bank', slug: 'bank' });
@@ -182,10 +188,13 @@ describe('a VLAN that cannot be told', () => {
 
   const refused = 'You do not have permission to perform this action.';
   for (const [method, sentence] of [
-    ['GET', `every VLAN is left out: NetBox does not list them: ${refused}`],
+    [
+      'GET',
+      `${netboxFindingMessages.allOfKind({ kind: 'VLAN' })} ${netboxFindingMessages.kindSkipped({ reason: netboxSyncMessages.listFailed({ reason: refused }) })}`,
+    ],
     ['POST', `VLAN 20: ${refused}`],
   ])
-    it(`for want of the right to ${method} costs the interface nothing else, and comes later`, async () => {
+    it(`does not block its interface if ${method} is forbidden, and is assigned later`, async () => {
       const standIn = netbox.standIn ?? assert.fail();
       standIn.interfere = (request) =>
         request.method === method && request.path === vlans

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { inWritingOrder } from '../../../../src/aggregator/netbox/writingOrder.ts';
 import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
+import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import type { Change } from '../../../../src/netbox/plan.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
 import { startStandIn } from '../../../support/netbox/netboxUnderTest.ts';
@@ -15,7 +16,7 @@ function creation(kind: NetBoxKind, ...named: NetBoxKind[]): Change {
     cluster: 'prod',
     subject: null,
     label: kind,
-    reason: 'is not in NetBox',
+    reason: netboxChangeMessages.notInNetBox(),
     fields: named.map((ref) => ({ field: ref, before: null, after: { ref }, afterText: ref, isLate: false })),
   };
 }
@@ -29,7 +30,7 @@ const usual = [
   creation('snapshot', 'vm'),
 ];
 
-/** Writes the changes, each kind until the test ends it. */
+/** Starts writing the changes. Each kind runs until the test finishes it. */
 function write(changes = usual) {
   const underWay = new Map<NetBoxKind, { resolve(): void; reject(error: Error): void }>();
   const whole = inWritingOrder(changes, async (kind) => {
@@ -37,7 +38,7 @@ function write(changes = usual) {
     const work = new Promise<void>((resolve, reject) => underWay.set(kind, { resolve, reject }));
     await work.finally(() => underWay.delete(kind));
   });
-  /** Ends a kind; tells which are under way then. */
+  /** Finishes a kind, and returns the kinds that are then running. */
   const end = async (kind: NetBoxKind, failure?: Error): Promise<NetBoxKind[]> => {
     await turn();
     const work = underWay.get(kind) ?? assert.fail(`${kind} is not being written`);
@@ -49,15 +50,15 @@ function write(changes = usual) {
   return { whole, end };
 }
 
-describe('the order of writing to NetBox', () => {
-  it('takes devices before machines, and then each kind as soon as what it names is there', async () => {
+describe('the write order for NetBox', () => {
+  it('writes devices before VMs, and then each kind as soon as its dependencies exist', async () => {
     const { end } = write();
     assert.deepEqual(await end('device'), ['vm']);
     assert.deepEqual(await end('vm'), ['snapshot', 'vmInterface']);
     assert.deepEqual(await end('vmInterface'), ['disk', 'ipAddress', 'snapshot']);
   });
 
-  it('takes tags before all that may carry them, and at once what does not name each other', async () => {
+  it('writes tags first, and independent kinds concurrently', async () => {
     const { end } = write([
       ...[creation('tag'), creation('customField'), creation('manufacturer'), creation('site')],
       ...[creation('deviceType', 'manufacturer'), creation('cluster'), creation('device')],
@@ -74,7 +75,7 @@ describe('the order of writing to NetBox', () => {
     assert.deepEqual(await end('deviceInterface'), ['ipAddress']);
   });
 
-  it('takes the records of clusters and nodes beside the machines, and those of guests after them', async () => {
+  it('writes cluster and node records alongside the VMs, and guest records after them', async () => {
     const { end } = write(
       (['cluster', 'device', 'vm', 'pluginStorage', 'pluginNode', 'vmState'] as const).map((kind) =>
         creation(kind),
@@ -85,7 +86,7 @@ describe('the order of writing to NetBox', () => {
     assert.deepEqual(await end('vm'), ['pluginNode', 'pluginStorage', 'vmState']);
   });
 
-  it('starts nothing after a failure, and tells of it when nothing is under way any more', async () => {
+  it('starts nothing after a failure, and rejects once the running work has finished', async () => {
     const { whole, end } = write();
     const told: unknown[] = [];
     whole.catch((error: unknown) => told.push(error));
@@ -96,7 +97,7 @@ describe('the order of writing to NetBox', () => {
     assert.deepEqual([await end('vmInterface'), told], [[], [failure]]);
   });
 
-  it('sends no two lists over one connection, so that the processes of NetBox share them', async () => {
+  it("uses a new connection for each batch, so that NetBox's workers share the load", async () => {
     const netbox = await startStandIn();
     try {
       await update(netbox, fleetOf({ guests: { 101: {} } }));

@@ -25,7 +25,7 @@ function sites(...names: readonly string[]): FleetSource {
   };
 }
 
-describe('a Proxmox endpoint of the plugin with a site', () => {
+describe('a plugin endpoint with a site', () => {
   let netbox: NetBoxUnderTest;
   let berlin: number;
 
@@ -42,19 +42,19 @@ describe('a Proxmox endpoint of the plugin with a site', () => {
       .filter((row) => row.scope_id === berlin)
       .map(({ name }) => name);
 
-  it('places the cluster that has a node of its address', async () => {
+  it('gives its site to the cluster that has a node with its address', async () => {
     await register('192.0.2.11', berlin);
     await update(netbox, sites('east'));
     assert.deepEqual(await clustersInBerlin(), ['east']);
   });
 
-  it('places none of two clusters that both have a node of its address', async () => {
+  it('gives its site to no cluster if two have a node with its address', async () => {
     await register('192.0.2.11', berlin);
     await update(netbox, sites('east', 'west'));
     assert.deepEqual(await clustersInBerlin(), []);
   });
 
-  it('places the cluster that is read at its address, whatever endpoint has that of a node', async () => {
+  it("is matched by the cluster's configured URL before node addresses", async () => {
     await register('192.0.2.11', null);
     await register('east.example.net', berlin);
     await update(netbox, sites('east'));

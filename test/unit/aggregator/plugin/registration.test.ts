@@ -6,7 +6,7 @@ import { credentialOf } from '../../../../src/aggregator/plugin/pveCredential.ts
 describe('credentials that NetBox sends', () => {
   const vault = new CredentialVault('a-key-that-is-in-the-configuration-alone');
 
-  it('can be opened with the same key for the same place alone', () => {
+  it('can be decrypted only with the same key and scope', () => {
     const sealed = vault.seal('a secret', 'root@pam pve1:8006');
     assert.equal(vault.open(sealed, 'root@pam pve1:8006'), 'a secret');
     assert.equal(vault.open(sealed, 'root@pam elsewhere:8006'), null);
@@ -16,7 +16,7 @@ describe('credentials that NetBox sends', () => {
       assert.equal(vault.open(damaged, 'root@pam pve1:8006'), null);
   });
 
-  it('are an API token when there is a whole one, else a password', () => {
+  it('are an API token if it is complete, or else a password', () => {
     const token = { token_name: 'netbox', token_value: 'uuid' };
     assert.deepEqual(credentialOf('root@pam', { ...token, password: 'x' }), {
       kind: 'token',
@@ -36,7 +36,7 @@ describe('credentials that NetBox sends', () => {
   });
 });
 
-describe('the place that NetBox registers', () => {
+describe('the host of a registered endpoint', () => {
   const places: [object, string | null][] = [
     [{ domain: 'PVE1.example.net', ip_address: '127.0.0.1' }, 'pve1.example.net'],
     [{ domain: '', ip_address: '192.0.2.11/24' }, '192.0.2.11'],

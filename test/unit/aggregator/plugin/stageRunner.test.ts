@@ -22,7 +22,7 @@ const fleetAt = (key: string, vmid: number, tags = ['web']): FleetSource =>
     guests: { [vmid]: { name: `${key}-web`, tags } },
   });
 
-describe('the stages of a job of the plugin that NetBox does not list', () => {
+describe("the stages of a plugin job that is not in NetBox's job list", () => {
   let netbox: NetBoxUnderTest;
   let clock: FakeClock;
   let runner: StageRunner;
@@ -64,7 +64,7 @@ describe('the stages of a job of the plugin that NetBox does not list', () => {
   const runBoth = async (): Promise<void> => {
     for (const cluster of ['east', 'west']) await run(cluster);
   };
-  /** What NetBox was asked during some work. */
+  /** Returns the NetBox requests that some work sends. */
   const sentBy = async (work: () => Promise<void>): Promise<string[]> => {
     const { requests } = netbox.standIn ?? assert.fail();
     const before = requests.length;
@@ -80,19 +80,19 @@ describe('the stages of a job of the plugin that NetBox does not list', () => {
     netbox.change(vms, Number((await netbox.named(vms, 'west-web')).id), { vcpus: 99 });
   const isWestMended = async (): Promise<boolean> => (await netbox.named(vms, 'west-web')).vcpus !== 99;
 
-  it('make the tags and types once that both clusters name', async () => {
+  it('create shared tags and types only once', async () => {
     await runBoth();
     for (const fleet of Object.values(fleets))
       assert.deepEqual((await update(netbox, fleet, { isDryRun: true })).plan.changes, []);
   });
 
-  it('ask NetBox nothing for the later stages of a cluster when nothing has changed', async () => {
+  it("send no requests for a cluster's later stages if nothing has changed", async () => {
     await runBoth();
     await run('east', stages.slice(0, 1));
     assert.deepEqual(await sentBy(() => run('east', stages.slice(1))), []);
   });
 
-  it('write the new colour of a tag no later than the note of it, in case the job ends there', async () => {
+  it("write a tag's new color no later than the cluster's record of it", async () => {
     const colored = (color: string): FleetSource => ({
       ...fleetAt('east', 101),
       tagColors: new Map([['east', new Map([['web', color]])]]),
@@ -105,12 +105,12 @@ describe('the stages of a job of the plugin that NetBox does not list', () => {
   });
 
   const ends: [string, () => unknown][] = [
-    ['a new job has begun', () => runner.noteNewJob()],
-    ['no stage came for a while', () => clock.advance(nextStageMs)],
-    ['a stage is asked for once more', () => run('west', ['devices'])],
+    ['a new job has started', () => runner.noteNewJob()],
+    ['the wait for the next stage has expired', () => clock.advance(nextStageMs)],
+    ['a stage is repeated', () => run('west', ['devices'])],
   ];
   for (const [when, end] of ends)
-    it(`see what people changed in NetBox when ${when}`, async () => {
+    it(`detect edits in NetBox when ${when}`, async () => {
       await runBoth();
       await run('west', ['devices']);
       await editWest();
@@ -119,7 +119,7 @@ describe('the stages of a job of the plugin that NetBox does not list', () => {
       assert.equal(await isWestMended(), true);
     });
 
-  it('keep other updates away until the last one has ended, or none follows', async () => {
+  it('block other syncs until the last stage has finished or the wait has expired', async () => {
     await run('east', ['devices']);
     assert.equal(isFree(), false);
     await clock.advance(nextStageMs);
@@ -130,7 +130,7 @@ describe('the stages of a job of the plugin that NetBox does not list', () => {
     assert.equal(isFree(), true);
   });
 
-  it('make nothing twice that a single object has got between two of them', async () => {
+  it('create no duplicates if a single object is synced between two stages', async () => {
     await run('east', stages.slice(0, 3));
     const whole: StageChoice = {
       name: 'one',

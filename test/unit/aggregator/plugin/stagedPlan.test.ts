@@ -3,6 +3,7 @@ import { StagedPlan } from '../../../../src/aggregator/plugin/stages/stagedPlan.
 import { stageOf } from '../../../../src/aggregator/plugin/stages/stageScope.ts';
 import type { StageName } from '../../../../src/contract/plugin/stageRoutes.ts';
 import type { NetBoxKind } from '../../../../src/netbox/kinds.ts';
+import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import type { Change, FieldChange, NetBoxPlan } from '../../../../src/netbox/plan.ts';
 
 function field(name: string, after: FieldChange['after'], isLate = false): FieldChange {
@@ -18,7 +19,7 @@ function created(kind: NetBoxKind, key: string, ...fields: FieldChange[]): Chang
     cluster: 'lab',
     subject: kind === 'vmType' ? null : 'vm:lab/101',
     label: key,
-    reason: 'is not in NetBox',
+    reason: netboxChangeMessages.notInNetBox(),
     fields,
   };
 }
@@ -48,7 +49,7 @@ const plan: NetBoxPlan = {
 };
 
 describe('a plan that is written in stages', () => {
-  /** What each of the stages writes, with what NetBox made of the one before. */
+  /** Returns each stage's changes, passing on the IDs from the earlier stages. */
   const write = (staged: StagedPlan, stages: readonly StageName[]): string[][] =>
     stages.map((stage) => {
       const part = staged.take((change) => stageOf(change) === stage);
@@ -59,7 +60,7 @@ describe('a plan that is written in stages', () => {
       );
     });
 
-  it('gives each stage its objects, and a field that names a later one to the stage of that', () => {
+  it('gives each stage its objects, and defers a reference to the stage of its target', () => {
     const stages = ['virtual-machines', 'vm-disks', 'vm-interfaces', 'ip-addresses', 'vm-backups'] as const;
     assert.deepEqual(write(new StagedPlan(plan), stages), [
       ['create vmType:qemu ', 'create vm:lab/101 name,virtual_machine_type'],
@@ -70,7 +71,7 @@ describe('a plan that is written in stages', () => {
     ]);
   });
 
-  it('brings along what a stage cannot do without', () => {
+  it("includes a stage's dependencies", () => {
     const [part] = write(new StagedPlan(plan), ['vm-disks']);
     assert.deepEqual(part, [
       'create vmType:qemu ',

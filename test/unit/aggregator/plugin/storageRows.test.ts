@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { storageRows } from '../../../../src/aggregator/plugin/storageRows.ts';
 
-describe('storages as NetBox shows them', () => {
+describe('the storage rows for the plugin', () => {
   const disk = (storage: string, node: string, used: number, more: object = {}): object => ({
     type: 'storage',
     storage,
@@ -11,7 +11,7 @@ describe('storages as NetBox shows them', () => {
     ...more,
   });
 
-  it('are as full as all nodes together, a shared one as full as it is, and left out while nobody knows', () => {
+  it('sum local storages, count a shared one once, and omit those of unknown size', () => {
     const configured = [
       { storage: 'local', type: 'dir' },
       { storage: 'nas', shared: 1 },

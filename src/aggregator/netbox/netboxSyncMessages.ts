@@ -1,0 +1,50 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Errors of reading and writing NetBox. Those in lower case follow a host name or an object's label. */
+export const netboxSyncMessages = defineMessages('netboxSync', {
+  runFailed: 'NetBox at {endpoint}: {cause}.',
+  connectionFailed: 'Cannot connect to NetBox: {cause}',
+  partiallyWritten: 'The changes written so far are kept, and the next sync continues from there.',
+  unexpectedError: 'unexpected error',
+  busy: 'Another sync of this NetBox is running.',
+  lockTimeout: 'Timed out waiting for another sync of this NetBox to finish.',
+  sweepCodeOutdated:
+    'The list of orphaned VMs has changed since this code was issued. Review the list again.',
+  versionTooOld: 'Version {version} is not supported. The sync requires NetBox {minVersion} or later.',
+  versionUnknown: 'The version could not be determined. The sync requires NetBox {minVersion} or later.',
+
+  paginationStuck: 'pagination of {path} does not advance',
+  unexpectedList: 'a list has an unexpected format',
+  redirected: 'the request was redirected. Configure the URL of NetBox itself',
+  redirectedTo: 'the request was redirected to {target}. Configure the URL of NetBox itself',
+  httpsRequired: 'the port expects HTTPS. Use https in the URL',
+  emptyError: 'HTTP {status} with an empty body. Check any proxy in front of NetBox',
+  htmlResponse:
+    'HTTP {status} with a web page{title} instead of JSON. Check the URL, and whether a login page is in front of NetBox',
+  invalidJson: 'HTTP {status} with a body that is not valid JSON',
+  serverError: 'NetBox reported an internal error{title}.',
+
+  listFailed: 'NetBox rejected the list request: {reason}',
+  requiredListFailed: 'The {kind} list cannot be read: {reason}',
+  tenantsUnreadable: 'The tenants cannot be read: {reason} Allow the token to view them.',
+  tenantNotFound: 'NetBox has no tenant with the slug {slug}. Correct netbox.tenants.',
+  syncOptionsUnreadable:
+    "The plugin's settings, which define what may be overwritten, cannot be read: {reason} Allow the token to view them.",
+  nodeOffline: '{node} is offline',
+  unexpectedResponse: 'the response has an unexpected format',
+  unexpectedConfig: 'the configuration has an unexpected format',
+
+  branchingMissing: 'Branches are not available because the netbox-branching plugin is not installed.',
+  branchClosed:
+    'The branch {branch} does not accept changes because its status is {status}. Use another branch.',
+  branchNotReady:
+    "The branch {branch} did not become ready (status: {status}). Check that NetBox's background worker (netbox rqworker) is running.",
+
+  noResult: 'NetBox returned no result for this object.',
+  deletedMeanwhile: 'The object was deleted in NetBox during the sync. The next sync will create it again.',
+  partlyWritten: 'The object was only partly written: {reason}',
+  removalFailed: 'The object could not be removed: {reason}',
+  removalUnsafe: 'The object was not removed because NetBox would also delete an address that must be kept.',
+  dependencyFailed: 'The object was skipped because its {field} could not be written.',
+  customFieldFailed: 'The object was skipped because the custom field {name} could not be created.',
+});

@@ -1,0 +1,78 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Rejections, warnings and results for the changes that the NetBox plugin sends. */
+export const branchChangeMessages = defineMessages('branchChange', {
+  clusterUnknown:
+    '{vm} is not in a NetBox cluster that belongs to a Proxmox endpoint. Assign it to one, or run Full Update to link the cluster.',
+  clusterConflict:
+    'The NetBox cluster and the sync state of {vm} refer to different Proxmox clusters. Correct its cluster in NetBox and run Full Update. A branch cannot move a guest between clusters.',
+  endpointUnavailable:
+    'The Proxmox endpoint for {cluster} is disabled or not registered with the aggregator. Enable it in NetBox and run Full Update.',
+  endpointsForbidden:
+    'The NetBox token cannot view Proxmox endpoints, so the write setting of {cluster} cannot be checked. Grant it that permission.',
+  writesDisabled:
+    'The Proxmox endpoint {endpoint} does not allow writes. Turn on "Allow Proxmox-side writes" for it in NetBox.',
+  netboxEndpoint: 'NetBox endpoint {id}',
+  endpointId: 'ID {id}',
+
+  netboxUnreadable: 'NetBox cannot be read ({reason}).',
+  vmNotFound: 'NetBox has no matching virtual machine.',
+  namedVmNotFound: 'NetBox has no matching virtual machine {vm}.',
+  requestWithoutCluster: "NetBox's deletion request does not identify a cluster.",
+  unresolved: '{cause} {detail} Nothing was changed. Check the NetBox endpoint and its token in the plugin.',
+  noVmidGiven: 'The change does not include a VMID.',
+  noClusterMatches: 'No registered cluster matches VMID {vmid}.',
+  severalClustersMatch: 'VMID {vmid} could be in any of these clusters: {clusters}.',
+  nameMismatch: 'Guest {vmid} in {cluster} is named {actualName}, not {expectedName}.',
+  guestNotInCluster: '{cluster} has no guest {vmid}. Run Full Update in NetBox, then try again.',
+  guestNotInNetBox:
+    'NetBox has no virtual machine for guest {vmid} in {cluster}. Run Full Update in NetBox, then try again.',
+  vmidNotRecorded:
+    'NetBox has no VMID for {vm}. If the guest exists, run Full Update. If its creation failed, delete the virtual machine and add it again in a new branch.',
+  vmidConflict: 'NetBox has more than one VMID for {vm}. Run Full Update, then try again.',
+  uuidChanged:
+    'Guest {vmid} ({name}) in {cluster} has a different UUID than NetBox recorded for {vm}. Run Full Update, then try again.',
+  nameChanged:
+    'Guest {vmid} ({name}) in {cluster} has a different name than NetBox recorded for {vm}. Run Full Update, then try again.',
+  guestUnreadable:
+    'Guest {vmid} in {cluster} cannot be read: {reason}. Try again when its node is reachable.',
+  severalVmsMatch:
+    'NetBox has several virtual machines named {vm} with the same VMID ({clusters}), and the plugin does not identify which one changed. Change them in separate branches.',
+  noCluster: 'no cluster',
+  dataUnreadable:
+    'The data for this change cannot be read from NetBox or Proxmox: {reason}. Nothing was changed.',
+  nodeRequired: '{vm} needs a node. Set the target node in its Proxmox VM intent.',
+  cloneDiskNames: 'Give the disks of {vm} the same names as in its template, for example scsi0.',
+  diskNotFound:
+    'Disk "{disk}" of {vm} does not match a disk in Proxmox. Give it its Proxmox name, such as {example}.',
+  noFreeVmid: "No free VMID was found in {cluster}. Enter one in the VM's sync state.",
+
+  disksNotCompared: '{cause} Its virtual disks were not compared.',
+  cloneInterfaces:
+    'A clone keeps the network interfaces of its template. The VLANs, bridges and MAC addresses in NetBox are not applied.',
+  noInterfaces: 'The guest will have no network interface, because NetBox lists none.',
+  rootDiskOnly: 'Only the root disk of a container is created, because NetBox does not store mount paths.',
+  noDisks: 'The guest will have no disk, because NetBox lists none.',
+  renameDisks:
+    'Proxmox uses disk names such as scsi0. Rename {disks} in NetBox so that the sync can match by name.',
+  disksNotDeleted: 'Disks that the branch deletes are not deleted in Proxmox.',
+  interfacesNotApplied: 'Changes to network interfaces are not applied.',
+  statusNotApplied: 'The guest is not started or stopped to match its status.',
+  notMigrated: 'The guest is not migrated.',
+
+  guestInCluster: '{guest} in {cluster}',
+  alreadyDeleted: '{guest} was not found in Proxmox, so no deletion will be requested.',
+  noChange: 'Nothing will change.',
+  sets: 'Sets {changes}.',
+  notes: 'the notes',
+  setValue: '{key} to {value}',
+  clearValue: '{key} to none',
+  nothingToDo: 'Nothing to do.',
+  planSummary: '{created} to create, {updated} to update, {deleted} to delete after approval.',
+  planBlocked: '{count} {count:change is|changes are} blocked.',
+  applyJobsForbidden:
+    "The NetBox token cannot view the plugin's apply jobs. Request the deletions in the Proxbox extension after the merge.",
+  vmidNotSaved:
+    'VMID {vmid} could not be recorded in NetBox ({reason}). Adopt the virtual machine in the next sync.',
+  deletedByMerge: 'Deleted in NetBox by merging the branch {branch}',
+});

@@ -1,0 +1,32 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Replies to the NetBox plugin about endpoint registrations, reads and deletions. */
+export const pluginBackendMessages = defineMessages('pluginBackend', {
+  endpointNotFound: 'Endpoint {id} does not exist.',
+  invalidAddress: '{name} has no valid domain or IP address.',
+  clusterNotConfigured:
+    '{name} cannot be registered because no cluster is configured at {address}, and storing credentials is turned off. Add the cluster to the aggregator configuration, or set netboxPlugin.encryptionKeyEnv.',
+  credentialsRequired:
+    '{name} has a new address or user. Enter its password or API token again (user@realm, token name and secret).',
+  netboxNotFound: 'No NetBox is registered yet. Register it with POST /netbox/endpoint first.',
+  netboxNotConfigured:
+    'The aggregator cannot store the NetBox token. Set netboxPlugin.encryptionKeyEnv in its configuration, or add a netbox section with the URL {url} and a token.',
+  tokenRequired: '{url} is a new address. Enter its token again.',
+  tokenUnreadable:
+    'The token for {url} can no longer be decrypted. Save the NetBox endpoint in NetBox again.',
+  netboxNotRegistered: 'NetBox has not registered its address yet. Add a NetBox endpoint in the plugin.',
+  tokenAccepted: 'NetBox accepts the token. Each sync creates any missing tags and custom fields.',
+  noResponse: 'No response from {clusters}',
+  endpointAmbiguous:
+    'Use name or proxmox_endpoint_ids to select the registered endpoint that has the node {node}.',
+  approvalNeeded:
+    'Proxbox approval request {id} was filed for this deletion. Nothing has been deleted yet. A second person must approve and execute it in the Proxbox extension. NetBox cannot show the outcome.',
+  trustHint:
+    'If only NetBox has this key, you can accept its approvals by adding "{actor}" to approvals.trustedNetBoxActors in the aggregator configuration.',
+  notDeleted: 'Proxbox approval request {id} is in the state {state}. Review it in the Proxbox extension.',
+  notDeletedWithError:
+    'Proxbox approval request {id} is in the state {state} ({error}). Review it in the Proxbox extension.',
+  withdrawnInNetBox: 'Rejected or expired in NetBox',
+  requestedInNetBox: 'Requested in NetBox',
+  approvedInNetBox: 'Approved in NetBox (deletion request {id})',
+});

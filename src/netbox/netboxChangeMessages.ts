@@ -1,0 +1,40 @@
+import { defineMessages } from '../base/messageCatalog.ts';
+
+/** Short phrases in a NetBox plan: the reason for a change, the origin of a likely match, and field values. */
+export const netboxChangeMessages = defineMessages('netboxChange', {
+  notInNetBox: 'not in NetBox',
+  duplicateAddress: 'already assigned in NetBox, so it is added only if NetBox allows duplicates',
+  differs: 'differs from Proxmox',
+  adopted: 'entered manually and now adopted',
+  matchedByName: 'matched by name',
+  moved: 'previously {id}',
+  replaced: 'no longer represents {name}',
+  deletedInProxmox: 'no longer in Proxmox',
+  guestDeleted: 'guest no longer in Proxmox',
+  notReported: 'no longer reported by the guest',
+  notConfigured: "no longer in the guest's configuration",
+  alsoDeletes: 'NetBox also deletes {objects}',
+  addressPreserved: 'has user data and is kept when its VM is deleted',
+
+  originManual: 'entered manually',
+  originManualAs: 'entered manually as "{name}"',
+  originSameShortName: 'entered manually as "{name}", with the same name except for the domain',
+  originSameMembers: 'entered manually as "{name}", with the same nodes or guests',
+  originSameIp: 'entered manually as "{name}", with the same IP address',
+  originSameMac: 'entered manually as "{name}", with the same MAC address',
+  originAddressEntered: 'entered manually as {address} ({details})',
+  originAddressEdited: 'edited manually as {address} ({details})',
+  originOtherUuid: 'synced from a guest with this VMID and a different UUID',
+  originOtherGuest: 'synced from the guest {guest}, which has the same UUID or MAC address',
+  originOtherConfig: 'synced from a cluster that another configuration calls "{cluster}"',
+
+  noValue: 'none',
+  tagAdded: 'adds {tag}',
+  macAddress: 'MAC address {address}',
+  ipAddress: 'IP address {address}',
+  ipAddresses: 'IP addresses',
+  childInterfaces: 'child interfaces',
+  pluginRecords: "the plugin's records (links, snapshots, backups and tasks)",
+  unlistedDependents: 'any {kind} (the token cannot list them)',
+  replication: '{guest} to {target}',
+});

@@ -1,0 +1,75 @@
+import { defineMessages } from '../base/messageCatalog.ts';
+
+/** Problems and remarks of a NetBox comparison. Each is shown after the label of its object. */
+export const netboxFindingMessages = defineMessages('netboxFinding', {
+  duplicateCluster: 'appears to be the same Proxmox cluster as {cluster}',
+  clusterNotRead: 'not read yet',
+  clusterSkipped: 'The cluster was skipped. {reason}',
+  noPluginEndpoint:
+    "The plugin has no Proxmox endpoint for this cluster, so the plugin's records were skipped.",
+  settingsUnreadable:
+    "The plugin's settings cannot be read, so its device name template and default roles were not applied. {reason}",
+  siteUndecided:
+    'The cluster was not created because its site depends on its devices. Answer all adoption questions about them in one run.',
+  allOfKind: 'All {kind} objects',
+  kindSkipped: 'These objects were skipped. {reason}',
+  nodeInterfacesUnreadable: "The node's interfaces could not be read: {reason}",
+  guestConfigUnreadable: "The guest's disks and interfaces could not be read: {reason}",
+  disksUnparsable: 'The disks were not updated because one of them could not be parsed.',
+  unknownGuestType: 'The guest was skipped because it is neither a VM nor a container.',
+  invalidHostName: 'The host name "{hostName}" is not a valid DNS name.',
+  nameTaken: 'The object is named "{name}" in NetBox because "{takenName}" is already in use.',
+  nameTruncated: 'The object is named "{name}" in NetBox, which allows at most {limit} characters.',
+  configuredObjectMissing:
+    'The configuration refers to the {kind} with the slug {slug}, which does not exist in NetBox.',
+  requiredFieldMissing: 'The object cannot be created because its {field} does not exist.',
+  customFieldWrongType: 'NetBox already has a custom field {name} of type {type}. Rename that field.',
+  customFieldNotAssigned:
+    'The custom field {name} is not enabled for {types}. Add them to its object types in NetBox.',
+  mappingNotFound:
+    'The mapping refers to the {kind} {target}, which was not found in NetBox. Correct the mapping.',
+  mappingAmbiguous:
+    'The mapping refers to the {kind} {target}, but several have that name. Use the ID in the mapping.',
+  mappingInUse:
+    'The mapping refers to the {kind} {target}, which belongs to another Proxmox object. Correct the mapping.',
+  ownerHidden:
+    'The object was skipped because it matches the {kind} {name} (ID {id}), which the token cannot see. Allow the token to view and change it.',
+  duplicateObject:
+    'NetBox has two records of this object. The {kind} {syncedId} ({syncedName}) is synced, and the {kind} {otherId} ({otherName}) is not. Delete one of them.',
+  manualValuesPreserved:
+    'The object was entered manually and keeps its values ({differences}). To sync them, use --adopt {name}.',
+  valueDifference: '{field} is {netboxValue} in NetBox and {proxmoxValue} in Proxmox',
+  tagRestricted: 'The tag {tag} was not added because NetBox restricts it to other object types.',
+  diskNotInProxmox: "This disk does not exist in Proxmox, but NetBox includes it in the VM's disk size.",
+  diskMayExist:
+    'The disk was not added because it may be one of the manually entered disks ({disks}). Rename that disk to {disk}, or add this one with --adopt {name}.',
+  preservedForUserData:
+    'The object no longer exists in Proxmox. It was kept because it has user data ({userData}).',
+  sharedAddress: 'NetBox lists this as a shared address, so it was not changed.',
+  addressAssigned: 'The address was not added because NetBox has it assigned to {owner}.',
+  addressAssignedElsewhere: 'The address was not added because NetBox has it assigned to another object.',
+  addressInPopulatedRange:
+    'The address was not added because it is in the IP range starting at {start}, which is marked as populated.',
+  vrfNotFound:
+    'The address was skipped because NetBox has no VRF with the configured name or route distinguisher "{vrf}".',
+  vrfAmbiguous:
+    'The address was skipped because NetBox has several VRFs named "{vrf}". Configure the route distinguisher instead.',
+  vrfsUnreadable:
+    'The address was skipped because the configured VRF "{vrf}" could not be looked up. {reason}',
+  vrfUndetermined:
+    'The address was skipped because its VRF is ambiguous. NetBox has the address or its prefix in: {tables}. Set netbox.vrfs, or set the VRF of its interface.',
+  globalTable: 'global table',
+  vlanAmbiguous:
+    'No VLAN was assigned because NetBox has several with the ID {vid}. Assign the correct one in NetBox, and the sync will keep it.',
+  vlanScopeUnknown:
+    'No VLAN was assigned because VLAN {vid} is in a group that may belong to another site. Assign the correct one in NetBox, and the sync will keep it.',
+  nodeRemoved:
+    'The node no longer exists in Proxmox. Delete device {id} in NetBox, or remove it from the cluster.',
+  deviceReplaced:
+    'Another device now represents the node {node}. Delete device {id} in NetBox, or remove it from the cluster.',
+  deletionUnsafe:
+    'The VM was not deleted because the token cannot see all of its interfaces, disks and addresses. Delete it in NetBox, or allow the token to view them.',
+  metadataUnclosed: 'The closing line with three backticks is missing.',
+  metadataNotObject: 'The content is not a JSON object.',
+  metadataNotId: 'The value of "{key}" is not a positive integer.',
+});
