@@ -1,13 +1,47 @@
 import assert from 'node:assert/strict';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { nodeAlarmMessages } from '../../src/domain/alarms/nodeAlarmMessages.ts';
+import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
+import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
+import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
+import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { labelMessages } from '../../src/domain/text/labelMessages.ts';
+import { settingMessages } from '../../src/extension/settings/settingMessages.ts';
+import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
+import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
+import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
+import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
+import { webviewMessages } from '../../webview/webviewMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { quorateLabel, withVotes } from '../unit/ui/expectedTexts.ts';
+import {
+  anyAge,
+  anyCount,
+  anyOf,
+  guestsDown,
+  ignoredRule,
+  inSequence,
+  nodeOffline,
+  withCluster,
+  withImpact,
+} from './support/textPatterns.ts';
 import { launchWorkbench, type ThemeName, themes, type Workbench } from './support/workbench.ts';
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
-/** Longest wait for something that takes a round of reading, milliseconds. */
+/** The timeout for anything that takes one polling cycle. */
 const roundMs = 45_000;
+const haStatusTab = haStatusMessages.clusterTab({ cluster: 'prod' });
+const timelineTab = timelinePageMessages.tab({
+  subtitle: timelinePageMessages.subtitle({ scope: 'prod', range: timelinePageMessages.lastHour() }),
+});
+const prodQuorum = withVotes(quorumStateMessages.quorate(), 5, 5);
 
-/** The page's text once it holds what is expected. */
+/** Waits until the page's text matches a pattern, and returns the text. */
 async function textWith(frame: Frame, expected: RegExp): Promise<string> {
   let text = '';
   await waitUntil(
@@ -22,7 +56,7 @@ async function textWith(frame: Frame, expected: RegExp): Promise<string> {
   return text;
 }
 
-describe('the console in a workbench', function () {
+describe('the extension in a workbench', function () {
   this.timeout(240_000);
   let workbench: Workbench;
 
@@ -42,37 +76,48 @@ describe('the console in a workbench', function () {
 
   it('shows the simulated clusters with their quorum in tree and status bar', async () => {
     const tree = workbench.tree('Clusters');
-    await tree.waitForRow('prod', (row) => /^rule "lonely" infeasible .*quorate 5\/5/.test(row.description));
-    await tree.waitForRow('lab', (row) => row.description.includes('quorate 3/3 · can lose 1'));
-    await tree.waitForRow('edge-01', (row) => row.description.includes('standalone'));
-    await waitForStatus(/^rule "lonely" infeasible · .* · prod · demo$/);
-    // A redraw during the first readings can undo an expansion.
+    await tree.waitForRow(
+      'prod',
+      ({ description }) => description.search(ignoredRule) === 0 && description.includes(prodQuorum),
+    );
+    await tree.waitForRow('lab', (row) => row.description.includes(quorateLabel()));
+    await tree.waitForRow('edge-01', (row) => row.description.includes(quorumStateMessages.standalone()));
+    await waitForStatus(
+      inSequence(withCluster('prod', ignoredRule), new RegExp(` · ${statusBarMessages.demo()}$`)),
+    );
+    // A redraw during the first polls can undo an expansion.
     await waitUntil(
       'the HA rules of prod and the HA groups of lab',
       async () => {
         await tree.expand('lab');
         await tree.expand('prod');
         const labels = await tree.labels();
-        return labels.includes('HA Rules') && labels.includes('HA Groups');
+        return labels.includes(treeMessages.haRules()) && labels.includes(treeMessages.haGroups());
       },
       120_000,
     );
   });
 
-  it('gives every row words for screen readers', async () => {
+  it('gives every row an accessible label', async () => {
     for (const row of await workbench.tree('Clusters').rows()) assert.match(row.ariaLabel, /, /, row.label);
   });
 
   it('opens the HA status page of a cluster', async () => {
     await workbench.tree('Clusters').click('prod');
-    const frame = await workbench.webviewFrame('HA status: prod');
-    const text = await textWith(frame, /quorate 5\/5/);
-    for (const expected of ['master px-02', 'armed', 'px-05', 'keep apart', 'infeasible'])
+    const frame = await workbench.webviewFrame(haStatusTab);
+    const text = await textWith(frame, new RegExp(prodQuorum));
+    for (const expected of [
+      haStackStateMessages.master({ node: 'px-02' }),
+      haStackStateMessages.armed(),
+      'px-05',
+      placementStateMessages.keepSeparate(),
+      placementStateMessages.ignored(),
+    ])
       assert.ok(text.includes(expected), expected);
   });
 
-  it('has the menu of its kind on a row of the page', async () => {
-    const frame = await workbench.webviewFrame('HA status: prod');
+  it("shows a resource's context menu on its table row", async () => {
+    const frame = await workbench.webviewFrame(haStatusTab);
     const row = frame.locator('#resources tbody tr[data-id*="/vm:"]', { hasText: 'px-01' }).first();
     const entries = workbench.page.locator('.monaco-menu .action-label');
     // This entry depends on the user's permissions and on workspace trust, which may be known later than the rows.
@@ -123,12 +168,14 @@ describe('the console in a workbench', function () {
     await tree.waitForRow('px-01', (node) => node.selected);
   });
 
-  it('groups guests as chosen in the menu of the view, the choice ticked', async () => {
+  it('groups guests as selected in the view menu, and checks the selected item', async () => {
     const tree = workbench.tree('Clusters');
     await workbench.runCommand('Proxbox: Group Guests By…');
-    await workbench.choose(/State/, 'State');
-    await tree.expand('Guests');
-    await tree.waitForRow('running', (row) => /guests?$/.test(row.description));
+    await workbench.choose(messagePattern(commonMessages.state), commonMessages.state());
+    await tree.expand(treeMessages.guests());
+    await tree.waitForRow(guestStateMessages.running(), (row) =>
+      messagePattern(commonMessages.guestCount, { count: anyCount }).test(row.description),
+    );
     await workbench.screenshot('guests-by-state');
     const entry = (hasText: string | RegExp) =>
       workbench.page.locator('.monaco-menu .action-label', { hasText });
@@ -148,26 +195,30 @@ describe('the console in a workbench', function () {
         },
         90_000,
       );
-    await inMenu('the chosen grouping to be ticked', async () => {
+    await inMenu('the selected grouping to be checked', async () => {
       assert.deepEqual(
         (await entry('✓').allInnerTexts()).map((text) => text.trim()),
         ['✓ State'],
       );
       await workbench.screenshot('group-by');
     });
-    await inMenu('None to be chosen', async () => {
+    await inMenu('None to be selected', async () => {
       // The editor ignores a button release just after a menu has opened.
       await entry(/^None$/).click({ timeout: 10_000, delay: 300 });
-      await waitUntil('the groups to go', async () => !(await tree.labels()).includes('running'), 20_000);
+      await waitUntil(
+        'the groups to disappear',
+        async () => !(await tree.labels()).includes(guestStateMessages.running()),
+        20_000,
+      );
     });
-    await tree.collapse('Guests');
+    await tree.collapse(treeMessages.guests());
   });
 
   for (const theme of Object.keys(themes) as ThemeName[]) {
-    it(`can be read in ${theme}`, async () => {
+    it(`is readable in the ${theme} theme`, async () => {
       await workbench.setTheme(theme);
       await workbench.screenshot(`console-${theme}`);
-      const frame = await workbench.webviewFrame('HA status: prod');
+      const frame = await workbench.webviewFrame(haStatusTab);
       const { text, background } = (await frame.evaluate(
         '({ text: getComputedStyle(document.querySelector("h1")).color, background: getComputedStyle(document.body).backgroundColor })',
       )) as { text: string; background: string };
@@ -177,70 +228,105 @@ describe('the console in a workbench', function () {
 
   it('shows in the status bar that the alarm about a rule is acknowledged', async () => {
     await workbench.runCommand('Proxbox: Acknowledge');
-    await waitForStatus(/acknowledged · rule "lonely" infeasible/);
+    await waitForStatus(
+      new RegExp(`${statusBarMessages.acknowledged()} · ${withCluster('prod', ignoredRule).source}`),
+    );
     await workbench.screenshot('acknowledged');
   });
 
-  it('shows a pulled plug in tree, status bar and HA page, and its return, also of the node that was asked', async () => {
+  it('shows the failure and return of the connected node in the tree, the status bar and the HA status page', async () => {
     await workbench.setTheme('dark');
     await workbench.runCommand('Proxbox: Pull the Plug…');
     await workbench.choose(/px-01/, 'px-01');
     const tree = workbench.tree('Clusters');
-    await tree.waitForRow('px-01', (row) => row.description.startsWith('lost'));
-    await waitForStatus(/px-01 lost \d+ (s|min)[^·]* · \d+ guests? down · prod/);
-    const frame = await workbench.webviewFrame('HA status: prod');
-    await textWith(frame, /px-01 lost \d+ (s|min)[^·]* · \d+ guests? down/);
+    await tree.waitForRow('px-01', (row) => row.description.startsWith(nodeStateMessages.offline()));
+    const outage = withImpact(nodeOffline('px-01'), guestsDown);
+    await waitForStatus(withCluster('prod', outage));
+    const frame = await workbench.webviewFrame(haStatusTab);
+    await textWith(frame, outage);
     await workbench.screenshot('plug-pulled');
     await workbench.runCommand('Proxbox: Restore Power…');
     await workbench.choose(/px-01/, 'px-01');
-    // A node boots, its LRM reports and the next round of the manager counts it: that takes most of a minute.
+    const notBack = anyOf(
+      messagePattern(nodeStateMessages.offline),
+      messagePattern(nodeStateMessages.rejoining),
+      messagePattern(nodeAlarmMessages.offline),
+      messagePattern(nodeAlarmMessages.rejoining),
+    );
+    // It takes most of a minute for the node to boot, for its LRM to report, and for the manager to detect it.
     await waitUntil(
       'px-01 to be back',
       async () => {
         const rows = (await tree.rows()).filter((row) => row.label === 'px-01');
-        return rows.length > 0 && rows.every((row) => !/lost|has not seen it/.test(row.description));
+        return rows.length > 0 && rows.every((row) => !notBack.test(row.description));
       },
       150_000,
     );
   });
 
-  it('tells afterwards what happened, on the timeline of the cluster', async () => {
+  it("shows the outage on the cluster's timeline afterward", async () => {
     await workbench.tree('Clusters').chooseInContextMenu('prod', 'Timeline');
-    const frame = await workbench.webviewFrame('Timeline prod, last hour');
-    // A guest that was locked by its backup is not started with its node.
-    await textWith(frame, /node px-01.*online again, lost \d+ (s|min)[^·]* · 1 of \d+ guests still down/s);
+    const frame = await workbench.webviewFrame(timelineTab);
+    // A guest that is locked by a backup does not start with its node.
+    const change = messagePattern(timelinePageMessages.afterOffline, {
+      change: timelinePageMessages.sameStateAgain({ state: recordedStateMessages.online() }),
+      duration: anyAge,
+    });
+    await textWith(
+      frame,
+      inSequence(
+        /px-01/,
+        messagePattern(timelinePageMessages.someGuestsDown, { change, count: 1, total: anyCount }),
+      ),
+    );
     const strip = (name: string): Promise<string | null> =>
       frame.locator(`svg[role=img][aria-label^="${name}"]`).getAttribute('aria-label');
-    assert.match((await strip('px-01:')) ?? '', /lost until .*, then online/);
-    // It has no HA, so nothing but its node says that it was down.
-    assert.match((await strip('1070 monitoring:')) ?? '', /down with px-01 until .*, then running on px-/);
+    const stateChange = (from: string, to: string): RegExp =>
+      inSequence(
+        messagePattern(timelinePageMessages.stateUntil, { state: from }),
+        messagePattern(timelinePageMessages.finalState, { state: to }),
+      );
+    assert.match(
+      (await strip('px-01:')) ?? '',
+      stateChange(recordedStateMessages.offline(), recordedStateMessages.online()),
+    );
+    // This guest has no HA, so only its node's state shows that it was down.
+    assert.match(
+      (await strip('1070 monitoring:')) ?? '',
+      stateChange(
+        recordedStateMessages.downWithNode({ node: 'px-01' }),
+        recordedStateMessages.onNode({ state: guestStateMessages.running(), node: 'px-' }),
+      ),
+    );
     await workbench.screenshot('timeline');
   });
 
-  it('keeps the filter of a page that was left for another', async () => {
-    const problems = (frame: Frame) => frame.getByRole('button', { name: /^Problems \d/ });
-    const frame = await workbench.webviewFrame('Timeline prod, last hour');
+  it("keeps a page's filter after switching to another page and back", async () => {
+    const problems = (frame: Frame) =>
+      frame.getByRole('button', { name: messagePattern(webviewMessages.problemsTab, { count: anyCount }) });
+    const filterLabel = webviewMessages.filterTable({ table: timelinePageMessages.eventsTitle() });
+    const frame = await workbench.webviewFrame(timelineTab);
     await problems(frame).click();
-    await frame.getByLabel('Filter Events').fill('px-01');
+    await frame.getByLabel(filterLabel).fill('px-01');
     await workbench.tree('Clusters').click('prod');
-    await workbench.webviewFrame('HA status: prod');
-    await workbench.page.locator('.tab', { hasText: 'Timeline prod' }).click();
-    const again = await workbench.webviewFrame('Timeline prod, last hour');
+    await workbench.webviewFrame(haStatusTab);
+    await workbench.page.locator('.tab', { hasText: timelineTab }).click();
+    const again = await workbench.webviewFrame(timelineTab);
     await problems(again).waitFor({ timeout: roundMs });
     assert.equal(await problems(again).getAttribute('aria-pressed'), 'true');
-    assert.equal(await again.getByLabel('Filter Events').inputValue(), 'px-01');
+    assert.equal(await again.getByLabel(filterLabel).inputValue(), 'px-01');
   });
 
   it('opens a guest found by searching', async () => {
     await workbench.runCommand('Proxbox: Search Everything…');
     await workbench.choose(/db-01/, 'is:ha cluster:lab db-01');
-    const frame = await workbench.webviewFrame('103 db-01 on lab');
+    const frame = await workbench.webviewFrame(guestPageMessages.tab({ guest: '103 db-01', cluster: 'lab' }));
     const text = await textWith(frame, /scsi0|virtio0/);
-    assert.match(text, /Max restart/);
+    assert.match(text, messagePattern(guestPageMessages.maxRestart));
     await workbench.screenshot('guest');
   });
 
-  it('shows one message that names the field for a connection that makes no sense, and keeps the others', async () => {
+  it('names the invalid field of a connection and keeps the other connections', async () => {
     workbench.setSettings({
       'proxbox.connections': [
         demo,
@@ -248,17 +334,19 @@ describe('the console in a workbench', function () {
       ],
     });
     await waitUntil(
-      'a notice about the connection',
+      'a notification about the connection',
       async () =>
-        (await workbench.notifications()).some((text) => /Connection odd cannot be used: host/.test(text)),
+        (await workbench.notifications()).some((text) =>
+          messagePattern(settingMessages.invalidConnection, { name: 'odd', reason: /.*host.*/ }).test(text),
+        ),
       roundMs,
     );
     await workbench.tree('Clusters').waitForRow('prod');
   });
 
-  it('keeps what it knew when another server is not reached, and marks then what is simulated', async () => {
+  it('keeps its clusters when another server is unreachable, and marks them as simulated', async () => {
     const tree = workbench.tree('Clusters');
-    // Rows below the edge of the view are not drawn.
+    // The editor does not render rows below the bottom of the view.
     for (const name of ['prod', 'lab']) await tree.collapse(name);
     workbench.setSettings({
       'proxbox.connections': [
@@ -267,8 +355,10 @@ describe('the console in a workbench', function () {
       ],
     });
     await tree.waitForRow('Gone');
-    await tree.waitForRow('prod (demo)');
-    await tree.waitForRow('lab (demo)', (row) => row.description.includes('quorate'));
+    await tree.waitForRow(`prod (${labelMessages.demoCluster()})`);
+    await tree.waitForRow(`lab (${labelMessages.demoCluster()})`, (row) =>
+      row.description.includes(quorumStateMessages.quorate()),
+    );
     await workbench.screenshot('server-gone');
   });
 });

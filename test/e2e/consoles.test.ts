@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import type { Frame } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { screenMessages } from '../../webview/screen/screenMessages.ts';
 import { terminalText } from './support/terminalText.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
 const waitMs = 60_000;
 
-/** Number of dots of the screen that are lit, read inside the page. */
+/** A script that counts the lit pixels of the screen inside the page. */
 const litDots = `(() => {
   const canvas = document.querySelector('canvas');
   if (canvas === null || canvas.width === 0) return 0;
@@ -26,12 +28,14 @@ describe('consoles in the running workbench', function () {
       settings: {
         'proxbox.connections': [demo],
         'security.workspace.trust.enabled': false,
-        // Text as elements, which a test can read.
+        // Render the terminal as DOM elements, which a test can read.
         'terminal.integrated.gpuAcceleration': 'off',
       },
     });
     await workbench.openViewContainer('Proxbox');
-    await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes('quorate'));
+    await workbench
+      .tree('Clusters')
+      .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
   });
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await workbench.screenshot('console-failure');
@@ -49,7 +53,7 @@ describe('consoles in the running workbench', function () {
       'the screen to change',
       async () => {
         count = Number(await frame.evaluate(litDots));
-        if (!isWanted(count)) throw new Error(`${count} dots are lit`);
+        if (!isWanted(count)) throw new Error(`${count} pixels are lit`);
         return true;
       },
       waitMs,
@@ -57,7 +61,7 @@ describe('consoles in the running workbench', function () {
     return count;
   };
 
-  it('open the terminal of a container, which takes what is typed and its size', async () => {
+  it("open a container's terminal and send it input and its size", async () => {
     await workbench.turnOnWrites('lab');
     await openConsole('dns');
     await shows(/dns login: /);
@@ -70,7 +74,7 @@ describe('consoles in the running workbench', function () {
     await workbench.screenshot('console-terminal');
   });
 
-  it('show the screen of a virtual machine, which takes keys', async () => {
+  it("show a VM's screen and send it keystrokes", async () => {
     await openConsole('web-1');
     const frame = await workbench.webviewFrame('101 web-1 · lab');
     const first = await lit(frame, (count) => count > 500);
@@ -80,7 +84,7 @@ describe('consoles in the running workbench', function () {
     await workbench.screenshot('console-screen');
     await frame.getByRole('button', { name: 'Ctrl+Alt+Del' }).click();
     await lit(frame, (count) => count !== typed);
-    const fit = frame.getByRole('button', { name: 'Fit to Window' });
+    const fit = frame.getByRole('button', { name: screenMessages.fitToWindow() });
     const width = async (): Promise<number> => (await frame.locator('canvas').boundingBox())?.width ?? 0;
     const fitted = await width();
     await fit.click();

@@ -1,21 +1,26 @@
 import assert from 'node:assert/strict';
 import type { Frame, Locator } from 'playwright-core';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
+import { guestAlarmMessages } from '../../src/domain/alarms/guestAlarmMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
+import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { database, incidents, readableStatus, standingIncident } from './support/incidents.ts';
+import { withSubject } from './support/textPatterns.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const waitMs = 90_000;
 
-describe('incidents in a window of 1024 by 768, while another connection is broken', function () {
+describe('incidents in a 1024x768 window while another connection is failing', function () {
   this.timeout(300_000);
   let simulator: Simulator;
   let workbench: Workbench;
 
   before(async () => {
     simulator = await startSimulator({ clusters: ['prod'], calm: true, speed: 5, ownAddresses: true });
-    // Its token was never stored.
+    // This connection fails because no token is stored for it.
     const clusters = [{ name: 'frankfurt', endpoints: [{ host: '127.0.0.1', port: 9 }] }];
     const broken = { id: 'frankfurt', name: 'Frankfurt', kind: 'proxmox', enabled: true, clusters };
     workbench = await launchWorkbench({
@@ -41,7 +46,10 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
       waitMs,
     );
 
-  /** The window states each fact in the row of the cluster, in the status bar and under "What is wrong", and nowhere else. */
+  /**
+   * Asserts that each fact appears in the cluster's row, the status bar and the page's alarm banners, and nowhere
+   * else.
+   */
   const statesThreeTimes = async (page: Frame, facts: readonly RegExp[]): Promise<void> => {
     const textOf = async (where: Locator): Promise<string> =>
       (await where.allInnerTexts()).join('\n').replaceAll('\u2060', '');
@@ -54,46 +62,51 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
       const editor = await textOf(workbench.page.locator('.part, .notifications-toasts'));
       const window = `${editor}\n${await textOf(page.locator('#head, #blocks'))}`;
       for (const fact of facts) {
-        const counts = [...places, window].map((text) => text.match(fact)?.length ?? 0);
+        const counts = [...places, window].map((text) => text.match(new RegExp(fact, 'g'))?.length ?? 0);
         assert.deepEqual(counts, [1, 1, 1, 3], `${fact} ${counts} times in:\n${window}`);
       }
       return true;
     };
-    // A notice takes a second to make way for the page.
+    // A notification takes a second to close after the page opens.
     await waitUntil('three statements', count, 10_000);
   };
 
-  // First of all: what was reported lately is not reported again.
-  it('takes a notice away once its cause has ended', async () => {
+  // This test must run first, because a recently reported alarm triggers no second notification.
+  it('closes a notification when its alarm ends', async () => {
+    const paused = withSubject('db-01', guestAlarmMessages.ioError());
     const isReported = async (): Promise<boolean> =>
-      (await workbench.notifications()).some((text) => text.includes('db-01 paused by a storage error'));
+      (await workbench.notifications()).some((text) => paused.test(text));
     database('io-error')(simulator, workbench);
     try {
-      await waitUntil('the notice', isReported, waitMs);
-      await workbench.page.locator('.notifications-toasts a', { hasText: 'Open Guest' }).waitFor();
+      await waitUntil('the notification', isReported, waitMs);
+      await workbench.page
+        .locator('.notifications-toasts a', { hasText: alarmMessages.openGuest() })
+        .waitFor();
       await workbench.screenshot('notice');
     } finally {
       database('running')(simulator, workbench);
     }
-    await waitUntil('the notice to go', async () => !(await isReported()), waitMs);
+    await waitUntil('the notification to close', async () => !(await isReported()), waitMs);
   });
 
   for (const { title, begin, news, facts, meaning, end } of [standingIncident, ...incidents]) {
-    it(`says without a click that ${title}, and what that costs`, async () => {
+    it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
       try {
         await shows('the status bar', () => readableStatus(workbench), news);
         await tree.waitForRow(
           'prod',
-          ({ description }) => news.test(description) || news.test(`prod: ${description}`),
+          ({ description }) =>
+            news.test(description) ||
+            news.test(alarmMessages.withCluster({ cluster: 'prod', headline: description })),
         );
         await shows('the side bar', () => tree.pane.locator('.message').first().innerText(), meaning);
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.screenshot(`incident-${name}`);
         await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
-        const page = await workbench.webviewFrame('HA status: prod');
-        await page.getByRole('heading', { name: 'What is wrong' }).waitFor();
+        const page = await workbench.webviewFrame(haStatusMessages.clusterTab({ cluster: 'prod' }));
+        await page.getByRole('heading', { name: webviewMessages.alarms() }).waitFor();
         for (const table of ['nodes', 'resources'])
           await page.locator(`#${table} tbody tr`).first().waitFor();
         await statesThreeTimes(page, facts);
@@ -103,7 +116,7 @@ describe('incidents in a window of 1024 by 768, while another connection is brok
         await end(simulator, workbench);
       }
       if (title !== standingIncident.title)
-        await waitUntil('it to be over', async () => !news.test(await readableStatus(workbench)), waitMs);
+        await waitUntil('the alarm to end', async () => !news.test(await readableStatus(workbench)), waitMs);
     });
   }
 });

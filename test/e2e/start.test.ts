@@ -5,6 +5,7 @@ import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
 import { startOwned, waitUntil } from '../../scripts/lib/processes.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { Tree } from './support/workbench.ts';
 
 const waitMs = 90_000;
@@ -12,7 +13,7 @@ const waitMs = 90_000;
 describe('npm start', function () {
   this.timeout(240_000);
 
-  it('opens on the first steps, says nothing of ports, and offers no Proxmox behind the demo', async () => {
+  it('opens the walkthrough, shows no port notification, and hides Open in Proxmox for the demo', async () => {
     const dataDir = mkdtempSync(path.join(tmpdir(), 'proxbox-start-'));
     const program = startOwned(process.execPath, [
       path.join(rootDir, 'scripts', 'startConsole.ts'),
@@ -22,7 +23,7 @@ describe('npm start', function () {
     const browser = await launchBrowser();
     try {
       const url = await waitUntil(
-        'the address of the console',
+        'the URL of the editor',
         () => /"url":"([^"]+)"/.exec(program.output())?.[1],
         waitMs,
       );
@@ -34,7 +35,7 @@ describe('npm start', function () {
         .waitFor({ timeout: waitMs });
       await page.locator('.part.activitybar .action-label[aria-label^="Proxbox"]').first().click();
       const tree = new Tree(page, 'Clusters');
-      await tree.waitForRow('lab', ({ description }) => description.includes('quorate'));
+      await tree.waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
       const labels = await tree.openContextMenu('lab');
       assert.ok(labels.includes('Timeline'), labels.join(', '));
       assert.ok(!labels.includes('Open in Proxmox'));

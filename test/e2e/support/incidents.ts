@@ -1,20 +1,52 @@
 import assert from 'node:assert/strict';
+import { alarmMessages } from '../../../src/domain/alarms/alarmMessages.ts';
+import { capacityAlarmMessages } from '../../../src/domain/alarms/capacityAlarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../src/domain/alarms/guestAlarmMessages.ts';
+import { haAlarmMessages } from '../../../src/domain/alarms/haAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../../src/domain/alarms/recoveryMessages.ts';
+import { upkeepAlarmMessages } from '../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { notificationMessages } from '../../../src/domain/notifications/notificationMessages.ts';
+import { failureStateMessages } from '../../../src/domain/states/failureStateMessages.ts';
+import { freshnessStateMessages } from '../../../src/domain/states/freshnessStateMessages.ts';
+import { nodeStateMessages } from '../../../src/domain/states/nodeStateMessages.ts';
+import { placementStateMessages } from '../../../src/domain/states/placementStateMessages.ts';
+import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
+import { storageStateMessages } from '../../../src/domain/states/storageStateMessages.ts';
+import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { createAuthority, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
+import {
+  anyAge,
+  anyCount,
+  anyOf,
+  guestsDown,
+  ignoredRule,
+  inSequence,
+  nodeOffline,
+  withAge,
+  withCluster,
+  withImpact,
+  withSubject,
+} from './textPatterns.ts';
 import type { Workbench } from './workbench.ts';
 
-/** Does something to the simulated cluster prod. */
+/** The incidents that the end-to-end test stages in the simulator, and the texts that must report them. */
+
+/** An action on the simulated cluster prod. */
 type Step = (simulator: Simulator, workbench: Workbench) => unknown;
 
-/** Something that fails, what of it has to be readable without a click, and how it is made good. */
+/** A failure, the texts that must be visible without a click, and how to resolve it. */
 export interface Incident {
   readonly title: string;
   readonly begin: Step;
-  /** In the status bar and the row of the cluster. */
+  /** The headline in the status bar and in the cluster's row. */
   readonly news: RegExp;
-  /** What has failed or since when, and what it costs, however they are worded. The bare state of a row in a list is none of it. */
+  /** The condition and the impact, each of which must appear exactly three times. A row's plain state does not count. */
   readonly facts: readonly RegExp[];
-  /** Above the tree. */
+  /** The explanation above the tree. */
   readonly meaning: RegExp;
   readonly end: Step;
 }
@@ -63,7 +95,7 @@ const fill =
       storage.usedBytes.set(place, Math.round(storage.totalBytes * share));
   };
 
-/** A guest is started as well: where something has moved, tasks are read sooner than after half a minute. */
+/** Records a backup task. Also starts a guest, because a change makes the poller read tasks before the usual 30s. */
 const backUp =
   (status: string, line: (vmid: number) => string): Step =>
   (simulator) => {
@@ -77,7 +109,10 @@ const backUp =
     off.status = 'running';
   };
 
-/** Nodes report certificates that are good for so many more days. They are read now and then, and when somebody refreshes. */
+/**
+ * Gives px-02 a certificate that is valid for this many more days, and refreshes, because certificates are rarely
+ * polled.
+ */
 const certify =
   (leftDays: number): Step =>
   async (simulator, workbench) => {
@@ -89,105 +124,195 @@ const certify =
     await workbench.runCommand('Proxbox: Refresh');
   };
 
-/** What prod has all the time. */
+const count = anyCount;
+
+/** Matches the explanation above the tree for an alarm with this subject. */
+const brief = (subject: string, explanation: RegExp): RegExp =>
+  messagePattern(notificationMessages.brief, { subject, explanation });
+
+/** The headline and facts of an alarm whose headline consists of a condition and an impact. */
+function reportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'news' | 'facts'> {
+  // Matching the impact with its separator excludes the failure tolerance badge, which also counts guests.
+  return { news: withImpact(condition, impact), facts: [condition, withImpact('', impact)] };
+}
+
+/** The same for an alarm about the cluster as a whole, whose headline starts with the cluster's name. */
+function clusterReportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'news' | 'facts'> {
+  const { news, facts } = reportedAs(condition, impact);
+  return { news: withCluster('prod', news), facts };
+}
+
+/** The same for an offline node, whose headline must come first and whose state must not repeat the impact. */
+function reportedAsOffline(node: string): Pick<Incident, 'news' | 'facts'> {
+  const detail = messagePattern(nodeStateMessages.unmanagedGuests, { count });
+  const repeatedImpact = messagePattern(nodeStateMessages.offlineWithDetail, { state: '', detail });
+  return {
+    news: new RegExp(`^${withImpact(nodeOffline(node), guestsDown).source}`),
+    facts: [nodeOffline(node), anyOf(withImpact('', guestsDown), repeatedImpact)],
+  };
+}
+
+const certificate = upkeepAlarmMessages.certificate({ node: 'px-02' });
+const cephStorage = capacityAlarmMessages.storage({ storage: 'ceph-vm' });
+const storageFull = withSubject(cephStorage, capacityAlarmMessages.storageFull({ percent: '100%' }));
+const willRestart = anyOf(
+  messagePattern(recoveryMessages.willRestartAt, { count }),
+  messagePattern(recoveryMessages.willRestart, { count }),
+);
+
+/** The alarm that prod always has. */
 export const standingIncident: Incident = {
-  title: 'a rule cannot be held',
+  title: 'HA ignores a rule',
   begin: both(),
-  news: /rule "lonely" infeasible · HA places erp-report without it/,
-  facts: [/lonely"?\s+(is )?infeasible(?!, not applied)/g, /places erp-report without it/g],
-  meaning:
-    /rule "lonely": HA ignores this rule .* Affected: erp-report\. Also: Frankfurt: key not readable · its clusters are not watched/,
+  ...reportedAs(ignoredRule, messagePattern(haAlarmMessages.ruleAffectsGuest, { name: 'erp-report' })),
+  meaning: inSequence(
+    brief(
+      haAlarmMessages.rule({ name: 'lonely' }),
+      messagePattern(placementStateMessages.ignoredExplanation),
+    ),
+    messagePattern(notificationMessages.affectedGuests, { names: 'erp-report' }),
+    messagePattern(notificationMessages.otherAlarms, {
+      alarms: withCluster(
+        'Frankfurt',
+        withImpact(failureStateMessages.keyUnavailable(), connectivityAlarmMessages.clustersNotMonitored()),
+      ),
+    }),
+  ),
   end: both(),
 };
 
-/** In an order in which each finds the cluster well enough. */
+/** Ordered so that the cluster has recovered enough for each incident to start. */
 export const incidents: readonly Incident[] = [
   {
     title: 'a certificate has expired',
     begin: certify(-0.5),
-    news: /certificate of px-02 expired 12 h ago · clients refuse it/,
-    facts: [/expired/g, /clients refuse it/g],
-    meaning: /certificate of px-02: Guests keep running\./,
+    ...reportedAs(
+      withSubject(certificate, upkeepAlarmMessages.certificateExpired({ age: '12h' })),
+      messagePattern(upkeepAlarmMessages.certificateRejected),
+    ),
+    meaning: brief(certificate, messagePattern(upkeepAlarmMessages.certificateExpiredExplanation)),
     end: certify(700),
   },
   {
     title: 'a guest is paused by an I/O error',
     begin: database('io-error'),
-    news: /db-01 paused by a storage error .*· 1 guest down/,
-    facts: [/(storage error|paused) <?\d/g, /1 guest down(?! if)/g],
-    meaning: /db-01: A disk .* Its disks are on ceph-vm/,
+    ...reportedAs(
+      withSubject('db-01', withAge(guestAlarmMessages.ioError())),
+      messagePattern(alarmMessages.guestsDown, { count: 1 }),
+    ),
+    meaning: inSequence(
+      brief('db-01', messagePattern(guestAlarmMessages.ioErrorCause)),
+      messagePattern(guestAlarmMessages.ioErrorStorages, { storages: /ceph-vm.*/ }),
+    ),
     end: database('running'),
   },
   {
     title: 'a storage is full',
     begin: fill(1),
-    news: /storage ceph-vm 100 % full · \d+ guests about to stop/,
-    facts: [/ceph-vm\W+100 % full/g, /guests about to stop/g],
-    meaning: /storage ceph-vm: With nothing free.* \d+ running guests have disks on it/,
+    ...reportedAs(storageFull, messagePattern(capacityAlarmMessages.guestsAboutToStop, { count })),
+    meaning: inSequence(
+      brief(cephStorage, messagePattern(storageStateMessages.fullDisksExplanation)),
+      messagePattern(capacityAlarmMessages.guestsWithDisks, { count }),
+    ),
     end: fill(0.5),
   },
   {
     title: 'a backup failed',
     begin: backUp('job errors', (vmid) => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`),
-    news: /backup on px-02 failed · 2 guests not backed up/,
-    facts: [/px-02 failed/g, /not backed up/g],
-    meaning: /VM is locked.* Affected: \S+, \S+\.$/,
+    ...reportedAs(
+      withSubject(upkeepAlarmMessages.backupOnNode({ node: 'px-02' }), upkeepAlarmMessages.failed()),
+      messagePattern(upkeepAlarmMessages.notBackedUp, { count: 2 }),
+    ),
+    meaning: inSequence(
+      /VM is locked/,
+      messagePattern(notificationMessages.affectedGuests, { names: /\S+, \S+/ }),
+    ),
     end: backUp('OK', (vmid) => `INFO: Finished Backup of VM ${vmid} (00:00:09)`),
   },
   {
     title: 'HA is disarmed',
     begin: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.disarm('freeze', nowMs)),
-    news: /HA disarm(ing|ed).* · no failover for \d+ guests/,
-    facts: [/disarm(ing|ed)( \(\w+\))? <?\d/g, /no failover for/g],
-    meaning: /Guests keep running\. .* HA does not restart it/,
+    ...reportedAs(
+      anyOf(
+        withAge(haAlarmMessages.disarmed()),
+        messagePattern(haAlarmMessages.disarmingInModeWithAge, { age: anyAge, mode: 'freeze' }),
+      ),
+      messagePattern(haAlarmMessages.noFailover, { count }),
+    ),
+    meaning: messagePattern(haAlarmMessages.disarmedExplanation),
     end: ({ world }) => world.command('prod', (behaviour, nowMs) => behaviour.arm(nowMs)),
   },
   {
-    title: 'the cluster cannot be reached',
+    title: 'the cluster is unreachable',
     begin: reach(false),
-    news: /prod: no answer <?\d[^·]+ · state of \d+ guests unknown/,
-    facts: [/no answer (<?\d|since)|stale \d/g, /guests unknown/g],
-    meaning: /All 5 addresses fail; whether guests run is not known/,
+    ...clusterReportedAs(
+      anyOf(
+        withAge(connectivityAlarmMessages.unreachable()),
+        messagePattern(freshnessStateMessages.unreachableSince, { time: /\d+:\d+/ }),
+        messagePattern(freshnessStateMessages.staleWithAge, { age: anyAge }),
+      ),
+      messagePattern(connectivityAlarmMessages.guestsUnknown, { count }),
+    ),
+    meaning: messagePattern(connectivityAlarmMessages.allAddressesFail, { count: 5 }),
     end: reach(true),
   },
   {
-    title: 'a node is dead',
+    title: 'a node is offline',
     begin: power(false, 'px-04'),
-    news: /^px-04 lost <?\d[^·]+ · \d+ guests? down/,
-    facts: [/px-04\s+(lost|being fenced)( at least)? <?\d/g, /\d+ guests? down(?! if)|without HA on it/g],
-    meaning: /px-04: \d+ guests .* without HA stays? down \(ci-runner-1/,
+    ...reportedAsOffline('px-04'),
+    meaning: inSequence(
+      brief('px-04', willRestart),
+      messagePattern(recoveryMessages.unmanaged, { count, names: /ci-runner-1.*/ }),
+    ),
     end: power(true, 'px-04'),
   },
   {
     title: 'a guest cannot be recovered',
     begin: power(false, 'px-05'),
-    news: /^px-05 lost <?\d[^·]+ · \d+ guests? down/,
-    facts: [/px-05\s+(lost|being fenced)( at least)? <?\d/g, /\d+ guests? down(?! if)|without HA on it/g],
-    meaning: /render-gpu cannot.*: rule gpu allows only px-05/,
+    ...reportedAsOffline('px-05'),
+    meaning: messagePattern(recoveryMessages.notRecoverable, {
+      name: 'render-gpu',
+      reason: predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'px-05' }),
+    }),
     end: power(true, 'px-05'),
   },
   {
-    title: 'a node is dead and a storage full at once',
+    title: 'a node is offline while a storage is full',
     begin: both(fill(1), power(false, 'px-03')),
-    news: /^px-03 lost <?\d[^·]+ · \d+ guests? down/,
-    facts: [/px-03\s+(lost|being fenced)( at least)? <?\d/g, /\d+ guests? down(?! if)|without HA on it/g],
-    meaning: /px-03: \d+ guests .* Also: .*storage ceph-vm 100 % full/,
+    ...reportedAsOffline('px-03'),
+    meaning: inSequence(
+      brief('px-03', willRestart),
+      messagePattern(notificationMessages.otherAlarms, { alarms: new RegExp(`.*${storageFull.source}.*`) }),
+    ),
     end: both(fill(0.5), power(true, 'px-03')),
   },
   {
-    title: 'two sites are cut from each other',
+    title: 'the network is partitioned',
     begin: isolate(true, 'px-04', 'px-05'),
-    news: /prod: network split.* · \d+ guests? cut off/,
-    facts: [/network split/g, /guests? cut off/g],
-    meaning: /px-04, px-05 are up without quorum.* guests? .*(restart|elsewhere)/,
+    ...clusterReportedAs(
+      anyOf(withAge(quorumAlarmMessages.partitioned()), messagePattern(quorumAlarmMessages.partitioned)),
+      messagePattern(quorumAlarmMessages.guestsIsolated, { count }),
+    ),
+    meaning: inSequence(
+      messagePattern(quorumAlarmMessages.partitionExplanation, { minority: 'px-04, px-05' }),
+      willRestart,
+    ),
     end: isolate(false, 'px-04', 'px-05'),
   },
   {
     title: 'quorum is lost',
     begin: power(false, 'px-03', 'px-04', 'px-05'),
-    news: /prod: no quorum \d\/5.* · \d+ guests at risk/,
-    facts: [/no quorum \d/g, /guests at risk/g],
-    meaning: /Out of sight: .*px-05, with \d+ guests that may be down already/,
+    ...clusterReportedAs(
+      messagePattern(quorumAlarmMessages.noQuorumWithVotesAndAge, {
+        age: anyAge,
+        votes: messagePattern(quorumStateMessages.votesOfExpected, { votes: count, expected: 5 }),
+      }),
+      messagePattern(alarmMessages.guestsAtRisk, { count }),
+    ),
+    meaning: inSequence(
+      messagePattern(quorumAlarmMessages.unreachableNodes, { nodes: /px-05/ }),
+      messagePattern(quorumAlarmMessages.unreachableGuests, { count }),
+    ),
     end: power(true, 'px-03', 'px-04', 'px-05'),
   },
 ];
@@ -211,7 +336,7 @@ const readableText = `(() => {
   return read.trim();
 })()`;
 
-/** As much of the status bar item as can be read: the editor cuts long ones. */
+/** Returns the visible part of the status bar item. The editor truncates long items. */
 export async function readableStatus({ page }: Workbench): Promise<string> {
   return (await page.evaluate(readableText)) as string;
 }
