@@ -5,11 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cliMessages } from '../../src/aggregator/cli/cliMessages.ts';
-import {
-  readSyncArguments,
-  type SyncArguments,
-  SyncUsageError,
-} from '../../src/aggregator/cli/syncArguments.ts';
+import { UsageError } from '../../src/aggregator/cli/commandLine.ts';
+import { readSyncArguments, type SyncArguments } from '../../src/aggregator/cli/syncArguments.ts';
 import { exitCodes, SyncFailure } from '../../src/aggregator/cli/syncCommand.ts';
 import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { reportLines } from '../../src/aggregator/netbox/reportLines.ts';
@@ -182,7 +179,7 @@ describe('the sync command', () => {
   it('reports invalid arguments and an unreachable NetBox', async () => {
     assert.equal((await sync('--cluster', 'nowhere')).code, 2);
     assert.equal((await sync('--dry-run', '--sweep', 'x')).code, 2);
-    assert.throws(() => readSyncArguments(['--config', config, '--adopt', 'lab/101=web']), SyncUsageError);
+    assert.throws(() => readSyncArguments(['--config', config, '--adopt', 'lab/101=web']), UsageError);
     const elsewhere = join(folder, 'elsewhere.json');
     const own = { url: 'http://127.0.0.1:1', token: 'x' };
     writeFileSync(elsewhere, JSON.stringify(configFor(simulator.clusters, { netbox: own })));
