@@ -1,9 +1,23 @@
-// Takes the pictures of the README from the running product: the demo in a real workbench.
+// Takes the README's screenshots from the demo in a real workbench.
+
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { nodeAlarmMessages } from '../src/domain/alarms/nodeAlarmMessages.ts';
+import { recoveryMessages } from '../src/domain/alarms/recoveryMessages.ts';
+import { failureToleranceMessages } from '../src/domain/states/failureToleranceMessages.ts';
+import { nodeStateMessages } from '../src/domain/states/nodeStateMessages.ts';
+import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts';
+import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.ts';
+import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
+import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
+import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
+import { haStatusMessages } from '../src/ui/haStatus/haStatusMessages.ts';
+import { planPageMessages } from '../src/ui/plans/planPageMessages.ts';
 import { launchWorkbench } from '../test/e2e/support/workbench.ts';
+import { inOrder } from '../test/support/expectedTexts.ts';
+import { messagePattern } from '../test/support/messagePattern.ts';
 
 const folder = fileURLToPath(new URL('../docs/', import.meta.url));
 mkdirSync(folder, { recursive: true });
@@ -29,35 +43,45 @@ const workbench = await launchWorkbench({
 try {
   await workbench.openViewContainer('Proxbox');
   const tree = workbench.tree('Clusters');
-  await tree.waitForRow('prod', (row) => row.description.includes('quorate'));
+  await tree.waitForRow('prod', (row) => row.description.includes(quorumStateMessages.quorate()));
   await tree.expand('lab');
   await tree.expand('prod');
   await tree.click('prod');
-  const page = await workbench.webviewFrame('HA status: prod');
+  const page = await workbench.webviewFrame(haStatusMessages.clusterTab({ cluster: 'prod' }));
   await page.locator('#resources tbody tr').first().waitFor();
-  await page.getByText('1 guest down if px-05 fails').first().waitFor();
+  await page
+    .getByText(failureToleranceMessages.guestsDownBadge({ count: 1, node: 'px-05' }))
+    .first()
+    .waitFor();
   copyFileSync(await workbench.screenshot('picture-good'), `${folder}console.png`);
-  await askForDeletion();
+  await requestDeletion();
   copyFileSync(await workbench.screenshot('picture-deletion'), `${folder}deletion-request.png`);
   await tree.click('prod');
-  const again = await workbench.webviewFrame('HA status: prod');
+  const again = await workbench.webviewFrame(haStatusMessages.clusterTab({ cluster: 'prod' }));
   await workbench.runCommand('Proxbox: Pull the Plug…');
   await workbench.quickInput().locator('input').first().fill('px-04');
   await workbench.page.keyboard.press('Enter');
-  // A tab under the pointer would show its name over the page.
+  // Move the pointer away, so that no tab tooltip covers the page.
   await workbench.page.mouse.move(640, 850);
-  await tree.waitForRow('px-04', (row) => row.description.startsWith('lost'));
-  await again.locator('.banner', { hasText: /px-04 lost.*restarts? from about/s }).waitFor();
+  await tree.waitForRow('px-04', (row) => row.description.startsWith(nodeStateMessages.offline()));
+  await again
+    .locator('.banner', {
+      hasText: inOrder(
+        `px-04 ${nodeAlarmMessages.offline()}`,
+        messagePattern(recoveryMessages.willRestartAt),
+      ),
+    })
+    .waitFor();
   copyFileSync(await workbench.screenshot('picture-plug'), `${folder}node-lost.png`);
 } finally {
   await workbench.close();
   rmSync(workspace, { recursive: true });
 }
 
-/** Asks for a deletion as one person and opens the request as the other. */
-async function askForDeletion(): Promise<void> {
+/** Requests a deletion as one user and opens the request as the other. */
+async function requestDeletion(): Promise<void> {
   const { page } = workbench;
-  const answer = async (title: string, text: string): Promise<void> => {
+  const answer = async (title: RegExp, text: string): Promise<void> => {
     await workbench.quickInput().filter({ hasText: title }).waitFor();
     await workbench.quickInput().locator('input').first().fill(text);
     await page.keyboard.press('Enter');
@@ -67,23 +91,31 @@ async function askForDeletion(): Promise<void> {
   await workbench.runCommand('View: Close All Editors');
   await workbench.runCommand('Proxbox: Turn On Writes…');
   await choose('lab');
-  await answer('Turn On Writes', 'allow-edit-and-add-actions');
+  await answer(messagePattern(changeTextMessages.enableWritesTitle), 'allow-edit-and-add-actions');
   await page.keyboard.press('Control+P');
   await workbench.quickInput().locator('input').first().fill('shop.proxbox-intent');
   await choose('shop.proxbox-intent.yaml');
   await page.locator('.codelens-decoration').first().waitFor();
   await workbench.runCommand('Proxbox: Plan');
-  const plan = await workbench.webviewFrame('Plan: shop.proxbox-intent.yaml → lab');
-  await plan.getByText('Apply 1 Change').first().waitFor();
+  const plan = await workbench.webviewFrame(
+    `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
+  );
+  await plan
+    .getByText(changeTextMessages.applyButton({ count: 1 }))
+    .first()
+    .waitFor();
   await workbench.runCommand('Proxbox: Apply…');
-  await page.locator('.monaco-dialog-box').getByText('Apply 1 Change', { exact: true }).click();
+  await page
+    .locator('.monaco-dialog-box')
+    .getByText(changeTextMessages.applyButton({ count: 1 }), { exact: true })
+    .click();
   await workbench.tree('Approvals').waitForRow('105 old-wiki');
   await workbench.runCommand('View: Close All Editors');
   await workbench.runCommand('Proxbox: Switch Identity…');
   await choose('tom');
-  await workbench.tree('Approvals').waitForRow('Needs my decision');
+  await workbench.tree('Approvals').waitForRow(approvalViewMessages.groupMine());
   await workbench.tree('Approvals').click('105 old-wiki');
-  const request = await workbench.webviewFrame('Deletion request 1');
-  await request.getByText('same as when asked').first().waitFor();
+  const request = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
+  await request.getByText(requestPageMessages.unchanged()).first().waitFor();
   await workbench.runCommand('Notifications: Clear All Notifications');
 }

@@ -3,12 +3,21 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { connectivityAlarmMessages } from '../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
+import { freshnessStateMessages } from '../../src/domain/states/freshnessStateMessages.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMessages.ts';
+import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
+import { tlsPromptMessages } from '../../src/extension/connections/tlsPromptMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { quorateText } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const waitMs = 60_000;
 
-describe('connecting to Proxmox nodes by hand', function () {
+describe('adding a connection to Proxmox nodes in the wizard', function () {
   this.timeout(240_000);
   let simulator: Simulator;
   let workbench: Workbench;
@@ -27,7 +36,7 @@ describe('connecting to Proxmox nodes by hand', function () {
   const choose = (label: RegExp): Promise<void> => workbench.choose(label);
   const lab = () => simulator.clusters[0];
 
-  it('finds all nodes of a cluster from one address, and trusts them by its authority', async () => {
+  it('finds all nodes from one address and trusts them through the cluster CA', async () => {
     const cluster = lab();
     assert.ok(cluster);
     const dialog = workbench.page.locator('.monaco-dialog-box');
@@ -37,70 +46,87 @@ describe('connecting to Proxmox nodes by hand', function () {
         ((await dialog.textContent()) ?? '').includes(String(fingerprint)),
         'the whole fingerprint is shown',
       );
-      await workbench.screenshot(button === 'Trust This Authority' ? 'authority' : 'certificate');
+      await workbench.screenshot(
+        button === tlsPromptMessages.trustAuthorityButton() ? 'authority' : 'certificate',
+      );
       await dialog.getByText(button, { exact: true }).click();
     };
     await workbench.runCommand('Proxbox: Add Connection…');
-    await choose(/Proxmox nodes/);
-    await answer(/Address of a node/, new URL(cluster.url).host);
-    // The whole token at once: its secret does not stay readable, and is not asked for.
+    await choose(messagePattern(connectionSetupMessages.kindProxmox));
+    await answer(messagePattern(connectionSetupMessages.nodesPrompt), new URL(cluster.url).host);
+    // A full token is accepted immediately, so its secret does not stay visible.
     await workbench
       .quickInput()
-      .filter({ hasText: /Token id/ })
+      .filter({ hasText: connectionSetupMessages.tokenIdPrompt() })
       .waitFor({ timeout: waitMs });
     await workbench.quickInput().locator('input').first().fill(cluster.token);
-    await choose(/Trust This Certificate/);
-    await trust('Trust This Certificate', cluster.fingerprint);
-    await choose(/Trust the Authority of lab/);
-    await trust('Trust This Authority', new X509Certificate(String(cluster.authority)).fingerprint256);
-    await answer(/Name of this connection/, 'Lab');
-    await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes('quorate 3/3'));
+    await choose(messagePattern(tlsPromptMessages.trustCertificateItem));
+    await trust(tlsPromptMessages.trustCertificateButton(), cluster.fingerprint);
+    await choose(messagePattern(tlsPromptMessages.trustAuthorityItem, { cluster: 'lab' }));
+    await trust(
+      tlsPromptMessages.trustAuthorityButton(),
+      new X509Certificate(String(cluster.authority)).fingerprint256,
+    );
+    await answer(messagePattern(connectionSetupMessages.namePrompt), 'Lab');
+    await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes(quorateText(3)));
   });
 
-  it('can be asked wrongly: the fault is told whole, Back leads behind a good test, and Esc costs the secret only', async () => {
+  it('explains invalid input, goes back past a successful test, and keeps all but the secret on Escape', async () => {
     const { url = '', token = '' } = lab() ?? {};
     const { page } = workbench;
     const address = new URL(url).host;
     const title = (text: RegExp): Promise<void> =>
       workbench.quickInput().filter({ hasText: text }).waitFor({ timeout: waitMs });
     await workbench.runCommand('Proxbox: Add Connection…');
-    await choose(/Proxmox nodes/);
-    await answer(/Address of a node/, `http://${address}`);
-    await title(/Proxmox nodes speak HTTPS only/);
+    await choose(messagePattern(connectionSetupMessages.kindProxmox));
+    await answer(messagePattern(connectionSetupMessages.nodesPrompt), `http://${address}`);
+    await title(messagePattern(connectionSetupMessages.nodesRequireHttps));
     await workbench.quickInput().locator('input').first().fill(address);
     await page.keyboard.press('Enter');
-    await title(/Token id/);
+    await title(messagePattern(connectionSetupMessages.tokenIdPrompt));
     const box = workbench.quickInput().locator('input').first();
     await box.fill(token.slice(token.indexOf('=') + 1));
-    await title(/That was a secret/);
+    await title(messagePattern(connectionSetupMessages.secretInsteadOfId));
     assert.equal(await box.inputValue(), '');
-    await answer(/That was a secret/, token.slice(0, token.indexOf('=')));
-    await answer(/Secret of/, token.slice(0, token.indexOf('=')));
-    await title(/That is a token id/);
+    await answer(
+      messagePattern(connectionSetupMessages.secretInsteadOfId),
+      token.slice(0, token.indexOf('=')),
+    );
+    await answer(
+      messagePattern(connectionSetupMessages.tokenSecretPrompt),
+      token.slice(0, token.indexOf('=')),
+    );
+    await title(messagePattern(connectionSetupMessages.idInsteadOfSecret));
     await workbench.quickInput().locator('input').first().fill('wrong');
     await page.keyboard.press('Enter');
-    await choose(/Connect Unverified/);
-    await page.locator('.monaco-dialog-box').getByText('Connect Unverified', { exact: true }).click();
-    await choose(/Show Whole Message/);
+    await choose(messagePattern(tlsPromptMessages.connectUnverifiedItem));
+    await page
+      .locator('.monaco-dialog-box')
+      .getByText(tlsPromptMessages.connectUnverifiedButton(), { exact: true })
+      .click();
+    await choose(messagePattern(connectionSetupMessages.showFullMessage));
     const dialog = page.locator('.monaco-dialog-box');
-    await dialog.getByText('Proxmox rejects the token; it may be expired.').waitFor({ timeout: waitMs });
-    await dialog.getByText('Enter a valid token.').waitFor({ timeout: waitMs });
+    await dialog.getByText(connectionErrorMessages.tokenRejected()).waitFor({ timeout: waitMs });
+    await dialog.getByText(connectionErrorMessages.tokenRejectedNextStep()).waitFor({ timeout: waitMs });
     await page.keyboard.press('Escape');
-    await choose(/^\s*Back/);
-    await answer(/Secret of/, token.slice(token.indexOf('=') + 1));
+    await choose(new RegExp(`^\\s*${connectionSetupMessages.back()}`));
+    await answer(
+      messagePattern(connectionSetupMessages.tokenSecretPrompt),
+      token.slice(token.indexOf('=') + 1),
+    );
     const goBack = (): Promise<void> =>
       workbench.quickInput().locator('.quick-input-left-action-bar .action-label').first().click();
-    await choose(/Use Only/);
-    await title(/Name of this connection/);
+    await choose(messagePattern(tlsPromptMessages.useOnlyHosts));
+    await title(messagePattern(connectionSetupMessages.namePrompt));
     await goBack();
-    await title(/Use Only/);
+    await title(messagePattern(tlsPromptMessages.useOnlyHosts));
     await goBack();
-    await title(/Secret of/);
+    await title(messagePattern(connectionSetupMessages.tokenSecretPrompt));
     await page.keyboard.press('Escape');
     await workbench.runCommand('Proxbox: Add Connection…');
-    await title(/What should the console read|Proxmox nodes/);
+    await title(messagePattern(connectionSetupMessages.kindProxmox));
     await page.keyboard.press('Enter');
-    await title(/Address of a node/);
+    await title(messagePattern(connectionSetupMessages.nodesPrompt));
     assert.equal(await workbench.quickInput().locator('input').first().inputValue(), address);
     await page.keyboard.press('Escape');
   });
@@ -111,30 +137,35 @@ describe('connecting to Proxmox nodes by hand', function () {
     assert.ok(!workbench.readLogs().includes(secret));
   });
 
-  it('shows a cluster that stops answering with its last picture, and its return', async () => {
+  it('shows the last known state of an unreachable cluster, and its recovery', async () => {
     simulator.faults.get('lab')?.set({ kind: 'down' });
     await simulator.updateListeners();
     const tree = workbench.tree('Clusters');
-    await tree.waitForRow('lab', (row) => /no answer|stale/.test(row.description));
+    const failureLabels = [
+      connectivityAlarmMessages.unreachable(),
+      failureStateMessages.unreachable(),
+      freshnessStateMessages.stale(),
+    ];
+    await tree.waitForRow('lab', (row) => failureLabels.some((label) => row.description.includes(label)));
     await workbench.screenshot('cluster-down');
     const text = await workbench.statusBarText();
-    assert.doesNotMatch(text, /^.*lab quorate/m);
+    assert.doesNotMatch(text, messagePattern(quorumStateMessages.quorate));
     simulator.faults.get('lab')?.set({ kind: 'none' });
     await simulator.updateListeners();
     await workbench.runCommand('Proxbox: Refresh');
     await waitUntil(
       'the cluster to be back',
       async () =>
-        (await tree.rows()).some((row) => row.label === 'lab' && /^quorate 3\/3/.test(row.description)),
+        (await tree.rows()).some((row) => row.label === 'lab' && row.description.startsWith(quorateText(3))),
       waitMs,
     );
   });
 });
 
-describe('a connection of which only the first address is trusted', function () {
+describe('a connection with only its first address trusted', function () {
   this.timeout(240_000);
 
-  it('has the certificate of the second reviewed, although the cluster answers', async () => {
+  it('offers the second certificate for review although the cluster is reachable', async () => {
     const simulator = await startSimulator({ clusters: ['lab'], calm: true, ownAddresses: true });
     const {
       endpoints: [first, second],
@@ -155,15 +186,19 @@ describe('a connection of which only the first address is trusted', function () 
       await workbench.runCommand('Proxbox: Update Key…');
       await workbench
         .quickInput()
-        .filter({ hasText: /Token id/ })
+        .filter({ hasText: connectionSetupMessages.tokenIdPrompt() })
         .locator('input')
         .first()
         .fill(token, { timeout: waitMs });
-      await workbench.tree('Clusters').waitForRow('lab', (row) => row.description.includes('quorate'));
+      await workbench
+        .tree('Clusters')
+        .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
       await workbench.runCommand('Proxbox: Review Certificate…');
-      await workbench.choose(/Trust the Certificate/);
+      await workbench.choose(messagePattern(tlsPromptMessages.trustCertificateItem));
       const dialog = workbench.page.locator('.monaco-dialog-box', { hasText: String(second?.fingerprint) });
-      await dialog.getByText('Trust This Certificate', { exact: true }).click({ timeout: waitMs });
+      await dialog
+        .getByText(tlsPromptMessages.trustCertificateButton(), { exact: true })
+        .click({ timeout: waitMs });
       const file = path.join(workbench.dataDir, 'data', 'Machine', 'settings.json');
       await waitUntil(
         'the pin',

@@ -8,13 +8,13 @@ describe('the extension in a real extension host', () => {
     assert.equal(vscode.extensions.getExtension(extensionId)?.isActive, true);
   });
 
-  it('registers the commands its manifest contributes, and no others', async () => {
+  it('registers exactly the commands in package.json', async () => {
     await access();
     const manifest = vscode.extensions.getExtension(extensionId)?.packageJSON as
       | { contributes: { commands: { command: string }[] } }
       | undefined;
     const contributed = manifest?.contributes.commands.map(({ command }) => command).sort();
-    // The editor itself adds a handful for each view, such as proxbox.clusters.focus.
+    // VS Code adds a few commands for each view, such as proxbox.clusters.focus.
     const ofViews = /^proxbox\.((clusters|deletions|activity)\.|netbox\.(focus|resetViewLocation)$)/;
     const registered = (await vscode.commands.getCommands(true))
       .filter((command) => command.startsWith('proxbox.') && !ofViews.test(command))
@@ -29,7 +29,7 @@ describe('the extension in a real extension host', () => {
     assert.equal(quorumItem.shown, null);
   });
 
-  it('runs without any connection what needs one, and fails nothing', async () => {
+  it('runs commands without errors while there is no connection', async () => {
     for (const command of ['proxbox.view.refresh', 'proxbox.view.clearFilter', 'proxbox.row.revealInTree'])
       await vscode.commands.executeCommand(command);
     await vscode.commands.executeCommand('proxbox.row.revealInTree', 'node:nowhere.none/pve1');

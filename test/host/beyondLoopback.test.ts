@@ -4,7 +4,7 @@ import type { TestAccess } from '../../src/extension/extension.ts';
 import { access, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
-/** An address of this machine that is not loopback; a machine without a network has only other loopback ones. */
+/** Returns an external address of this machine, or a second loopback address if it has no network. */
 function ownAddress(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
   return addresses.find(({ family, internal }) => family === 'IPv4' && !internal)?.address ?? '127.0.0.2';
@@ -25,13 +25,13 @@ describe('Proxmox nodes on an address other than loopback', () => {
   });
   const cluster = () => parts.services.model.cluster('cluster:far.lab');
 
-  it('are read with their pinned certificate', async () => {
+  it('are reachable with their pinned certificate', async () => {
     assert.ok(simulated.simulator.clusters[0]?.url.startsWith(`https://${host}:`));
     await showSimulator(simulated);
     assert.equal(cluster()?.quorum.state, 'quorate');
   });
 
-  it('are not read, and get no token, with another certificate than the pinned one', async () => {
+  it('are not sent the token if their certificate does not match the pin', async () => {
     const [first] = simulated.setting.clusters;
     assert.ok(first);
     const endpoints = first.endpoints.map((endpoint) => ({
@@ -41,13 +41,13 @@ describe('Proxmox nodes on an address other than loopback', () => {
     const before = simulated.simulator.requests.get('lab')?.counts.total;
     await setConnections([{ ...simulated.setting, clusters: [{ ...first, endpoints }] }]);
     await eventually(
-      'the mismatch to be told',
+      'the mismatch to be reported',
       () => (cluster()?.freshness.error?.code === 'tlsFingerprintMismatch' ? true : undefined),
       () => cluster()?.freshness,
     );
     assert.ok((simulated.simulator.requests.get('lab')?.counts.total ?? 0) - (before ?? 0) <= 12);
     await eventually(
-      'the status bar to show something other than good',
+      'the status bar to show a problem',
       () => (/^\$\((pass|info)\)/.test(parts.quorumItem.shown?.text ?? '') ? undefined : true),
       () => parts.quorumItem.shown?.text,
       2_000,

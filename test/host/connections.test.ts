@@ -3,12 +3,17 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
+import { extensionMessages } from '../../src/extension/extensionMessages.ts';
 import { protectionOf } from '../../src/extension/settings/protectionSetting.ts';
+import { scenarioMessages } from '../../src/simulator/scenario/scenarioMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, answering, eventually, setConnections, typing } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
-/** Processes that this one started with this script. */
+/** Returns the PIDs of a process's children that run a script. */
 function childrenOf(parent: number, script: string): number[] {
   const { stdout } = spawnSync('ps', ['-o', 'pid=,args=', '--ppid', String(parent)], { encoding: 'utf8' });
   return stdout
@@ -31,7 +36,7 @@ describe('connections in a real extension host', () => {
   const stateOf = (id: string) => parts.services.registry.active.get(id)?.connection.state;
   const waitForError = (id: string, code: string): Promise<true> =>
     eventually(
-      `${id} to tell ${code}`,
+      `${id} to report ${code}`,
       () => {
         const state = stateOf(id);
         return state !== undefined && 'error' in state && state.error.code === code ? true : undefined;
@@ -39,10 +44,10 @@ describe('connections in a real extension host', () => {
       () => stateOf(id),
     );
   const cluster = (id: string) => parts.services.model.cluster(id);
-  /** What is drawn follows the model within a quarter of a second. */
+  /** The status bar lags the model by up to 250 ms. */
   const waitForBadNews = (): Promise<true> =>
     eventually(
-      'the status bar to show something other than good',
+      'the status bar to show a problem',
       () => (/^\$\((pass|info|beaker)\)/.test(parts.quorumItem.shown?.text ?? '') ? undefined : true),
       () => parts.quorumItem.shown?.text,
       2_000,
@@ -51,7 +56,7 @@ describe('connections in a real extension host', () => {
   const lastReadMs = (): number => cluster('cluster:conn.lab')?.freshness.lastSuccessMs ?? 0;
   const waitForReading = (afterMs: number): Promise<true> =>
     eventually(
-      'a good reading',
+      'a successful poll',
       () =>
         lastReadMs() > afterMs && cluster('cluster:conn.lab')?.freshness.error === null ? true : undefined,
       () => cluster('cluster:conn.lab')?.freshness,
@@ -70,7 +75,7 @@ describe('connections in a real extension host', () => {
     await simulated.simulator.close();
   });
 
-  it('are read from the user and not from an opened folder, and so are the other settings', async () => {
+  it('and all other settings ignore workspace values', async () => {
     const folder = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath;
     assert.ok(folder);
     const settings = path.join(folder, '.vscode');
@@ -83,7 +88,7 @@ describe('connections in a real extension host', () => {
         resolve();
       });
     });
-    // The second setting tells when the editor has read the file.
+    // The editor.rulers change signals that VS Code has read the file.
     writeFileSync(
       path.join(settings, 'settings.json'),
       JSON.stringify({
@@ -99,7 +104,7 @@ describe('connections in a real extension host', () => {
     assert.equal(parts.services.openOptions.pollIntervalMs(), 15_000);
   });
 
-  it('keep their secret in the secret storage and nowhere else', async () => {
+  it('store their secret only in SecretStorage', async () => {
     await showSimulator(simulated);
     const secret = simulated.tokens.lab?.split('=')[1] ?? '';
     assert.ok(secret.length > 10);
@@ -107,46 +112,47 @@ describe('connections in a real extension host', () => {
     assert.ok(!JSON.stringify(stored()).includes(secret));
   });
 
-  it('say that a secret cannot be read, instead of taking it for absent or asking with none', async () => {
+  it('report an unreadable secret instead of connecting without one', async () => {
     const before = simulated.simulator.requests.get('lab')?.counts.total;
     await parts.secretStorage.store('proxbox.connection.conn', '{"kind":"from a later version"}');
     await waitForError('conn', 'secretUnavailable');
     const state = stateOf('conn');
     assert.ok(state?.kind === 'halted');
-    assert.match(state.error.message, /form this version does not know/);
+    assert.match(state.error.message, messagePattern(extensionMessages.secretFormatUnknown));
     await waitForBadNews();
     assert.deepEqual(await parts.services.secrets.read('conn').then(({ state: read }) => read), 'unreadable');
     assert.ok((simulated.simulator.requests.get('lab')?.counts.total ?? 0) - (before ?? 0) <= 20);
     const { tree } = parts.services;
     const descriptions = (): string[] => tree.children(null).map((id) => tree.row(id)?.description ?? '');
     await eventually(
-      'a row to tell it',
+      'a row to show the error',
       () => descriptions().find((text) => /secret|key|token/i.test(text)),
       descriptions,
     );
   });
 
-  it('say that a secret is missing in other words', async () => {
+  it('report a missing secret with a different message', async () => {
     await parts.secretStorage.delete('proxbox.connection.conn');
-    await eventually('the missing token to be told', () => {
+    await eventually('the missing token to be reported', () => {
       const state = stateOf('conn');
-      return state?.kind === 'halted' && /no token is stored for lab/.test(state.error.message)
+      return state?.kind === 'halted' &&
+        messagePattern(extensionMessages.tokenNotStored, { clusters: 'lab' }).test(state.error.message)
         ? true
         : undefined;
     });
   });
 
-  it('come back by themselves once the key is updated', async () => {
+  it('reconnect automatically after the key is updated', async () => {
     const token = simulated.tokens.lab ?? '';
     const lastRead = lastReadMs();
     const update = (text: string): Promise<unknown> =>
       typing(text, async () =>
         vscode.commands.executeCommand('proxbox.connection.updateKey', 'connection:conn'),
       );
-    // No token is stored, so its id is asked for: the whole token answers that.
+    // No token is stored, so the command prompts for its ID. A full token is accepted there.
     await update(token);
     await waitForReading(lastRead);
-    // Now the id is known, and the secret alone is asked for.
+    // The ID is now known, so the command prompts only for the secret.
     await update('00000000-0000-0000-0000-000000000000');
     assert.deepEqual(await parts.services.secrets.read('conn'), {
       state: 'found',
@@ -159,7 +165,7 @@ describe('connections in a real extension host', () => {
     await waitForReading(lastReadMs());
   });
 
-  it('stop at a wrong token instead of trying it again and again, and keep what was known', async () => {
+  it('stop retrying a rejected token and keep their last data', async () => {
     const rows = rowCount();
     assert.ok(rows > 5);
     const lastRead = lastReadMs();
@@ -168,17 +174,17 @@ describe('connections in a real extension host', () => {
       tokens: { lab: 'root@pam!console=00000000-0000-0000-0000-000000000000' },
     });
     await eventually(
-      'the refusal to be told',
+      'the rejection to be reported',
       () => (cluster('cluster:conn.lab')?.freshness.error?.code === 'unauthorized' ? true : undefined),
       () => cluster('cluster:conn.lab')?.freshness,
     );
     await waitForBadNews();
-    assert.equal(rowCount(), rows, 'what was known stays');
+    assert.equal(rowCount(), rows, 'the last data is kept');
     await parts.services.secrets.store('conn', { kind: 'proxmox', tokens: simulated.tokens });
     await waitForReading(lastRead);
   });
 
-  it('come back after their aggregator was killed, without losing a row meanwhile', async () => {
+  it('reconnect after their aggregator is killed, without losing any rows', async () => {
     const rows = rowCount();
     const counts: number[] = [];
     const subscription = parts.services.model.onDidChangeNow(() => counts.push(rowCount()));
@@ -204,7 +210,7 @@ describe('connections in a real extension host', () => {
     );
   });
 
-  it('can be tested, and the result is told', async () => {
+  it('can be tested, and show the result', async () => {
     let reported = '';
     await answering(
       'showInformationMessage',
@@ -214,10 +220,18 @@ describe('connections in a real extension host', () => {
       },
       async () => vscode.commands.executeCommand('proxbox.connection.test', 'connection:conn'),
     );
-    assert.equal(reported, 'conn: reached, found lab (3 nodes).');
+    assert.match(
+      reported,
+      inOrder(
+        connectionSetupMessages.testSucceeded({ name: 'conn' }),
+        connectionSetupMessages.foundClusters({
+          clusters: connectionSetupMessages.clusterWithNodes({ name: 'lab', count: 3 }),
+        }),
+      ),
+    );
   });
 
-  it('can be switched off, which stops them and keeps the secret, and on again', async () => {
+  it('can be disabled and enabled again without losing their secret', async () => {
     const choose = (pick: boolean): Promise<unknown> =>
       answering(
         'showQuickPick',
@@ -232,7 +246,7 @@ describe('connections in a real extension host', () => {
     assert.equal(parts.services.registry.active.size, 1);
   });
 
-  it('are removed with their secret, after one question that can be declined', async () => {
+  it('are removed together with their secret after confirmation', async () => {
     const remove = (answer: string | undefined): Promise<unknown> =>
       answering(
         'showWarningMessage',
@@ -241,14 +255,14 @@ describe('connections in a real extension host', () => {
       );
     await remove(undefined);
     assert.equal(parts.services.registry.settings.length, 1);
-    await remove('Remove Connection');
+    await remove(connectionSetupMessages.removeButton());
     assert.deepEqual(parts.services.registry.settings, []);
     assert.deepEqual(stored(), []);
     assert.equal(await parts.secretStorage.get('proxbox.connection.conn'), undefined);
     assert.equal((await parts.services.secrets.read('conn')).state, 'absent');
   });
 
-  it('start the demo, which is stored switched on', async () => {
+  it('include an enabled demo after Try the Demo', async () => {
     await vscode.commands.executeCommand('proxbox.demo.start');
     assert.deepEqual(stored(), [{ id: 'demo', name: 'Demo', kind: 'demo', enabled: true }]);
     assert.equal(parts.services.registry.active.size, 1);
@@ -256,9 +270,9 @@ describe('connections in a real extension host', () => {
     assert.equal(parts.services.registry.active.size, 0);
   });
 
-  it('play a scenario on the demo, tell what happens, and put all back when it is cancelled', async () => {
+  it('run a demo scenario, narrate it, and revert it on cancel', async () => {
     await vscode.commands.executeCommand('proxbox.demo.start');
-    await eventually('the demo to be read', () =>
+    await eventually('the demo to be loaded', () =>
       cluster('cluster:demo.prod')?.quorum.state === 'quorate' ? true : undefined,
     );
     const answers = [
@@ -286,7 +300,7 @@ describe('connections in a real extension host', () => {
           async () => vscode.commands.executeCommand('proxbox.demo.runScenario'),
         ),
     );
-    assert.match(reported[0] ?? '', /loses power/);
+    assert.match(reported[0] ?? '', messagePattern(scenarioMessages.powerLost));
     await eventually(
       'every node to be back',
       () => {

@@ -1,7 +1,12 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
+import { consoleProxyMessages } from '../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { consoleTabMessages } from '../../src/extension/consoles/consoleTabMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
+import { extensionMessages } from '../../src/extension/extensionMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, answering, closePages, eventually, openTabs, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
@@ -22,7 +27,7 @@ describe('consoles in a real extension host', () => {
 
   const open = (id: string): Thenable<unknown> =>
     vscode.commands.executeCommand('proxbox.row.openConsole', { id });
-  /** Consoles that the cluster has open now, as their tasks report. */
+  /** Returns the cluster's open consoles, based on its running tasks. */
   const consoles = (): string[] => {
     const { tasks, nodes } = simulated.simulator.world.cluster('lab').world;
     return [...nodes.keys()].flatMap((node) =>
@@ -33,15 +38,15 @@ describe('consoles in a real extension host', () => {
     );
   };
 
-  it('say that writing is off, and offer to turn it on', async () => {
+  it('offer to turn on writes if the server is read-only', async () => {
     const asked: unknown[] = [];
     await answering(
       'showWarningMessage',
       (...args) => void asked.push(...args),
       async () => open('guest:consoles.lab/201'),
     );
-    assert.match(String(asked[0]), /Writing to Proxmox is switched off/);
-    assert.ok(asked.includes('Turn On Writes…'), String(asked));
+    assert.match(String(asked[0]), messagePattern(changeServiceMessages.writesDisabled));
+    assert.ok(asked.includes(extensionMessages.turnOnWrites()), String(asked));
     const active = parts.services.registry.active.get('consoles');
     await active?.intent.changeSettings({
       netbox_to_proxmox_enabled: true,
@@ -51,7 +56,7 @@ describe('consoles in a real extension host', () => {
     await (await parts.write.load()).desk.refresh();
   });
 
-  it('open that of a container as a terminal, which ends when it is closed', async () => {
+  it('open a container console as a terminal, and end it when the terminal is closed', async () => {
     await open('guest:consoles.lab/201');
     const terminal = await eventually('the terminal', () => vscode.window.activeTerminal);
     assert.match(terminal.name, /dns.* · lab$/);
@@ -62,7 +67,7 @@ describe('consoles in a real extension host', () => {
     await eventually('the console to end', () => (consoles().length === 0 ? true : undefined), consoles);
   });
 
-  it('open one again with Enter after it ended, once the guest runs', async () => {
+  it('reconnect on Enter after the guest is running again', async () => {
     const { world } = simulated.simulator.world.cluster('lab');
     const tools = world.guests.get(250);
     assert.ok(tools !== undefined);
@@ -89,7 +94,7 @@ describe('consoles in a real extension host', () => {
   });
 
   it('open the shell of a node', async () => {
-    // The cluster plays Proxmox VE 8, which opens no node shell for a token.
+    // The cluster simulates Proxmox VE 8, which does not allow node shells for API tokens.
     const { world } = simulated.simulator.world.cluster('lab');
     Object.assign(world, { release: { ...world.release, tokenTerminals: ['node', 'guest'] } });
     await open('node:consoles.lab/pve2');
@@ -99,7 +104,7 @@ describe('consoles in a real extension host', () => {
     terminal.dispose();
   });
 
-  it('show the screen of a virtual machine in a page, which ends when it is closed', async () => {
+  it('show a VM screen in a page, and end the console when the page is closed', async () => {
     await open('ha:consoles.lab/vm:101');
     await eventually('the page', () =>
       openTabs().find(
@@ -111,14 +116,17 @@ describe('consoles in a real extension host', () => {
     await eventually('the console to end', () => (consoles().length === 0 ? true : undefined), consoles);
   });
 
-  it('offer to start a guest that does not run', async () => {
+  it('offer to start a stopped guest', async () => {
     const asked: unknown[] = [];
     await answering(
       'showWarningMessage',
       (...args) => void asked.push(...args),
       async () => open('guest:consoles.lab/150'),
     );
-    assert.match(String(asked[0]), /vm 150 scratch does not run, so it has no console/);
-    assert.ok(asked.includes('Start'));
+    assert.match(
+      String(asked[0]),
+      messagePattern(consoleProxyMessages.guestStopped, { guest: /.*150.*scratch.*/ }),
+    );
+    assert.ok(asked.includes(consoleTabMessages.startButton()));
   });
 });

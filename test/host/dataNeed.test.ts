@@ -4,7 +4,7 @@ import type { TestAccess } from '../../src/extension/extension.ts';
 import { access, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated } from './support/simulated.ts';
 
-describe('reading', () => {
+describe('polling', () => {
   let simulated: Simulated;
   const setStatusBar = (enabled: boolean | undefined): Thenable<void> =>
     vscode.workspace
@@ -27,7 +27,7 @@ describe('reading', () => {
     await simulated.simulator.close();
   });
 
-  it('does not begin before something on screen needs it', async () => {
+  it('does not start until a visible view needs data', async () => {
     const { treeView, quorumItem } = parts;
     await setConnections([simulated.setting]);
     assert.equal(treeView.view.visible, false);
@@ -36,14 +36,14 @@ describe('reading', () => {
     assert.equal(requests(), 0);
   });
 
-  it('begins when the tree is shown', async () => {
+  it('starts when the tree is shown', async () => {
     await vscode.commands.executeCommand('proxbox.clusters.focus');
     const { services } = parts;
     await eventually('a request', () => (requests() > 0 ? true : undefined));
     await eventually('the cluster to be shown', () => services.model.clusters()[0]);
   });
 
-  it('pauses when the tree is hidden, and goes on for the status bar item', async () => {
+  it('pauses when the tree is hidden, and resumes for the status bar item', async () => {
     const { quorumItem } = parts;
     await vscode.commands.executeCommand('workbench.view.explorer');
     const waitFor = (wanted: string): Promise<true> =>
@@ -58,12 +58,12 @@ describe('reading', () => {
     assert.ok(quorumItem.shown);
   });
 
-  it('leaves the command of the status bar item alone, so that no click is lost', async () => {
+  it('does not replace the command of the status bar item, which would drop clicks', async () => {
     const { quorumItem } = parts;
     const { command, tooltip } = quorumItem.shown ?? {};
     assert.ok(command);
     await vscode.commands.executeCommand('proxbox.view.refresh');
-    await eventually('the item to be drawn anew', () =>
+    await eventually('the item to be rendered again', () =>
       quorumItem.shown?.tooltip === tooltip ? undefined : true,
     );
     assert.equal(quorumItem.shown?.command, command);

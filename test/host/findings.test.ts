@@ -1,9 +1,11 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, closePages, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
-describe('findings in the list of problems', () => {
+describe('findings in the Problems panel', () => {
   let simulated: Simulated;
   const published = (): readonly [vscode.Uri, readonly vscode.Diagnostic[]][] =>
     vscode.languages
@@ -21,7 +23,7 @@ describe('findings in the list of problems', () => {
     await simulated.simulator.close();
   });
 
-  it('stand at the lines of their subjects in a document that opens with them and cannot be changed', async () => {
+  it('point to the relevant lines of a read-only document', async () => {
     await eventually(
       'rules to be found infeasible',
       () => (codes().includes('rule-infeasible') ? true : undefined),
@@ -34,7 +36,7 @@ describe('findings in the list of problems', () => {
     const { services } = await access();
     for (const { range, message, source, code } of diagnostics) {
       assert.equal(source, 'Proxbox');
-      assert.match(message, / Next: /);
+      assert.match(message, messagePattern(commonMessages.nextStep, { step: /.+/ }));
       assert.notEqual(document.getText(range), '', String(code));
     }
     const lonely = diagnostics.find(({ message }) => message.includes('lonely'));
@@ -51,7 +53,7 @@ describe('findings in the list of problems', () => {
       );
   });
 
-  it('follow what is changed in Proxmox, in the open document as well', async () => {
+  it('update together with the open document when Proxmox changes', async () => {
     const { services } = await access();
     const [[uri] = []] = published();
     assert.ok(uri);
@@ -71,7 +73,7 @@ describe('findings in the list of problems', () => {
     );
   });
 
-  it('go with their cluster', async () => {
+  it('are removed with their cluster', async () => {
     await setConnections(undefined);
     await eventually('the problems to be gone', () => (published().length === 0 ? true : undefined), codes);
   });

@@ -1,9 +1,11 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { access, closePages, eventually, openTabs, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
-describe('foresight in a real extension host', () => {
+describe('predictions in a real extension host', () => {
   let simulated: Simulated;
   const tabs = (): string[] => openTabs().map(({ label }) => label);
   const waitForTab = (label: string): Promise<true> =>
@@ -19,18 +21,21 @@ describe('foresight in a real extension host', () => {
     await simulated.simulator.close();
   });
 
-  it('opens what maintenance of a node would do from its row', async () => {
+  it('open the maintenance check from a node row', async () => {
     await vscode.commands.executeCommand('proxbox.node.maintenanceReadiness', 'node:foresight.lab/pve3');
-    await waitForTab('Maintenance pve3 on lab');
+    await waitForTab(
+      `${predictionPageMessages.maintenanceTitle()}: ${predictionPageMessages.maintenanceSubtitle({ node: 'pve3', cluster: 'lab' })}`,
+    );
   });
 
-  it('opens the page of a guest with why it is where it is, also when it is open already', async () => {
+  it('explain a placement on the guest page, and reuse the page if it is open', async () => {
     const { services } = await access();
     const resource = services.model.resource('ha:foresight.lab/vm:104');
     assert.ok(resource);
     await vscode.commands.executeCommand('proxbox.guest.explainPlacement', 'ha:foresight.lab/vm:104');
-    await waitForTab(`104 ${resource.name} on lab`);
+    const tab = guestPageMessages.tab({ guest: `104 ${resource.name}`, cluster: 'lab' });
+    await waitForTab(tab);
     await vscode.commands.executeCommand('proxbox.guest.explainPlacement', 'guest:foresight.lab/104');
-    assert.equal(tabs().filter((label) => label === `104 ${resource.name} on lab`).length, 1);
+    assert.equal(tabs().filter((label) => label === tab).length, 1);
   });
 });

@@ -1,12 +1,20 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
+import { verbWords } from '../../src/domain/text/verbWords.ts';
+import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
+import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, answering, eventually, setConnections, typing } from './support/access.ts';
 import { command } from './support/operator.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
-describe('orders from rows and alarms in a real extension host', () => {
+describe('HA operations in a real extension host', () => {
   let parts: TestAccess;
   let simulated: Simulated;
 
@@ -45,53 +53,90 @@ describe('orders from rows and alarms in a real extension host', () => {
   const run = (name: string, id: string, picks: readonly string[], button: string | null) =>
     command(name, id, { picks, buttons: button === null ? [] : [button] });
 
-  it('adds a guest without a question, and asks before it leaves', async () => {
-    const added = await run('proxbox.ha.add', 'guest:ha.lab/150', ['No group'], null);
-    assert.deepEqual(added, ['vm 150 scratch: HA manages it now.\n']);
+  it('add a guest without confirmation, and confirm its removal', async () => {
+    const added = await run('proxbox.ha.add', 'guest:ha.lab/150', [haCommandMessages.noGroup()], null);
+    assert.deepEqual(added, [`${vmLabel(150, 'scratch')}: ${haStepMessages.added()}\n`]);
     await eventually('the guest to be managed', () =>
       parts.services.model.guest('guest:ha.lab/150')?.haManaged === 'managed' ? true : undefined,
     );
-    const removed = await run('proxbox.ha.remove', 'guest:ha.lab/150', [], 'Remove from HA');
-    assert.match(removed[0] ?? '', /^Remove from HA vm 150 scratch on .*\nWhen its node fails/);
-    assert.equal(removed[1], 'vm 150 scratch: HA leaves it alone now.\n');
+    const { title, stops } = verbWords.remove_from_ha;
+    assert.ok(stops);
+    const removed = await run('proxbox.ha.remove', 'guest:ha.lab/150', [], title);
+    assert.match(
+      removed[0] ?? '',
+      startsWith(
+        messagePattern(haImpactMessages.confirmQuestion, {
+          operation: title,
+          subject: vmLabel(150, 'scratch'),
+        }),
+        stops,
+      ),
+    );
+    assert.equal(removed[1], `${vmLabel(150, 'scratch')}: ${haStepMessages.removed()}\n`);
   });
 
-  it('creates a group after saying what comes of it', async () => {
+  it('create a group after showing its effect', async () => {
     const said = await run(
       'proxbox.ha.createGroup',
       'cluster:ha.lab',
-      ['pve2|pve3', 'Only on nodes'],
-      'Create',
+      ['pve2|pve3', haImpactMessages.onlyNodes()],
+      haCommandMessages.createButton(),
     );
-    assert.match(said[0] ?? '', /^Create HA Group on-pve2 on .*\nNothing moves\./);
-    assert.equal(said[1], 'group on-pve2: Created.\n');
+    assert.match(
+      said[0] ?? '',
+      startsWith(
+        messagePattern(haCommandMessages.createTitle, {
+          target: haCommandMessages.groupLabel({ name: 'on-pve2' }),
+        }),
+        `\n${haImpactMessages.noMoves()}`,
+      ),
+    );
+    assert.equal(
+      said[1],
+      `${changeTextMessages.group({ name: 'on-pve2' })}: ${haStepMessages.sectionCreated()}\n`,
+    );
     assert.ok(world().store.groups.has('on-pve2'));
   });
 
-  it('moves a disk of one of the guests that lie on a full storage', async () => {
+  it('move a disk of one of the guests on a full storage', async () => {
     const guests = ['guest:ha.lab/110', 'guest:ha.lab/111'];
-    const picks = ['vm 111 ci-runner-2', 'nas'];
+    const picks = [vmLabel(111, 'ci-runner-2'), 'nas'];
     const said = await command('proxbox.guest.moveDisk', guests, { picks });
-    assert.deepEqual(said, ['vm 111 ci-runner-2: Disk scsi0 moved to nas.\n']);
+    assert.deepEqual(said, [
+      `${vmLabel(111, 'ci-runner-2')}: ${guestOperationMessages.diskMoved({ disk: 'scsi0', storage: 'nas' })}\n`,
+    ]);
     const diskOf = (vmid: number) => world().guests.get(vmid)?.config.get('scsi0')?.split(':')[0];
     assert.deepEqual([diskOf(110), diskOf(111)], ['local-zfs', 'nas']);
   });
 
-  it('says why HA gave up on a guest, and recovers it', async () => {
+  it('show why a resource is in the error state, and recover it', async () => {
     const id = 'ha:ha.lab/vm:104';
     const state = () => parts.services.model.resource(id)?.state;
     await admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 104, error: 'no such dongle' });
-    await run('proxbox.ha.setState', id, ['stopped'], 'Set Requested State');
+    await run('proxbox.ha.setState', id, ['stopped'], verbWords.set_ha_state.title);
     await run('proxbox.ha.setState', id, ['started'], null);
     await eventually('the error', () => (state() === 'error' ? true : undefined), state);
     await admin('/tasks/faults/clear', {});
-    const said = await run('proxbox.ha.recover', id, [], 'Recover');
-    assert.match(said[0] ?? '', /HA gave up on it on pve3: qmstart at \d\d:\d\d failed, no such dongle/);
-    assert.equal(said[1], 'vm 104 cad-licence: HA has it started.\n');
+    const said = await run('proxbox.ha.recover', id, [], haCommandMessages.recover());
+    assert.match(
+      said[0] ?? '',
+      inOrder(
+        messagePattern(haImpactMessages.inErrorOnNode, { node: 'pve3' }),
+        messagePattern(haImpactMessages.taskFailedAt, {
+          task: 'qmstart',
+          time: /\d\d:\d\d/,
+          status: 'no such dongle',
+        }),
+      ),
+    );
+    assert.equal(
+      said[1],
+      `${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
+    );
     assert.equal(world().guests.get(104)?.status, 'running');
   });
 
-  it('asks once on a double click, and leaves a guest alone that was recovered while it asked', async () => {
+  it('prompt once on a double click, and skip a guest that recovered while the dialog was open', async () => {
     const id = 'ha:ha.lab/vm:101';
     const force = async (crmState: 'error' | 'started'): Promise<void> => {
       simulated.simulator.world.command('lab', (behaviour, nowMs) =>
@@ -104,9 +149,12 @@ describe('orders from rows and alarms in a real extension host', () => {
     let ended = 0;
     const answer = async (text: unknown): Promise<string> => {
       said.push(text);
-      await eventually('the second click to end or to ask', () => ended > 0 || said.length > 1 || undefined);
+      await eventually(
+        'the second click to finish or to prompt',
+        () => ended > 0 || said.length > 1 || undefined,
+      );
       await force('started');
-      return 'Recover';
+      return haCommandMessages.recover();
     };
     const click = async (): Promise<void> => {
       await vscode.commands.executeCommand('proxbox.ha.recover', id);
@@ -120,8 +168,8 @@ describe('orders from rows and alarms in a real extension host', () => {
       ),
     );
     assert.deepEqual(said, [
-      'Recover vm 101 web-1?',
-      'vm 101 web-1: no longer in error, so nothing was done.',
+      haCommandMessages.recoverQuestion({ guests: vmLabel(101, 'web-1') }),
+      haCommandMessages.alreadyRecovered({ guests: vmLabel(101, 'web-1') }),
     ]);
   });
 });

@@ -1,5 +1,5 @@
-// Runs inside the extension host: mocha over every bundled *.test.cjs beside this file. The runner outside reads the
-// results from the file named by PROXBOX_TEST_REPORT; what the editor itself hears is only success or failure.
+// Runs every bundled *.test.cjs in this folder with Mocha, inside the extension host. The outer runner reads the
+// results from the file in PROXBOX_TEST_REPORT. VS Code itself sees only success or failure.
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import Mocha from 'mocha';

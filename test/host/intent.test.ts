@@ -2,9 +2,20 @@ import { strict as assert } from 'node:assert';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { approvalCommandMessages } from '../../src/extension/commands/deletion/approvalCommandMessages.ts';
+import { intentCommandMessages } from '../../src/extension/commands/intent/intentCommandMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { openComparison } from '../../src/extension/intent/comparison.ts';
+import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
+import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
+import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
+import { startsWith } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import {
   access,
   answering,
@@ -58,7 +69,7 @@ describe('intent documents in a real extension host', () => {
     await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
   });
   afterEach(async () => {
-    // Only what is active is reverted, and a page may open over the document meanwhile.
+    // Revert affects only the active editor, and a page may open over the document in the meantime.
     await eventually('the document to be reverted', async () => {
       const { document } = await vscode.window.showTextDocument(uri);
       await vscode.commands.executeCommand('workbench.action.files.revert');
@@ -110,7 +121,7 @@ describe('intent documents in a real extension host', () => {
     assert.ok(plan, JSON.stringify((await session()).standing()));
   };
 
-  it('show faults at their lines while they are typed', async () => {
+  it('show errors on the right lines while the user types', async () => {
     const editor = await show();
     await change(editor, 'cores: 2', 'coers: 2');
     const unknown = await waitForProblem(/coers/);
@@ -122,7 +133,7 @@ describe('intent documents in a real extension host', () => {
     await eventually('the problems to go', () => (problems().length === 0 ? true : undefined));
   });
 
-  it('offer fields of the schema, and nodes of the cluster as values', async () => {
+  it('complete schema fields and node names', async () => {
     const editor = await show();
     const offers = async (line: number, character: number): Promise<string[]> => {
       const { items } = await vscode.commands.executeCommand<vscode.CompletionList>(
@@ -143,7 +154,7 @@ describe('intent documents in a real extension host', () => {
       );
   });
 
-  it('explain a field where the pointer rests', async () => {
+  it('show a hover for a field', async () => {
     await show();
     const hovers = await vscode.commands.executeCommand<vscode.Hover[]>(
       'vscode.executeHoverProvider',
@@ -153,7 +164,7 @@ describe('intent documents in a real extension host', () => {
     assert.ok(hovers.length > 0);
   });
 
-  it('are planned against the live cluster; verdicts stand at the lines they come from', async () => {
+  it('are planned against the live cluster, with verdicts on the right lines', async () => {
     await show();
     await planNow();
     const blocked = await waitForProblem(/150/);
@@ -165,16 +176,16 @@ describe('intent documents in a real extension host', () => {
     );
     const titles = lenses.map(({ command }) => command?.title ?? '');
     assert.ok(
-      titles.some((title) => /Plan Again/.test(title)),
+      titles.some((title) => title.includes(intentCommandMessages.planAgain())),
       titles.join(),
     );
     assert.ok(
-      titles.some((title) => /Apply: off/.test(title)),
+      titles.some((title) => messagePattern(intentCommandMessages.applyUnavailable).test(title)),
       titles.join(),
     );
   });
 
-  it('are planned from the page of their plan without being asked for', async () => {
+  it('are planned from their plan page without a prompt', async () => {
     await show();
     await planNow();
     const before = (await session()).plan;
@@ -190,7 +201,7 @@ describe('intent documents in a real extension host', () => {
     assert.notEqual((await session()).plan, before);
   });
 
-  it('compare each change in the editor, now beside after, with what HA does', async () => {
+  it('show each change as a diff, including its effect on HA', async () => {
     await show();
     await planNow();
     const open = (await parts.intent.load()).documents.find(uri.toString());
@@ -201,11 +212,11 @@ describe('intent documents in a real extension host', () => {
     );
     assert.ok(diff.input instanceof vscode.TabInputTextDiff);
     const after = await vscode.workspace.openTextDocument(diff.input.modified);
-    assert.match(after.getText(), /until a second person agrees/);
-    assert.match(after.getText(), /# HA: .*105/);
+    assert.match(after.getText(), messagePattern(planPageMessages.diffDeletion));
+    assert.match(after.getText(), messagePattern(changeTextMessages.haConsequence, { consequence: /.*105/ }));
   });
 
-  it('keep the last plan, marked, when they no longer parse', async () => {
+  it('keep the last plan, marked as outdated, when they no longer parse', async () => {
     const editor = await show();
     await planNow();
     await change(editor, 'version: 1', 'version: [');
@@ -216,17 +227,18 @@ describe('intent documents in a real extension host', () => {
       () => now.standing(),
     );
     assert.ok(now.plan);
-    assert.equal(now.refusals()[0]?.short, 'document has errors');
+    assert.equal(now.refusals()[0]?.code, 'documentErrors');
   });
 
-  it('are not applied while writes are off, and are once they were opened', async () => {
+  it('are applied only after writes are turned on', async () => {
     const { intent } = parts.services.registry.active.get('intent') ?? {};
     assert.ok(intent);
     const editor = await show();
     await change(editor, 'vmid: 150', 'vmid: 161');
     (await parts.intent.load()).documents.sessionOf(editor.document);
     await planNow();
-    assert.equal((await session()).refusals()[0]?.short, 'writes off');
+    const [blocker] = (await session()).refusals();
+    assert.equal(blocker?.code, 'writesDisabled');
     let reported = '';
     await answering(
       'showErrorMessage',
@@ -235,10 +247,13 @@ describe('intent documents in a real extension host', () => {
       },
       async () => vscode.commands.executeCommand('proxbox.intent.apply', uri),
     );
-    assert.match(reported, /not applied, writes off/);
+    assert.match(reported, messagePattern(intentCommandMessages.notApplied, { reason: blocker.sentence }));
     assert.equal(simulated.simulator.world.cluster('lab').world.guests.has(161), false);
 
-    await assert.rejects(intent.changeSettings({ netbox_to_proxmox_enabled: true }), /Type allow-edit/);
+    await assert.rejects(
+      intent.changeSettings({ netbox_to_proxmox_enabled: true }),
+      messagePattern(storeMessages.confirmationMissing, { phrase: writesPhrase }),
+    );
     await answering(
       'showInformationMessage',
       () => undefined,
@@ -247,7 +262,7 @@ describe('intent documents in a real extension host', () => {
           vscode.commands.executeCommand('proxbox.intent.turnOnWrites', 'cluster:intent.lab'),
         ),
     );
-    // The plan that is shown was made anew with it.
+    // Turning on writes also replans the visible document.
     assert.deepEqual((await session()).refusals(), []);
     let question = '';
     await answering(
@@ -258,7 +273,7 @@ describe('intent documents in a real extension host', () => {
       },
       async () => vscode.commands.executeCommand('proxbox.intent.apply', uri),
     );
-    assert.match(question, /Apply 3 changes to lab/);
+    assert.match(question, messagePattern(changeTextMessages.applyQuestion, { count: 3, cluster: 'lab' }));
     const { follower } = await session();
     const run = await follower?.ended();
     assert.deepEqual(
@@ -268,7 +283,7 @@ describe('intent documents in a real extension host', () => {
     assert.equal(simulated.simulator.world.cluster('lab').world.guests.has(161), true);
   });
 
-  it('leave runs that can be opened by choosing one', async () => {
+  it('create runs that can be opened from a quick pick', async () => {
     let offered: unknown;
     await answering(
       'showQuickPick',
@@ -278,11 +293,16 @@ describe('intent documents in a real extension host', () => {
       },
       async () => vscode.commands.executeCommand('proxbox.intent.openRun'),
     );
-    assert.match(JSON.stringify(offered), /Apply to lab, 3 changes/);
-    await eventually('the page of the run', () => openTabs().find(({ label }) => /^Run: /.test(label)));
+    assert.match(
+      JSON.stringify(offered),
+      messagePattern(activityMessages.applyRun, { count: 3, cluster: 'lab' }),
+    );
+    await eventually('the page of the run', () =>
+      openTabs().find(({ label }) => startsWith(`${planPageMessages.runTitle()}: `).test(label)),
+    );
   });
 
-  it('leave a request that its asker may not approve, in a store of this connection alone', async () => {
+  it("create a request that its requester cannot approve, in the connection's own store", async () => {
     const views = await parts.write.load();
     await views.desk.refresh();
     const [request] = views.desk.picture('intent')?.requests ?? [];
@@ -290,7 +310,7 @@ describe('intent documents in a real extension host', () => {
     assert.equal(request.may?.approve.allowed, false);
     await answering(
       'showErrorMessage',
-      (message) => assert.match(String(message), /You asked for this, so somebody else decides/),
+      (message) => assert.match(String(message), messagePattern(approvalRequestMessages.ownRequest)),
       async () =>
         vscode.commands.executeCommand('proxbox.deletion.approve', {
           connectionId: 'intent',
@@ -303,19 +323,21 @@ describe('intent documents in a real extension host', () => {
     for (const row of rows) assert.ok(views.deletions.getTreeItem(row).accessibilityInformation?.label);
   });
 
-  it('have one page per request, however often it is opened', async () => {
+  it('open only one page per request', async () => {
     const { desk } = await parts.write.load();
     const [request] = desk.picture('intent')?.requests ?? [];
     assert.ok(request);
     const address = { connectionId: 'intent', requestId: request.id };
     await Promise.all([1, 2, 3].map(() => vscode.commands.executeCommand('proxbox.deletion.open', address)));
     const titles = () =>
-      openTabs().flatMap(({ label }) => (label.startsWith('Deletion request') ? label : []));
+      openTabs().flatMap(({ label }) =>
+        messagePattern(destroyRequestMessages.title).test(label) ? label : [],
+      );
     await eventually('the page', () => titles()[0], titles);
-    assert.deepEqual(titles(), [`Deletion request ${request.id}`]);
+    assert.deepEqual(titles(), [destroyRequestMessages.title({ id: request.id })]);
   });
 
-  it('leave requests that are rejected several at once with one reason, and decided on one at a time', async () => {
+  it('create requests that can be rejected together, but approved and executed only one at a time', async () => {
     const { intent } = parts.services.registry.active.get('intent') ?? {};
     assert.ok(intent);
     const { guestNodes } = simulated.simulator.world.cluster('lab').world.store;
@@ -336,7 +358,13 @@ describe('intent documents in a real extension host', () => {
     for (const verb of ['approve', 'execute'])
       await answering(
         'showErrorMessage',
-        (message) => assert.match(String(message), /^Only one request at a time/),
+        (message) =>
+          assert.equal(
+            message,
+            verb === 'approve'
+              ? approvalCommandMessages.approveOneAtATime()
+              : approvalCommandMessages.executeOneAtATime(),
+          ),
         async () => vscode.commands.executeCommand(`proxbox.deletion.${verb}`, rows[0], rows),
       );
     let asked = 0;
@@ -349,7 +377,7 @@ describe('intent documents in a real extension host', () => {
       async () =>
         answering(
           'showInformationMessage',
-          (message) => assert.equal(message, '2 requests rejected.'),
+          (message) => assert.equal(message, approvalViewMessages.rejectedCount({ count: 2 })),
           async () => vscode.commands.executeCommand('proxbox.deletion.reject', rows[0], rows),
         ),
     );
@@ -363,11 +391,11 @@ describe('intent documents in a real extension host', () => {
     );
   });
 
-  it('keep a journal that can be opened as a text and saved whole', async () => {
+  it('write an audit journal that can be opened and exported', async () => {
     await vscode.commands.executeCommand('proxbox.audit.open');
     const shown = vscode.window.activeTextEditor?.document;
     assert.equal(shown?.uri.scheme, 'proxbox-journal');
-    assert.match(shown.getText(), /#\d+ {2}done .*create/);
+    assert.match(shown.getText(), new RegExp(`#\\d+ {2}${activityMessages.succeeded()} .*create`));
     const saved = vscode.Uri.joinPath(parts.globalStorageUri, 'intent-test', 'journal.csv');
     await answering(
       'showSaveDialog',
@@ -389,11 +417,11 @@ describe('intent documents in a real extension host', () => {
       .get('intent')
       ?.intent.verifyAudit()) ?? { rows: null, intact: false };
     assert.equal(intact, true);
-    // Saving reads, and reading is not written down.
+    // An export only reads, so it adds no journal entry.
     assert.equal(rows.length - 1, verified);
   });
 
-  it('let nobody approve alone before the name of the server was typed', async () => {
+  it('allow self-approval only after the server name is typed', async () => {
     const { intent } = parts.services.registry.active.get('intent') ?? {};
     assert.ok(intent);
     const change = (typed: string) =>
@@ -414,7 +442,7 @@ describe('intent documents in a real extension host', () => {
     assert.equal(await allowed(), false);
     await change('intent');
     assert.equal(await allowed(), true);
-    // The way back asks nothing.
+    // Turning it off needs no confirmation.
     await change('');
     assert.equal(await allowed(), false);
   });

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { access, eventually } from './support/access.ts';
 
 describe('the log in a real extension host', () => {
-  it('never holds a credential, whoever writes it', async () => {
+  it('never contains a credential', async () => {
     const { services, logUri } = await access();
     const secret = '4b2f7c11-0d5e-4f7a-9a6e-2f1c7b9e8d33';
     const { logger } = services;

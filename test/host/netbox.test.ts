@@ -1,7 +1,11 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { netboxCommandMessages } from '../../src/extension/commands/inventory/netboxCommandMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import type { NetBoxViews } from '../../src/extension/inventory/netboxViews.ts';
+import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import {
   access,
@@ -39,7 +43,7 @@ describe('NetBox in a real extension host', () => {
     await vscode.workspace
       .getConfiguration('proxbox')
       .update('netbox', former, vscode.ConfigurationTarget.Global);
-    // The same text is typed into every box, so the token is put right afterwards.
+    // The same text is typed into every input box, so store the real token afterward.
     await typing(netbox.url, async () => vscode.commands.executeCommand('proxbox.netbox.connect'));
     await parts.services.secrets.store('@netbox', { kind: 'netbox', token: netbox.token });
     const { hostname, port } = new URL(netbox.url);
@@ -64,9 +68,9 @@ describe('NetBox in a real extension host', () => {
     await netbox.stop();
   });
 
-  it('is compared when its view is opened, and what differs is named without writing', async () => {
+  it('is compared when its view opens, and lists the differences without writing', async () => {
     await eventually(
-      'the server to tell of its NetBox',
+      'the server to report its NetBox',
       () => picture(),
       () => views.desk.pictures,
     );
@@ -79,19 +83,22 @@ describe('NetBox in a real extension host', () => {
     assert.ok(difference.changes.some(({ subject }) => subject === 'vm:lab/101'));
     const [server] = views.view.getChildren();
     const [lab] = server?.children ?? [];
-    assert.match(lab?.description ?? '', /^\d+ differ$/);
+    assert.match(lab?.description ?? '', messagePattern(netboxViewMessages.differences, { count: /^\d+/ }));
     assert.ok(
-      lab?.children.some(({ label, description }) => /^101 /.test(label) && description === 'not in NetBox'),
+      lab?.children.some(
+        ({ label, description }) =>
+          /^101 /.test(label) && description === netboxViewMessages.missingInNetBox(),
+      ),
     );
     await vscode.commands.executeCommand('proxbox.netbox.open', server);
-    await eventually('the page of the difference', () =>
+    await eventually('the differences page', () =>
       openTabs().some(({ label }) => label === 'NetBox') ? true : undefined,
     );
     await closePages();
     assert.equal(writes(), 0);
   });
 
-  it('gets the selected guest alone, after a question that names it', async () => {
+  it('receives only the selected guest, after a confirmation that names it', async () => {
     const row = `netbox/kept/vm:lab/101`;
     const asked: unknown[] = [];
     await answering(
@@ -102,11 +109,14 @@ describe('NetBox in a real extension host', () => {
       },
       () => vscode.commands.executeCommand('proxbox.netbox.update', { id: row }) as Promise<unknown>,
     );
-    assert.match(JSON.stringify(asked), /Write 1 object to NetBox .*101 web-1/);
+    assert.match(
+      JSON.stringify(asked),
+      inOrder(messagePattern(netboxCommandMessages.updateQuestion, { count: 1 }), '101 web-1'),
+    );
     assert.equal(writes(), 0);
     await answering(
       'showWarningMessage',
-      () => 'Update NetBox',
+      () => netboxCommandMessages.updateButton(),
       () => vscode.commands.executeCommand('proxbox.netbox.update', { id: row }) as Promise<unknown>,
     );
     const object = await eventually(
@@ -119,10 +129,13 @@ describe('NetBox in a real extension host', () => {
       (await netbox.all(vms)).map(({ name }) => name),
       ['web-1'],
     );
-    assert.match(parts.services.tree.tooltip(guest).markdown, /Site: Proxmox Default Site/);
+    assert.match(
+      parts.services.tree.tooltip(guest).markdown,
+      inOrder(`${netboxViewMessages.site()}: Proxmox Default Site`),
+    );
   });
 
-  /** Compares anew, runs a command, agrees to its question, and waits for the update. Resolves with the question. */
+  /** Compares again, runs a command, confirms its dialog and waits for the update. Resolves to the dialog's text. */
   const agreeTo = async (command: string, button: string): Promise<string> => {
     const target = { connectionId: 'kept', subjects: [] };
     const isAtRest = () => (picture()?.difference == null || picture()?.isComparing ? undefined : true);
@@ -143,21 +156,27 @@ describe('NetBox in a real extension host', () => {
     return question;
   };
 
-  it('adopts a machine that people entered, after a question that names it', async () => {
+  it('adopts a manually created VM after a confirmation that names it', async () => {
     const cluster = (await netbox.named('/virtualization/clusters/', 'lab')).id;
     const id = await netbox.put(vms, { name: 'scratch', cluster, description: 'ours' });
-    assert.match(await agreeTo('proxbox.netbox.adopt', 'It Is the Same'), /Is scratch in NetBox the one/);
+    assert.match(
+      await agreeTo('proxbox.netbox.adopt', netboxCommandMessages.adoptButton({ count: 1 })),
+      messagePattern(netboxCommandMessages.adoptOneQuestion, { object: 'scratch' }),
+    );
     const machine = await netbox.named(vms, 'scratch');
     assert.deepEqual([machine.id, machine.description], [id, 'ours']);
     assert.equal(parts.services.model.netbox('guest:kept.lab/150')?.object?.netboxId, id);
   });
 
-  it('marks the machine of a guest that is gone, and deletes it after a second question', async () => {
+  it('marks the VM of a deleted guest, and deletes it after a second confirmation', async () => {
     simulated.simulator.world.clusters.get('lab')?.world.guests.delete(150);
-    const marking = await agreeTo('proxbox.netbox.sweep', 'Mark as Decommissioning');
-    assert.match(marking, /Mark 1 virtual machine .*150 scratch/);
+    const marking = await agreeTo('proxbox.netbox.sweep', netboxCommandMessages.markButton());
+    assert.match(marking, inOrder(netboxCommandMessages.markQuestion({ count: 1 }), '150 scratch'));
     assert.match(JSON.stringify((await netbox.named(vms, 'scratch')).status), /decommissioning/);
-    assert.match(await agreeTo('proxbox.netbox.sweep', 'Delete from NetBox'), /Delete 1 virtual machine/);
+    assert.match(
+      await agreeTo('proxbox.netbox.sweep', netboxCommandMessages.deleteButton()),
+      messagePattern(netboxCommandMessages.deleteQuestion, { count: 1 }),
+    );
     assert.deepEqual(
       (await netbox.all(vms)).map(({ name }) => name),
       ['web-1'],

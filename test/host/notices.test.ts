@@ -1,10 +1,15 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
+import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
+import { extensionMessages } from '../../src/extension/extensionMessages.ts';
+import { startsWith } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, answering, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
-describe('notices in a real extension host', () => {
+describe('notifications in a real extension host', () => {
   let simulated: Simulated;
   let parts: TestAccess;
   const configuration = () => vscode.workspace.getConfiguration('proxbox.notifications');
@@ -22,7 +27,7 @@ describe('notices in a real extension host', () => {
     await simulated.simulator.close();
   });
 
-  it('tell a loss of quorum once, with a way on and one to their settings, until it is over', async () => {
+  it('report a loss of quorum once, with links, until quorum returns', async () => {
     const asked: string[] = [];
     const ended: string[] = [];
     const power = (isOn: boolean): void =>
@@ -34,7 +39,7 @@ describe('notices in a real extension host', () => {
       'withProgress',
       async (options, task) => {
         const { title = '' } = options as vscode.ProgressOptions;
-        if (!title.includes('no quorum')) return;
+        if (!title.includes(quorumAlarmMessages.noQuorum())) return;
         asked.push(title);
         await (task as (progress: vscode.Progress<object>) => Thenable<void>)({ report: () => undefined });
         ended.push(title);
@@ -42,18 +47,24 @@ describe('notices in a real extension host', () => {
       async () => {
         power(false);
         await eventually(
-          'the loss to be told',
+          'the loss to be reported',
           () => asked[0],
           () => parts.services.model.clusters()[0]?.record.quorum.state,
         );
         power(true);
-        await eventually('the notice to go', () => ended[0]);
+        await eventually('the notification to close', () => ended[0]);
       },
     );
     assert.equal(asked.length, 1);
     assert.match(
       asked[0] ?? '',
-      /^lab: no quorum 1\/3, \d+ guests at risk\. .*\[Open HA Status\]\(command:proxbox\.cluster\.openHaStatus\?\S+\) · \[Settings\]\(command:/,
+      startsWith(
+        `lab: ${quorumAlarmMessages.noQuorum()}`,
+        '1/3',
+        messagePattern(alarmMessages.guestsAtRisk, { count: /\d+/ }),
+        /\]\(command:proxbox\.cluster\.openHaStatus\?\S+\) · /,
+        `[${extensionMessages.settings()}](command:`,
+      ),
     );
   });
 });

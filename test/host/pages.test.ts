@@ -19,24 +19,24 @@ const content: PageContent = {
 describe('pages in a real extension host', () => {
   afterEach(closePages);
 
-  it('tell the log that they could not show what they were sent', async () => {
+  it('log a rendering failure', async () => {
     const { services } = await access();
-    const warnings: string[] = [];
+    const warnings: unknown[] = [];
     const page: ConsolePage = {
       about: 'test',
       onDidChange: new Emitter<void>().event,
-      // A block that no page knows, as a fault of ours would send it.
+      // An invalid block, as a bug in the extension would send it.
       build: () => ({ ...content, blocks: [{ id: 'x', kind: 'list' } as never] }),
       handle: () => undefined,
       dispose: () => undefined,
     };
     const shown = new ShownPage(
-      { ...services, logger: { ...services.logger, warn: (message) => warnings.push(message) } },
+      { ...services, logger: { ...services.logger, warn: (_message, data) => warnings.push(data) } },
       vscode.window.createWebviewPanel('proxbox.test', 'Page', vscode.ViewColumn.Active),
       page,
     );
     const warning = await eventually('a warning', () => warnings[0]);
-    assert.match(warning, /^proxbox\.test page could not show what it was sent: TypeError/);
+    assert.match(JSON.stringify(warning), /^\{"viewType":"proxbox\.test","reason":"TypeError/);
     shown.dispose();
   });
 });

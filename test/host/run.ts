@@ -1,5 +1,5 @@
-// Runs the host suite in a real extension host: starts the editor host with its test driver on loopback, opens the
-// workbench in a browser and lets it load this extension and the bundled tests from their folders.
+// Runs the host suite in a real extension host: starts the editor server on loopback with its test driver, and opens the
+// workbench in a browser, which loads this extension and the bundled tests from their folders.
 // Usage: node test/host/run.ts [--oldest] [--grep TEXT]
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ import {
 } from '../../scripts/lib/editorServer.ts';
 import { noticeKinds } from '../../src/domain/alarms/alarmKinds.ts';
 
-/** A notice must not take the answer that a test has ready for a question; the test of notices turns its kind on. */
+/** Keeps notifications from consuming the stubbed answers of other tests. The notification test enables its own kind. */
 const noNotices = Object.fromEntries(noticeKinds.map((kind) => [`proxbox.notifications.${kind}`, false]));
 
 const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 15 * 60_000;
@@ -24,7 +24,7 @@ const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-host-'));
 const grepAt = process.argv.indexOf('--grep');
 const grep = grepAt > 0 ? process.argv[grepAt + 1] : process.env.PROXBOX_TEST_GREP;
 
-/** Which editor host: the newest one, or the oldest one that the extension supports. */
+/** The editor version to test: the newest, or the oldest that the extension supports. */
 const host = process.argv.includes('--oldest') ? 'oldest' : 'newest';
 const suite = host === 'oldest' ? 'oldest' : 'host';
 
@@ -81,7 +81,7 @@ async function runInPage(page: Page, origin: string): Promise<number> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<number>((resolve) => {
     timer = setTimeout(() => {
-      announce(`host: the suite did not end within ${deadlineMs / 1000} s`);
+      announce(`host: the suite did not finish within ${deadlineMs / 1000} s`);
       resolve(1);
     }, deadlineMs);
   });
@@ -92,7 +92,7 @@ async function runInPage(page: Page, origin: string): Promise<number> {
     });
     void server?.process.exited.then((code) => {
       if (!ending) {
-        announce(`host: the editor host ended with ${code ?? 'a signal'}`);
+        announce(`host: the editor host exited with ${code ?? 'a signal'}`);
       }
       resolve(1);
     });
@@ -104,7 +104,7 @@ async function runInPage(page: Page, origin: string): Promise<number> {
     await page
       .screenshot({ path: path.join(resultsDir, `${suite}-failure.png`), timeout: 15_000 })
       .catch(() => undefined);
-    announce(`host: a picture of the workbench is in test-results/${suite}-failure.png`);
+    announce(`host: a screenshot of the workbench is in test-results/${suite}-failure.png`);
     for (const problem of problems.filter((text) => !text.includes('ENOTFOUND')).slice(-10)) {
       announce(`host: ${problem.slice(0, 1_000)}`);
     }

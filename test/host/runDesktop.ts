@@ -1,5 +1,5 @@
-// Runs the host suite in a desktop VS Code that is already on this machine: the one PROXBOX_VSCODE names, else `code` on
-// the PATH. Nothing is downloaded. Where there is none it says so and fails, because nothing was tested.
+// Runs the host suite in an installed desktop VS Code: the one in PROXBOX_VSCODE, or `code` on the PATH. Nothing is downloaded.
+// It fails if there is none, because nothing would be tested.
 // Usage: node test/host/runDesktop.ts
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -8,7 +8,7 @@ import path from 'node:path';
 import { runTests } from '@vscode/test-electron';
 import { announce, rootDir } from '../../scripts/lib/base.mjs';
 
-/** Path of the `code` command, or `null`. */
+/** Returns the path of the `code` command, or `null`. */
 function findDesktop(): string | null {
   const named = process.env.PROXBOX_VSCODE;
   if (named !== undefined && named !== '') return named;

@@ -1,7 +1,18 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { storageLabel } from '../../src/domain/text/labels.ts';
 import { runPageAction } from '../../src/extension/commands/pageAction.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
+import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
+import { taskLogTextMessages } from '../../src/ui/changes/taskLogTextMessages.ts';
+import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
+import { searchMessages } from '../../src/ui/search/searchMessages.ts';
+import { failedTaskMessages } from '../../src/ui/tasks/failedTaskMessages.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
+import { startsWith } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, answering, closePages, eventually, openTabs, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
@@ -10,7 +21,7 @@ interface CapturedPick {
   readonly done: Thenable<unknown>;
 }
 
-/** The quick pick that a command opens, to type into it. */
+/** Runs a command and captures the quick pick that it opens. */
 async function capturePick(run: () => Thenable<unknown>): Promise<CapturedPick> {
   const original = vscode.window.createQuickPick;
   let shown: vscode.QuickPick<vscode.QuickPickItem> | undefined;
@@ -35,7 +46,7 @@ async function capturePick(run: () => Thenable<unknown>): Promise<CapturedPick> 
   }
 }
 
-/** Presses Enter in the pick until the command that opened it has ended: the first press may come before it shows. */
+/** Presses Enter until the command finishes, because the first press may come before the quick pick is shown. */
 async function acceptUntil(done: Thenable<unknown>): Promise<void> {
   const accepting = setInterval(
     () => void vscode.commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem'),
@@ -69,7 +80,7 @@ describe('pages and searching in a real extension host', () => {
   const waitForTab = (label: string): Promise<string> =>
     eventually(`a tab ${label}`, () => labels().find((found) => found === label), labels);
 
-  it('searching finds by number and opens the page of what is accepted', async () => {
+  it('search finds a guest by VMID and opens its page', async () => {
     const guest = [...parts.services.model.index('cluster:pages.lab').ids.guest][0] ?? '';
     const vmid = guest.slice(guest.lastIndexOf('/') + 1);
     const pick = await capturePick(() => vscode.commands.executeCommand('proxbox.view.search'));
@@ -84,7 +95,7 @@ describe('pages and searching in a real extension host', () => {
     await closePages();
   });
 
-  it('asking what if a node fails finds the node of any cluster by its name', async () => {
+  it('What If finds a node of any cluster by name', async () => {
     const pick = await capturePick(() => vscode.commands.executeCommand('proxbox.cluster.whatIf'));
     pick.shown.value = 'pve2';
     await eventually(
@@ -100,28 +111,35 @@ describe('pages and searching in a real extension host', () => {
     await closePages();
   });
 
-  it('the log of a task opens from any page that names it', async () => {
+  it('a page action opens a task log', async () => {
     const [task] = simulated.simulator.world.cluster('lab').world.tasks.ofNode('pve1');
     assert.ok(task);
     task.log.unshift('a line of this task');
     await runPageAction(parts.services, { kind: 'taskLog', id: 'cluster:pages.lab', upid: task.upid });
     const text = vscode.window.activeTextEditor?.document.getText() ?? '';
-    assert.match(text, /^# Task UPID:pve1:.*\na line of this task\n/s);
+    assert.match(
+      text,
+      startsWith(
+        '# ',
+        messagePattern(taskLogTextMessages.headerWithTime, { upid: task.upid }),
+        '\na line of this task\n',
+      ),
+    );
     await closePages();
   });
 
-  it('storages and failed tasks have pages of their own', async () => {
+  it('storages and failed tasks have their own pages', async () => {
     const [storage] = parts.services.model.index('cluster:pages.lab').ids.storage;
     await vscode.commands.executeCommand('proxbox.cluster.capacity', storage);
     await vscode.commands.executeCommand('proxbox.cluster.capacity');
     await vscode.commands.executeCommand('proxbox.cluster.failedTasks', 'node:pages.lab/pve1');
     const { name, node } = parts.services.model.storage(storage ?? '') ?? assert.fail();
-    const tab = `${node === null ? name : `${name} on ${node}`} in lab`;
-    for (const label of [tab, 'Capacity', 'Failed tasks']) await waitForTab(label);
+    const tab = capacityMessages.storageTab({ storage: storageLabel({ name, node }), cluster: 'lab' });
+    for (const label of [tab, capacityMessages.title(), failedTaskMessages.title()]) await waitForTab(label);
     await closePages();
   });
 
-  it('searching for an address finds its guest', async () => {
+  it('search finds a guest by IP address', async () => {
     const lab = simulated.simulator.world.cluster('lab').world;
     const guest = [...lab.guests.values()].find(
       ({ startedAtMs, config }) => startedAtMs !== null && config.get('agent') === '1',
@@ -144,7 +162,7 @@ describe('pages and searching in a real extension host', () => {
     await pick.done;
   });
 
-  it('searching for what is not there says so, and closing it opens nothing', async () => {
+  it('search shows a hint if nothing matches, and opens nothing when closed', async () => {
     const pick = await capturePick(() => vscode.commands.executeCommand('proxbox.view.search'));
     pick.shown.value = 'a';
     await eventually('hits', () => (pick.shown.items.length > 0 ? true : undefined));
@@ -153,7 +171,9 @@ describe('pages and searching in a real extension host', () => {
       'no hits',
       () =>
         pick.shown.items.map(({ label }) => label).join() ===
-        'Nothing matches. Filters: state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped'
+        searchMessages.noResults({
+          filters: 'state: cluster: node: tag: pool: is:ha is:problem is:down is:stopped',
+        })
           ? true
           : undefined,
       () => pick.shown.items.map(({ label }) => label),
@@ -163,7 +183,7 @@ describe('pages and searching in a real extension host', () => {
     assert.deepEqual(labels(), []);
   });
 
-  it('searching goes on while the fleet changes, and keeps the item that is active', async () => {
+  it('search results update with the fleet and keep the active item', async () => {
     const running = [...parts.services.model.index('cluster:pages.lab').guestsIn('state', 'running')];
     const first = simulated.simulator.world.cluster('lab').world.guests.get(numberOf(running[0] ?? ''));
     assert.ok(first && running.length > 1);
@@ -195,7 +215,7 @@ describe('pages and searching in a real extension host', () => {
     await pick.done;
   });
 
-  it('the filter narrows while it is typed and stays when accepted', async () => {
+  it('the filter applies while typing and stays after the quick pick closes', async () => {
     const pick = await capturePick(() => vscode.commands.executeCommand('proxbox.view.filter'));
     pick.shown.value = 'lab';
     await eventually('the filter', () => (parts.services.tree.filter.text === 'lab' ? true : undefined));
@@ -205,14 +225,14 @@ describe('pages and searching in a real extension host', () => {
     assert.equal(parts.services.tree.filter.text, '');
   });
 
-  it('opens one HA status page however often it is asked for', async () => {
+  it('opens only one HA status page', async () => {
     await Promise.all(
       [1, 2, 3].map(() =>
         vscode.commands.executeCommand('proxbox.cluster.openHaStatus', 'cluster:pages.lab'),
       ),
     );
-    await waitForTab('HA status: lab');
-    assert.deepEqual(labels(), ['HA status: lab']);
+    await waitForTab(haStatusMessages.clusterTab({ cluster: 'lab' }));
+    assert.deepEqual(labels(), [haStatusMessages.clusterTab({ cluster: 'lab' })]);
   });
 
   it('opens a page per guest, from its row or from its HA resource', async () => {
@@ -229,13 +249,18 @@ describe('pages and searching in a real extension host', () => {
     assert.equal(labels().filter((label) => label.startsWith(`${guest.vmid} `)).length, 1);
   });
 
-  it('shows guests that are clicked one after the other in one tab, and keeps one that is clicked twice', async () => {
+  it('reuses a preview tab for single clicks, and keeps a guest that is opened twice', async () => {
     await closePages();
     const [a, b, c] = [...parts.services.model.index('cluster:pages.lab').ids.guest];
     assert.ok(a && b && c);
     for (const id of [a, b, b, a, c])
       await vscode.commands.executeCommand('proxbox.guest.open', id, 'preview');
-    const expected = [b, c].map((id) => `${numberOf(id)} ${parts.services.model.guest(id)?.name} on lab`);
+    const expected = [b, c].map((id) =>
+      guestPageMessages.tab({
+        guest: `${numberOf(id)} ${parts.services.model.guest(id)?.name}`,
+        cluster: 'lab',
+      }),
+    );
     await eventually('two tabs', () => labels().join() === expected.join() || undefined, labels);
   });
 
@@ -243,7 +268,7 @@ describe('pages and searching in a real extension host', () => {
     await closePages();
     await eventually('no tab', () => (labels().length === 0 ? true : undefined), labels);
     await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', 'cluster:pages.lab');
-    await waitForTab('HA status: lab');
+    await waitForTab(haStatusMessages.clusterTab({ cluster: 'lab' }));
   });
 
   it('opens the timeline of a cluster, and of a guest from its HA resource', async () => {
@@ -252,15 +277,34 @@ describe('pages and searching in a real extension host', () => {
     const guest = parts.services.model.guestOf(resource ?? '');
     assert.ok(resource && guest);
     await vscode.commands.executeCommand('proxbox.cluster.timeline', 'cluster:pages.lab');
-    await waitForTab('Timeline lab, last hour');
+    await waitForTab(
+      timelinePageMessages.tab({
+        subtitle: timelinePageMessages.subtitle({ scope: 'lab', range: timelinePageMessages.lastHour() }),
+      }),
+    );
     await vscode.commands.executeCommand('proxbox.cluster.timeline', { id: resource });
-    await waitForTab(`Timeline lab, guest ${guest.vmid}, last 24 hours`);
+    await waitForTab(
+      timelinePageMessages.tab({
+        subtitle: timelinePageMessages.subtitleForGuest({
+          scope: 'lab',
+          vmid: guest.vmid,
+          range: timelinePageMessages.lastDay(),
+        }),
+      }),
+    );
     await vscode.commands.executeCommand('proxbox.cluster.timeline');
-    await waitForTab('Timeline all clusters, last hour');
+    await waitForTab(
+      timelinePageMessages.tab({
+        subtitle: timelinePageMessages.subtitle({
+          scope: commonMessages.allClusters(),
+          range: timelinePageMessages.lastHour(),
+        }),
+      }),
+    );
     await closePages();
   });
 
-  it('saves the timeline of a cluster as the file that is asked for', async () => {
+  it('exports the timeline in the format of the chosen file', async () => {
     for (const [ending, start] of [
       ['csv', /^time,notBefore,end,cluster,kind,subject/],
       ['json', /^\[\s*(\{|\])/],
@@ -281,10 +325,10 @@ describe('pages and searching in a real extension host', () => {
     }
   });
 
-  it('opens the page of all clusters for an argument that is none of ours', async () => {
+  it('opens the page of all clusters for an invalid argument', async () => {
     await closePages();
     for (const nonsense of [{ id: 7 }, ['x'], 'cluster:none.none', 42])
       await vscode.commands.executeCommand('proxbox.cluster.openHaStatus', nonsense);
-    await waitForTab('HA status');
+    await waitForTab(haStatusMessages.tab());
   });
 });

@@ -4,13 +4,16 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { maxConnections } from '../../src/extension/settings/connectionSettings.ts';
+import { settingMessages } from '../../src/extension/settings/settingMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, answering, eventually, setConnections } from './support/access.ts';
 
-describe('settings with nonsense in a real extension host', () => {
+describe('invalid settings in a real extension host', () => {
   let parts: TestAccess;
   const notices: string[] = [];
 
-  /** Takes a list over and resolves when the extension has read it. */
+  /** Sets the connection list and waits until the extension has read it. */
   async function take(list: unknown): Promise<void> {
     const changed = new Promise<void>((resolve) => {
       const subscription = parts.services.registry.onDidChange(() => {
@@ -36,14 +39,14 @@ describe('settings with nonsense in a real extension host', () => {
   beforeEach(() => notices.splice(0));
   after(() => setConnections(undefined));
 
-  it('a text where the list belongs leaves nothing connected and says so', async () => {
+  it('a string instead of a list connects nothing and shows a warning', async () => {
     await take('everything');
     assert.deepEqual(ids(), []);
     assert.equal(notices.length, 1);
-    assert.match(notices[0] ?? '', /^The connection list cannot be used: expected a list/);
+    assert.equal(notices[0], settingMessages.invalidList({ reason: settingMessages.notAList() }));
   });
 
-  it('wrong entries cost themselves only, and are told in one notice that names the first', async () => {
+  it('invalid entries are skipped, with one warning that names the first', async () => {
     await take([
       off('good'),
       'text',
@@ -57,25 +60,31 @@ describe('settings with nonsense in a real extension host', () => {
     ]);
     assert.deepEqual(ids(), ['good', 'also-good']);
     assert.equal(notices.length, 1);
-    assert.match(notices[0] ?? '', /^Connection entry 2 cannot be used \(and 6 more\): /);
+    assert.match(
+      notices[0] ?? '',
+      inOrder(
+        messagePattern(settingMessages.invalidConnection, { name: '#2' }),
+        settingMessages.moreProblems({ count: 6 }),
+      ),
+    );
   });
 
-  it('the same faults are not told twice', async () => {
+  it('the same errors are not reported twice', async () => {
     await take([off('good'), 'text']);
     assert.equal(notices.length, 1);
     await take([{ ...off('good'), name: 'Renamed' }, 'text']);
     assert.equal(notices.length, 1);
   });
 
-  it('a name that would break a line or a message is shown as text', async () => {
+  it('control characters in a name are removed from the warning', async () => {
     await take([{ id: 'evil\u0000\u202e\n<img src=x>', name: 'x', kind: 'demo' }]);
     assert.equal(notices.length, 1);
     assert.doesNotMatch(notices[0] ?? '', /[\p{Cc}\u202e]/u);
   });
 
-  it('ten thousand entries end at the limit, at once', async () => {
-    // Written as a person or a tool would, into the file; the editor's own way of writing takes minutes for so many. A list of
-    // the remote machine counts there.
+  it('ten thousand entries are cut off at the limit without delay', async () => {
+    // Write the file directly, because the configuration API takes minutes for this many entries. The remote
+    // machine's list takes precedence here.
     const file = path.join(parts.globalStorageUri.fsPath, '..', '..', '..', 'Machine', 'settings.json');
     await take([]);
     const settings: Record<string, unknown> = JSON.parse(readFileSync(file, 'utf8'));
@@ -85,16 +94,19 @@ describe('settings with nonsense in a real extension host', () => {
       (text) => void notices.push(String(text)),
       async () => {
         writeFileSync(file, JSON.stringify({ ...settings, 'proxbox.connections': list }));
-        await eventually('the list to be taken over', () => (ids().length > 0 ? true : undefined));
+        await eventually('the list to be applied', () => (ids().length > 0 ? true : undefined));
       },
     );
     assert.equal(ids().length, maxConnections);
-    assert.match(notices[0] ?? '', /the list ends here, after 100 connections: 9900 more are left out/);
+    assert.match(
+      notices[0] ?? '',
+      messagePattern(settingMessages.tooManyConnections, { max: 100, ignored: 9900 }),
+    );
     writeFileSync(file, JSON.stringify(settings));
     await eventually('the list to be empty', () => (ids().length === 0 ? true : undefined));
   });
 
-  it('an entry keeps its place when another is added beside ones that make no sense', async () => {
+  it('saving a connection preserves the invalid entries and the order', async () => {
     await take(['text', off('good')]);
     await vscode.commands.executeCommand('proxbox.demo.start');
     await eventually('the demo to be on', () =>
@@ -104,7 +116,7 @@ describe('settings with nonsense in a real extension host', () => {
     assert.deepEqual(list, ['text', { ...off('good'), enabled: true }]);
   });
 
-  it('an interval and a switch of the wrong kind read as the default', async () => {
+  it('values of the wrong type fall back to the default', async () => {
     const configuration = vscode.workspace.getConfiguration('proxbox');
     const target = vscode.ConfigurationTarget.Global;
     try {
@@ -113,7 +125,7 @@ describe('settings with nonsense in a real extension host', () => {
         assert.equal(parts.services.openOptions.pollIntervalMs(), 15_000, JSON.stringify(nonsense));
       }
       await configuration.update('statusBar.enabled', 'no', target);
-      assert.ok(parts.quorumItem.shown, 'only false hides what warns of lost quorum');
+      assert.ok(parts.quorumItem.shown, 'only false hides the status bar item');
     } finally {
       await configuration.update('pollIntervalSeconds', undefined, target);
       await configuration.update('statusBar.enabled', undefined, target);

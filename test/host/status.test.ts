@@ -1,6 +1,12 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
+import { extensionMessages } from '../../src/extension/extensionMessages.ts';
+import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
+import { inOrder, quorateText, startsWith } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
@@ -26,7 +32,7 @@ describe('the status bar item in a real extension host', () => {
     );
   const good = /^\$\((pass|info)\)/;
 
-  it('is never good before quorum was reported', async () => {
+  it('does not show a healthy state before quorum is reported', async () => {
     const seen = new Set<string>();
     const look = (): void => {
       const quorum = parts.services.model.clusters()[0]?.record.quorum.state;
@@ -42,13 +48,21 @@ describe('the status bar item in a real extension host', () => {
       [...seen].filter((shown) => good.test(shown)),
       [],
     );
-    await waitForText(/^\$\(pass\) quorate 3\/3 · can lose 1$/);
+    assert.equal(
+      await waitForText(startsWith(`$(pass) ${quorateText(3, 1)}`)),
+      `$(pass) ${quorateText(3, 1)}`,
+    );
   });
 
-  it('has a name, a sentence for screen readers, a table and a click that leads to the page', () => {
+  it('has a name, an accessible label, a tooltip table and a command', () => {
     const item = parts.quorumItem.shown;
-    assert.equal(item?.name, 'Proxbox Quorum');
-    assert.match(item?.accessibilityInformation?.label ?? '', /^Proxbox quorum: lab, .*quorate/);
+    assert.equal(item?.name, extensionMessages.statusBarName());
+    assert.match(
+      item?.accessibilityInformation?.label ?? '',
+      messagePattern(statusBarMessages.accessibleQuorum, {
+        status: inOrder('lab', quorumStateMessages.quorate()),
+      }),
+    );
     assert.ok(item?.tooltip instanceof vscode.MarkdownString);
     assert.match(item.tooltip.value, /\| *lab *\|/);
     assert.ok(
@@ -61,7 +75,7 @@ describe('the status bar item in a real extension host', () => {
     assert.equal(item.backgroundColor, undefined);
   });
 
-  it('is never good while the cluster does not answer, and good again afterwards', async () => {
+  it('does not show a healthy state while the cluster is unreachable', async () => {
     const { simulator } = simulated;
     const readAgain = async (): Promise<void> => {
       await parts.services.registry.active
@@ -75,7 +89,7 @@ describe('the status bar item in a real extension host', () => {
     await waitForText(/^\$\((debug-disconnect|history|question)\) /);
     const seen: string[] = [];
     const subscription = parts.services.model.onDidChange(() => seen.push(text() ?? ''));
-    // Several rounds of reading fail meanwhile.
+    // Let several polls fail.
     await eventually(
       'three more changes',
       async () => {
@@ -92,10 +106,10 @@ describe('the status bar item in a real extension host', () => {
     simulator.faults.get('lab')?.set({ kind: 'none' });
     await simulator.updateListeners();
     await parts.services.registry.active.get('status')?.connection.refresh();
-    await waitForText(/^\$\(pass\) quorate 3\/3/);
+    await waitForText(startsWith(`$(pass) ${quorateText(3)}`));
   });
 
-  it('takes the error background without quorum, and gives it back when acknowledged, never the words', async () => {
+  it('turns red without quorum, and keeps only the text after acknowledgment', async () => {
     const { world } = simulated.simulator;
     const names = simulated.simulator.clusters[0]?.nodes.slice(1) ?? [];
     const setPower = (on: boolean): void =>
@@ -103,7 +117,7 @@ describe('the status bar item in a real extension host', () => {
         for (const name of names) behaviour.setNodePower(name, on, nowMs);
       });
     setPower(false);
-    await waitForText(/^\$\(error\) lab: no quorum 1\/3/);
+    await waitForText(startsWith(`$(error) lab: ${quorumAlarmMessages.noQuorum()}`, '1/3'));
     const background = (): string | undefined => parts.quorumItem.shown?.backgroundColor?.id;
     assert.equal(background(), 'statusBarItem.errorBackground');
     await vscode.commands.executeCommand('proxbox.quorum.acknowledge');
@@ -112,7 +126,10 @@ describe('the status bar item in a real extension host', () => {
       () => (background() === undefined ? true : undefined),
       background,
     );
-    assert.match(text() ?? '', /acknowledged · .*no quorum 1\/3/);
+    assert.match(
+      text() ?? '',
+      inOrder(statusBarMessages.acknowledged(), quorumAlarmMessages.noQuorum(), '1/3'),
+    );
     setPower(true);
   });
 });

@@ -1,7 +1,11 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import type { RowElement } from '../../src/extension/trees/fleetTreeProvider.ts';
+import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
+import { startsWith } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type Simulated, showSimulator } from './support/simulated.ts';
 
@@ -21,7 +25,7 @@ describe('the Clusters tree in a real extension host', () => {
     await simulated.simulator.close();
   });
 
-  /** Every row that can be reached, as the editor gets it. */
+  /** Returns every row of the tree as VS Code receives it. */
   function allRows(): { element: RowElement; item: vscode.TreeItem }[] {
     const { provider } = parts.treeView;
     const visit = (element: RowElement): { element: RowElement; item: vscode.TreeItem }[] => [
@@ -32,7 +36,7 @@ describe('the Clusters tree in a real extension host', () => {
   }
   const idOf = (item: vscode.TreeItem): string => item.id ?? '';
 
-  it('gives every row an id of its own that names its cluster', () => {
+  it('gives every row a unique ID that includes its cluster', () => {
     const ids = allRows().map(({ item }) => idOf(item));
     assert.ok(ids.length > 40, `${ids.length} rows`);
     assert.equal(new Set(ids).size, ids.length);
@@ -42,11 +46,11 @@ describe('the Clusters tree in a real extension host', () => {
     );
   });
 
-  it('gives every row words for screen readers, and no row a name that could form an icon or a line', () => {
+  it('gives every row an accessible label and no control characters', () => {
     for (const { item } of allRows()) {
       const spoken = item.accessibilityInformation?.label ?? '';
       assert.match(spoken, /, /, idOf(item));
-      // A row's text is drawn as it is; only control characters could do harm.
+      // Rows are rendered as plain text, so only control characters could do harm.
       for (const text of [spoken, String(item.label), String(item.description ?? '')])
         assert.doesNotMatch(text, /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u, idOf(item));
     }
@@ -58,7 +62,7 @@ describe('the Clusters tree in a real extension host', () => {
       for (const child of provider.getChildren(element)) assert.equal(provider.getParent(child), element);
   });
 
-  it('resolves a hover text for every row without trusting names in it', async () => {
+  it('resolves an untrusted, escaped tooltip for every row', async () => {
     const { provider } = parts.treeView;
     for (const { element, item } of allRows()) {
       const { tooltip } = await provider.resolveTreeItem(item, element);
@@ -69,7 +73,7 @@ describe('the Clusters tree in a real extension host', () => {
     }
   });
 
-  it('reveals a row with the keyboard focus on it, and keeps it selected while rows change', async () => {
+  it('reveals a row and gives it the keyboard focus', async () => {
     const { treeView } = parts;
     const node = 'node:tree.lab/pve-lab-02';
     const known = allRows().find(({ item }) => idOf(item).startsWith('node:tree.lab/'));
@@ -81,7 +85,7 @@ describe('the Clusters tree in a real extension host', () => {
     );
     assert.equal(treeView.view.visible, true);
 
-    // The list has the keyboard: its own command moves on from the revealed row.
+    // If the list has the focus, its own commands continue from the revealed row.
     await vscode.commands.executeCommand('list.focusDown');
     await vscode.commands.executeCommand('list.select');
     const next = await eventually('the next row to be selected', () => {
@@ -92,18 +96,18 @@ describe('the Clusters tree in a real extension host', () => {
     assert.equal(nodes.indexOf(next), nodes.indexOf(id) + 1);
   });
 
-  it('announces only rows that read differently, and keeps identity, selection and ids', async () => {
+  it('refreshes only changed rows, and keeps elements, selection and IDs', async () => {
     const { treeView, services } = parts;
     const { provider } = treeView;
-    // The editor knows no row below one that was announced, selected or not, until it has asked for them again.
+    // After a row is refreshed, VS Code forgets its descendants, even selected ones, until it requests them again.
     const selection = (): Promise<string> =>
       eventually('a selected row', () => treeView.view.selection[0]?.id);
     const selected = await selection();
     const before = new Map(allRows().map(({ element }) => [element.id, element]));
     const collapsed: string[] = [];
     const announced: (RowElement | null)[] = [];
-    // How many rows change is not up to this test: two readings that a busy machine misses make a whole cluster "last known".
-    // So each announced row is compared with how it looked before.
+    // The test cannot control how many rows change: two missed polls on a busy machine make a whole cluster stale. So
+    // compare each refreshed row with its previous content.
     const lookOf = (element?: RowElement): string =>
       JSON.stringify([
         element === undefined ? null : provider.getTreeItem(element),
@@ -133,8 +137,10 @@ describe('the Clusters tree in a real extension host', () => {
       lab.world.revision += 1;
       await services.registry.active.get('tree')?.connection.refresh();
       await eventually(
-        'the guest to read as stopped',
-        () => String(provider.getTreeItem({ id }).description).startsWith('stopped') || undefined,
+        'the guest to show as stopped',
+        () =>
+          String(provider.getTreeItem({ id }).description).startsWith(guestStateMessages.stopped()) ||
+          undefined,
         () => provider.getTreeItem({ id }).description,
       );
       await eventually('the change to be announced', () => announced.find((element) => element?.id === id));
@@ -148,15 +154,24 @@ describe('the Clusters tree in a real extension host', () => {
     }
   });
 
-  it('narrows to problems and says so above the rows', async () => {
+  it('filters to problems and shows the filter above the rows', async () => {
     const { treeView } = parts;
     const all = allRows().length;
     await vscode.commands.executeCommand('proxbox.view.showProblemsOnly');
-    assert.match(treeView.view.message ?? '', /^Filter: problems only, \d+ of \d+ rows shown\./);
+    assert.match(
+      treeView.view.message ?? '',
+      startsWith(
+        messagePattern(treeMessages.filterSummary, {
+          filter: treeMessages.filterProblems(),
+          shown: /\d+/,
+          total: /\d+/,
+        }),
+      ),
+    );
     assert.ok(allRows().length < all);
     await vscode.commands.executeCommand('proxbox.view.clearFilter');
     assert.equal(allRows().length, all);
-    assert.doesNotMatch(treeView.view.message ?? '', /Filter/);
+    assert.doesNotMatch(treeView.view.message ?? '', messagePattern(treeMessages.filterSummary));
   });
 
   it('groups guests as chosen, keeps the selected guest, and remembers the choice for this window', async () => {
@@ -189,7 +204,7 @@ describe('the Clusters tree in a real extension host', () => {
     assert.equal(services.windowState.get('proxbox.guestGrouping'), 'automatic');
   });
 
-  it('acts on the row of a page that its context menu was opened on', async () => {
+  it("runs commands on the row that a page's context menu passes", async () => {
     const [resource = ''] = parts.services.model.index('cluster:tree.lab').ids.ha;
     const handed = { webviewSection: 'ha', rowId: resource, hasNode: true, webview: 'proxbox.haStatus' };
     await vscode.commands.executeCommand('proxbox.row.copyId', handed);

@@ -3,20 +3,43 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
+import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import { writesPhrase } from '../../src/contract/intent/settings.ts';
+import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
+import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
+import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
+import { verbWords } from '../../src/domain/text/verbWords.ts';
 import { type EmbeddedAggregator, startEmbeddedAggregator } from '../../src/extension/aggregatorHost.ts';
+import { haCommandMessages } from '../../src/extension/commands/operate/haCommandMessages.ts';
+import { operationCommandMessages } from '../../src/extension/commands/operate/operationCommandMessages.ts';
 import { snapshotScheme } from '../../src/extension/documentSchemes.ts';
 import type { TestAccess } from '../../src/extension/extension.ts';
 import { startSimulator } from '../../src/simulator/simulator.ts';
+import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { rollbackRequestMessages } from '../../src/ui/changes/rollbackRequestMessages.ts';
+import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
+import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.ts';
+import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { access, closePages, eventually, extensionId, openTabs, setConnections } from './support/access.ts';
 import { command, typedInTerminals } from './support/operator.ts';
 
-/** Two people with a console each, over one aggregator. */
+/** Two users, each with their own connection to the same aggregator. */
 const people = ['mira', 'tom'] as const;
 const node = 'node:mira.lab/pve1';
 const waitMs = 120_000;
+const bothGuestsMoved = messagePattern(runStateMessages.guestsCompleted, {
+  activity: /^[A-Z][\w ]+ pve1/,
+  succeeded: 2,
+  total: 2,
+});
 
-describe('a day of an operator', function () {
+describe("an operator's day", function () {
   this.timeout(420_000);
   let parts: TestAccess;
   let simulator: Awaited<ReturnType<typeof startSimulator>>;
@@ -54,7 +77,7 @@ describe('a day of an operator', function () {
       })),
     );
     await eventually(
-      'both consoles to show the cluster',
+      'both connections to show the cluster',
       () =>
         people.every((id) => parts.services.model.cluster(`cluster:${id}.lab`)?.quorum.state === 'quorate')
           ? true
@@ -71,12 +94,12 @@ describe('a day of an operator', function () {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** The row of a record as the tree shows it. */
+  /** Returns the description of a record's tree row. */
   const row = (id: string): string =>
     parts.services.tree.row(parts.services.tree.rowOf(id))?.description ?? 'no row';
   const shows = (id: string, expected: RegExp): Promise<true> =>
     eventually(
-      `${id} to read ${expected}`,
+      `${id} to show ${expected}`,
       () => (expected.test(row(id)) ? true : undefined),
       () => row(id),
       waitMs,
@@ -98,7 +121,7 @@ describe('a day of an operator', function () {
     });
     assert.ok(reply.ok, await reply.text());
   };
-  /** Presses Enter in the node's shell that the console opened, which is played here. */
+  /** Simulates pressing Enter in the node shell that the command opened. */
   const shell = async (name: string): Promise<void> => {
     const [text = ''] = await typedInTerminals(() => command(name, node));
     const [, word, host] =
@@ -109,46 +132,86 @@ describe('a day of an operator', function () {
   };
 
   /**
-   * A node has bad memory. Proxmox's API has no word for that, only the kernel's log on the node, so the walk begins with what the
-   * operator knows: everything leaves the node, it is switched off for new modules, and gets its guests back.
+   * Replaces a node's faulty memory: drains the node, shuts it down, wakes it and brings its guests back. Only the
+   * node's kernel log would show the fault, not the Proxmox API, so the scenario starts with the operator already
+   * knowing about it.
    */
   const changeMemory = async (): Promise<void> => {
     const before = runningOn('pve1');
     assert.deepEqual(before, [101, 103, 251]);
-    const drained = await command('proxbox.node.drain', node, { buttons: ['Drain…'], typed: 'pve1' });
-    assert.match(drained[0] ?? '', /^Drain pve1\?\n2 guests move: .*\n.*\n1 guest is moved by HA once/);
-    assert.match(drained.at(-1) ?? '', /incomplete.*vm 101 /);
-    assert.match(drained[1] ?? '', /^[A-Z][\w ]+ pve1: 2 of 2 guests done\./);
+    const drained = await command('proxbox.node.drain', node, {
+      buttons: [operationCommandMessages.drainButton()],
+      typed: 'pve1',
+    });
+    assert.match(
+      drained[0] ?? '',
+      startsWith(
+        `${operationCommandMessages.drainQuestion({ node: 'pve1' })}\n`,
+        messagePattern(nodeImpactMessages.willMigrate, { count: 2 }),
+        messagePattern(nodeImpactMessages.movedByHa, { count: 1 }),
+      ),
+    );
+    assert.match(
+      drained.at(-1) ?? '',
+      inOrder(operationCommandMessages.drainIncomplete({ node: 'pve1' }), vmLabel(101, 'web-1')),
+    );
+    assert.match(drained[1] ?? '', bothGuestsMoved);
     await shell('proxbox.node.enterMaintenance');
-    await shows(guest(101), /started · pve[23]/);
+    await shows(guest(101), inOrder(haResourceStateMessages.started(), / pve[23]/));
     assert.deepEqual(runningOn('pve1'), []);
     const down = await command('proxbox.node.shutDown', node, { typed: 'pve1' });
-    assert.deepEqual(down, ['node pve1: Shut down.\n']);
-    await shows(node, /^maintenance/);
-    assert.deepEqual(await command('proxbox.node.wake', node), ['node pve1: Awake.\n']);
+    assert.deepEqual(down, [
+      `${changeTextMessages.node({ name: 'pve1' })}: ${operationStepMessages.nodeShutDown()}\n`,
+    ]);
+    await shows(node, startsWith(nodeStateMessages.maintenance()));
+    assert.deepEqual(await command('proxbox.node.wake', node), [
+      `${changeTextMessages.node({ name: 'pve1' })}: ${operationStepMessages.nodeWoken()}\n`,
+    ]);
     await shell('proxbox.node.leaveMaintenance');
-    await shows(guest(101), /started · pve1/);
-    const back = await command('proxbox.node.returnGuests', node, { buttons: ['Bring Back'] });
-    assert.match(back[1] ?? '', /^[A-Z][\w ]+ pve1: 2 of 2 guests done\./);
-    for (const vmid of before) await shows(guest(vmid), /(running|started) · pve1/);
+    await shows(guest(101), inOrder(haResourceStateMessages.started(), ' pve1'));
+    const back = await command('proxbox.node.returnGuests', node, {
+      buttons: [operationCommandMessages.returnButton()],
+    });
+    assert.match(back[1] ?? '', bothGuestsMoved);
+    for (const vmid of before)
+      await shows(
+        guest(vmid),
+        inOrder(new RegExp(`${guestStateMessages.running()}|${haResourceStateMessages.started()}`), ' pve1'),
+      );
   };
 
   const clearError = async (): Promise<void> => {
     const licence = 'ha:mira.lab/vm:104';
     await admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 104, error: 'no such dongle' });
-    await command('proxbox.ha.setState', licence, { picks: ['stopped'], buttons: ['Set Requested State'] });
+    await command('proxbox.ha.setState', licence, {
+      picks: ['stopped'],
+      buttons: [verbWords.set_ha_state.title],
+    });
     await command('proxbox.ha.setState', licence, { picks: ['started'] });
-    await shows(licence, /error/);
+    await shows(licence, messagePattern(haResourceStateMessages.error));
     await admin('/tasks/faults/clear', {});
-    const said = await command('proxbox.ha.recover', licence, { buttons: ['Recover'] });
-    assert.match(said[0] ?? '', /HA gave up on it on pve3: qmstart at \d\d:\d\d failed, no such dongle/);
-    assert.equal(said[1], 'vm 104 cad-licence: HA has it started.\n');
+    const said = await command('proxbox.ha.recover', licence, { buttons: [haCommandMessages.recover()] });
+    assert.match(
+      said[0] ?? '',
+      inOrder(
+        messagePattern(haImpactMessages.inErrorOnNode, { node: 'pve3' }),
+        messagePattern(haImpactMessages.taskFailedAt, {
+          task: 'qmstart',
+          time: /\d\d:\d\d/,
+          status: 'no such dongle',
+        }),
+      ),
+    );
+    assert.equal(
+      said[1],
+      `${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
+    );
   };
 
   const rollBackByTwo = async (): Promise<void> => {
     const snapshot = 'before-upgrade';
     await command('proxbox.guest.compareSnapshots', { id: guest(103), snapshot });
-    const comparison = `vm 103 db-01: ${snapshot} ↔ now`;
+    const comparison = `${vmLabel(103, 'db-01')}: ${snapshot} ↔ ${guestPageMessages.currentConfig()}`;
     const titles = (): string[] => openTabs().map(({ label }) => label);
     await eventually('the comparison', () => (titles().includes(comparison) ? true : undefined), titles);
     const sides = vscode.workspace.textDocuments.filter(({ uri }) => uri.scheme === snapshotScheme);
@@ -162,15 +225,21 @@ describe('a day of an operator', function () {
     const requestId = desk.picture('mira')?.requests[0]?.id;
     const decide = (verb: 'approve' | 'execute', connectionId: string, typed: string) =>
       command(`proxbox.deletion.${verb}`, { connectionId, requestId }, { typed });
-    assert.match((await decide('approve', 'mira', '103'))[0] ?? '', /somebody else decides/);
-    assert.match((await decide('approve', 'tom', '103'))[0] ?? '', /rollback approved/);
+    assert.match(
+      (await decide('approve', 'mira', '103'))[0] ?? '',
+      messagePattern(approvalRequestMessages.ownRequest),
+    );
+    assert.match(
+      (await decide('approve', 'tom', '103'))[0] ?? '',
+      messagePattern(rollbackRequestMessages.approvedNotification),
+    );
     assert.match(
       (await decide('execute', 'mira', 'db-01'))[0] ?? '',
-      /rolled back\. The guest is back at the snapshot/,
+      messagePattern(rollbackRequestMessages.succeededExplanation),
     );
   };
 
-  /** What was done, oldest first, as the journal has it. */
+  /** Returns the actions in the audit journal, oldest first. */
   const readJournal = async (): Promise<string[]> => {
     await command('proxbox.audit.open', undefined, { picks: ['mira'] });
     const text = vscode.window.activeTextEditor?.document.getText() ?? '';
@@ -183,28 +252,31 @@ describe('a day of an operator', function () {
       .reverse();
   };
 
-  it('needs nothing outside the console: a node known to have bad memory, a guest in error, a rollback by two', async () => {
+  it('handles node maintenance, an HA error and an approved rollback entirely in the extension', async () => {
     await command('proxbox.intent.turnOnWrites', 'cluster:mira.lab', { typed: writesPhrase });
     await changeMemory();
     await clearError();
     await rollBackByTwo();
     const reported = await readJournal();
-    // Two guests move at a time, in any order.
+    // Two guests migrate in parallel, so their order varies.
     for (const at of [0, 4]) reported.splice(at, 2, ...reported.slice(at, at + 2).sort());
+    const [succeeded, rejected] = [activityMessages.succeeded(), activityMessages.rejected()];
+    const toSnapshot = (action: string): string =>
+      activityMessages.actionWithSnapshot({ action, snapshot: 'before-upgrade' });
     assert.deepEqual(reported, [
-      'done  mira  operate migrate lab/lxc/251',
-      'done  mira  operate migrate lab/qemu/103',
-      'done  mira  operate shut down node lab/node/pve1',
-      'done  mira  operate wake node lab/node/pve1',
-      'done  mira  operate migrate lab/lxc/251',
-      'done  mira  operate migrate lab/qemu/103',
-      'done  mira  operate set ha state lab/qemu/104',
-      'refused  mira  operate set ha state lab/qemu/104',
-      'done  mira  operate set ha state lab/qemu/104',
-      'done  mira  operate set ha state lab/qemu/104',
-      'done  mira  rollback request create lab/qemu/103 to before-upgrade',
-      'done  tom  rollback request approve lab/qemu/103 to before-upgrade',
-      'done  mira  rollback request execute lab/qemu/103 to before-upgrade',
+      `${succeeded}  mira  operate migrate lab/lxc/251`,
+      `${succeeded}  mira  operate migrate lab/qemu/103`,
+      `${succeeded}  mira  operate shut down node lab/node/pve1`,
+      `${succeeded}  mira  operate wake node lab/node/pve1`,
+      `${succeeded}  mira  operate migrate lab/lxc/251`,
+      `${succeeded}  mira  operate migrate lab/qemu/103`,
+      `${succeeded}  mira  operate set ha state lab/qemu/104`,
+      `${rejected}  mira  operate set ha state lab/qemu/104`,
+      `${succeeded}  mira  operate set ha state lab/qemu/104`,
+      `${succeeded}  mira  operate set ha state lab/qemu/104`,
+      `${succeeded}  mira  ${toSnapshot('rollback request create lab/qemu/103')}`,
+      `${succeeded}  tom  ${toSnapshot('rollback request approve lab/qemu/103')}`,
+      `${succeeded}  mira  ${toSnapshot('rollback request execute lab/qemu/103')}`,
     ]);
   });
 });

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import type { ActionButton } from '../../src/contract/panels.ts';
 import type { PageContent } from '../../src/ui/pages/consolePage.ts';
+import { webviewMessages } from '../../webview/webviewMessages.ts';
+import { startsWith } from '../support/expectedTexts.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';
 
-describe('buttons of a page', function () {
+describe('buttons and links on a page', function () {
   this.timeout(60_000);
   let shown: PageHarness;
   before(async () => {
@@ -20,20 +22,26 @@ describe('buttons of a page', function () {
     blocks: [{ id: 'buttons', kind: 'buttons', buttons }],
   });
 
-  it('that name guests in a banner keep their commas on their line, however wide it is', async () => {
+  it('never wrap before a comma in the guest list of a banner', async () => {
     const named = Array.from({ length: 12 }, (_, n) => button(`${100 + n} web-${n}`));
     const banner = {
       id: 'b',
       tone: 'fail',
       icon: 'error',
-      what: 'pve1 lost',
+      what: 'pve1 offline',
       why: null,
       next: null,
     } as const;
     const guests = { named, more: 3 };
     await shown.show({ ...page([]), banners: [{ ...banner, guests, buttons: [], sinceMs: null }] }, 0);
     const line = shown.page.locator('.banner p > span');
-    assert.match(await line.innerText(), /^Guests: 100 web-0, 101 web-1, .* 111 web-11 and 3 more$/);
+    assert.match(
+      await line.innerText(),
+      startsWith(
+        `${webviewMessages.guestsLabel()} 100 web-0, 101 web-1, `,
+        ` 111 web-11 ${webviewMessages.moreGuests({ count: 3 })}`,
+      ),
+    );
     const widths = await line.evaluate((element) => {
       const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
       const commas: Range[] = [];
@@ -53,7 +61,7 @@ describe('buttons of a page', function () {
     assert.deepEqual(widths, []);
   });
 
-  it('act once on a double click, and on each press of a key', async () => {
+  it('fire once on a double click, and once per key press', async () => {
     await shown.show(page([button('Reboot')]), 0);
     const before = (await shown.sent()).length;
     await shown.page.getByText('Reboot').dblclick();
@@ -63,7 +71,7 @@ describe('buttons of a page', function () {
     assert.equal((await shown.sent()).length - before, 3);
   });
 
-  it('that are off say why: once for neighbours, and to whoever points at one or listens', async () => {
+  it('show why they are disabled: once for adjacent buttons, and in the tooltip and accessible label', async () => {
     await shown.show(
       page([
         ...[button('Start', 'It is running.'), button('Reboot', 'It is locked.')],
@@ -83,7 +91,7 @@ describe('buttons of a page', function () {
     assert.equal(await row.locator('.action').last().getAttribute('title'), 'Writes are off.');
     assert.equal(
       await row.locator('vscode-button').last().getAttribute('aria-label'),
-      'Move off: Writes are off.',
+      webviewMessages.disabledButton({ label: 'Move', reason: 'Writes are off.' }),
     );
     assert.deepEqual(shown.faults, []);
   });

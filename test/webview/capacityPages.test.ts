@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { Emitter } from '../../src/base/event.ts';
+import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../src/ui/capacity/capacityPage.ts';
 import { openGuestPage } from '../../src/ui/guest/guestPage.ts';
+import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { guestTaskMessages } from '../../src/ui/guest/guestTaskMessages.ts';
 import type { ConsolePage, OpenPage } from '../../src/ui/pages/consolePage.ts';
 import { aboutFailedTasks, openTasksPage } from '../../src/ui/tasks/tasksPage.ts';
+import { inOrder } from '../support/expectedTexts.ts';
 import { settle } from '../support/fakeClock.ts';
 import {
   buildDetail,
@@ -13,6 +17,7 @@ import {
   buildStorage,
   builtAtMs,
 } from '../support/fleetBuilders.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { only, openModel } from '../unit/ui/support.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
@@ -29,7 +34,7 @@ const storages = [
   buildStorage('nas', { node: null, silentNodes: ['pve2'], type: 'nfs' }),
 ];
 
-/** What the server of these pages answers. */
+/** The fake server's responses, by path. */
 const answers: Readonly<Record<string, unknown>> = {
   '/fleet/clusters/prod/storages/local-lvm': {
     serverTimeMs: builtAtMs,
@@ -88,13 +93,25 @@ const openGuest: OpenPage = (about, surroundings) =>
   openGuestPage(about, surroundings, { picture: () => undefined, onDidChange: new Emitter<void>().event });
 
 const pages: Readonly<Record<string, readonly [OpenPage, about: string, expected: RegExp]>> = {
-  capacity: [openCapacityPage, 'all', /local-lvm[\s\S]*93 %/],
-  storage: [openCapacityPage, 'storage:demo.prod/local-lvm@pve1', /full in about \d+ day/],
-  failedTasks: [openTasksPage, aboutFailedTasks(null), /failed: job errors/],
-  guestFacts: [openGuest, 'guest:demo.prod/101', /10\.0\.0\.5\/24[\s\S]*failed 2 times/],
+  capacity: [openCapacityPage, 'all', /local-lvm[\s\S]*93%/],
+  storage: [
+    openCapacityPage,
+    'storage:demo.prod/local-lvm@pve1',
+    messagePattern(capacityMessages.fullInDays, { days: /\d+/ }),
+  ],
+  failedTasks: [
+    openTasksPage,
+    aboutFailedTasks(null),
+    messagePattern(guestTaskMessages.failed, { error: 'job errors' }),
+  ],
+  guestFacts: [
+    openGuest,
+    'guest:demo.prod/101',
+    inOrder('10.0.0.5/24', messagePattern(guestPageMessages.replicationFailed, { count: 2 })),
+  ],
 };
 
-describe('pages of what operators look for in a browser', function () {
+describe('capacity, task and guest pages in a browser', function () {
   this.timeout(60_000);
   let shown: PageHarness;
   before(async () => {
@@ -124,7 +141,7 @@ describe('pages of what operators look for in a browser', function () {
 
   for (const [name, [, , expected]] of Object.entries(pages))
     for (const theme of Object.keys(themes) as ThemeName[])
-      it(`${name} can be read in ${theme}, however narrow`, async () => {
+      it(`${name} is accessible in ${theme} at every width`, async () => {
         const page = await open(name);
         await shown.page.setViewportSize({ width: 1280, height: 800 });
         await shown.show(page.build(builtAtMs), builtAtMs);
@@ -135,7 +152,7 @@ describe('pages of what operators look for in a browser', function () {
         page.dispose();
       });
 
-  it('a chart over days names them', async () => {
+  it('a chart that spans several days labels them with dates', async () => {
     await shown.page.evaluate(() => {
       const { prototype } = CanvasRenderingContext2D;
       const { fillText } = prototype;
@@ -153,7 +170,7 @@ describe('pages of what operators look for in a browser', function () {
     page.dispose();
   });
 
-  it('failed tasks hand over whose log is wanted', async () => {
+  it('a failed task links to its log', async () => {
     const page = await open('failedTasks');
     await shown.page.setViewportSize({ width: 1280, height: 800 });
     await shown.show(page.build(builtAtMs), builtAtMs);

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { deletionComparisonSchema } from '../../src/contract/intent/deletionRequest.ts';
 import { type DeletionFacts, deletionContent } from '../../src/ui/approvals/deletionPage.ts';
+import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
+import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { meWith, nowMs, ownRequest, requestWith } from '../unit/ui/changes/deletionSupport.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
@@ -39,43 +42,47 @@ describe('page of a deletion request in a browser', function () {
     );
   const last = async () => (await shown.sent()).at(-1);
 
-  it('sends what is pressed, and only the editor decides', async () => {
+  it('sends button presses to the extension', async () => {
     await post();
-    await shown.page.locator('vscode-button', { hasText: 'Approve' }).click();
+    await shown.page.locator('vscode-button', { hasText: requestPageMessages.approve() }).click();
     assert.deepEqual(await last(), { type: 'action', action: { kind: 'input', name: 'approve', value: '' } });
-    await shown.page.locator('vscode-button', { hasText: 'Compare' }).click();
+    await shown.page.locator('vscode-button', { hasText: requestPageMessages.compare() }).click();
     assert.deepEqual(await last(), { type: 'action', action: { kind: 'input', name: 'compare', value: '' } });
   });
 
-  it('has the button that destroys in another colour than the one that agrees', async () => {
+  it('shows Destroy in a different color than Approve', async () => {
     await post();
-    const colourOf = (label: string) =>
+    const colorOf = (label: string | RegExp) =>
       shown.page
         .locator('vscode-button', { hasText: label })
         .evaluate((button) => getComputedStyle(button).backgroundColor);
     assert.deepEqual(
-      [await colourOf('Approve'), await colourOf('Destroy')],
+      [
+        await colorOf(requestPageMessages.approve()),
+        await colorOf(messagePattern(destroyRequestMessages.command)),
+      ],
       ['rgb(0, 120, 212)', 'rgb(199, 46, 15)'],
     );
   });
 
-  it('has the reason beside a button that is off, and sends nothing from it', async () => {
+  it('shows the reason next to a disabled button, which sends nothing', async () => {
     await post({ request: ownRequest() });
-    const action = shown.page.locator('.action', { hasText: 'Approve' });
-    assert.match(await action.innerText(), /You asked for this, so somebody else decides\./);
+    const action = shown.page.locator('.action', { hasText: requestPageMessages.approve() });
+    const reason = ownRequest().may?.approve.message;
+    assert.ok(reason && (await action.innerText()).includes(reason));
     const before = (await shown.sent()).length;
     await action.locator('vscode-button').click({ force: true });
     assert.equal((await shown.sent()).length, before);
   });
 
-  it('shows texts of others as text', async () => {
+  it('escapes untrusted text', async () => {
     await post();
     assert.equal(await shown.page.evaluate('window.hacked'), undefined);
     assert.match(await shown.page.locator('table').innerText(), /<img src=x/);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme}, however narrow`, async () => {
+    it(`is accessible in ${theme} at every width`, async () => {
       await post();
       await assertLooksGood(shown, 'deletion', theme);
     });

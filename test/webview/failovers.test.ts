@@ -1,5 +1,12 @@
 import assert from 'node:assert/strict';
+import { countdownMessages } from '../../src/contract/countdownMessages.ts';
+import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
+import { nodeAlarmMessages } from '../../src/domain/alarms/nodeAlarmMessages.ts';
+import { recoveryMessages } from '../../src/domain/alarms/recoveryMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
+import { webviewMessages } from '../../webview/webviewMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,
@@ -10,6 +17,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
@@ -21,7 +29,10 @@ describe('countdowns on the HA status page', function () {
   let shown: PageHarness;
   let model: FleetModel;
 
-  /** The page as of some seconds after pve2 was lost; a node whose loss nobody saw is lost 30 s longer. */
+  /**
+   * Shows the page some seconds after pve2 went offline. Another node, whose failure was not observed, has been
+   * offline 30s longer.
+   */
   const showAt = async (seconds: number): Promise<void> => {
     const nowMs = builtAtMs + seconds * 1000;
     await shown.post(new ShownHaStatus(model, 'cluster:c0.prod').send(nowMs));
@@ -49,19 +60,38 @@ describe('countdowns on the HA status page', function () {
     model.dispose();
   });
 
-  it('stand behind the state of a lost node, and say "at most" where the moment was not seen', async () => {
+  it('follow the state of an offline node, as an upper bound if the failure was not observed', async () => {
     await showAt(5);
-    assert.match(await row('pve2').innerText(), /lost · fence in 5\d s/);
-    assert.match(await row(hostile).innerText(), /fence in at most 2\d s/);
-    assert.match(await row('pve4').innerText(), /lost(?! ·| \d)/);
+    assert.match(
+      await row('pve2').innerText(),
+      inOrder(
+        nodeStateMessages.offline(),
+        messagePattern(countdownMessages.exact, { event: recoveryMessages.fencing(), duration: /5\ds/ }),
+      ),
+    );
+    assert.match(
+      await row(hostile).innerText(),
+      messagePattern(countdownMessages.latest, { event: recoveryMessages.fencing(), duration: /2\ds/ }),
+    );
+    assert.match(await row('pve4').innerText(), messagePattern(nodeStateMessages.offline));
+    assert.equal(await row('pve4').getByRole('timer').count(), 0);
   });
 
-  it('stand below every alarm that fails, whose guests lead to their pages', async () => {
+  it('appear below the critical alarms, which link to their guests', async () => {
     await showAt(5);
-    const wrong = shown.page.getByRole('region', { name: 'What is wrong' });
+    const wrong = shown.page.getByRole('region', { name: webviewMessages.alarms() });
     const news = await wrong.locator('.edge-fail strong').allInnerTexts();
     assert.equal(news.length, 3);
-    assert.match(news.join('|'), /pve4 lost \d s · 1 guest down/);
+    assert.match(
+      news.join('|'),
+      messagePattern(alarmMessages.withImpact, {
+        headline: messagePattern(alarmMessages.withAge, {
+          condition: `pve4 ${nodeAlarmMessages.offline()}`,
+          age: /\ds/,
+        }),
+        impact: alarmMessages.guestsDown({ count: 1 }),
+      }),
+    );
     await wrong.getByRole('link', { name: '300 guest-300' }).click();
     assert.deepEqual(await shown.page.evaluate('sentMessages.at(-1).action'), {
       kind: 'open',
@@ -69,20 +99,29 @@ describe('countdowns on the HA status page', function () {
     });
   });
 
-  it('tick by themselves, become due instead of negative, and say so once to those who listen', async () => {
+  it('count down, stop at due, and announce it once to screen readers', async () => {
     await showAt(58);
-    await row('pve2').getByText('fence in 1 s').waitFor();
     await row('pve2')
-      .getByText(/earliest recovery in about 5\d s/)
+      .getByText(countdownMessages.exact({ event: recoveryMessages.fencing(), duration: '1s' }))
+      .waitFor();
+    await row('pve2')
+      .getByText(
+        messagePattern(countdownMessages.about, {
+          event: recoveryMessages.earliestRecovery(),
+          duration: /5\ds/,
+        }),
+      )
       .waitFor();
     await showAt(118);
-    await row('pve2').getByText('recovery is due').waitFor();
-    await shown.page.locator('#marks', { hasText: 'pve2: recovery is due.' }).waitFor({ state: 'attached' });
+    await row('pve2').getByText(recoveryMessages.recoveryDue()).waitFor();
+    await shown.page
+      .locator('#marks', { hasText: `pve2: ${recoveryMessages.recoveryDue()}.` })
+      .waitFor({ state: 'attached' });
     await showAt(4_000);
-    await row('pve2').getByText('recovery is due').waitFor();
+    await row('pve2').getByText(recoveryMessages.recoveryDue()).waitFor();
   });
 
-  it('fit on a narrow page and have no accessibility fault', async () => {
+  it('fit on a narrow page and have no accessibility violations', async () => {
     await showAt(42);
     for (const theme of Object.keys(themes) as ThemeName[]) await assertLooksGood(shown, 'countdowns', theme);
     assert.deepEqual(shown.faults, []);

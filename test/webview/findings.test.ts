@@ -2,6 +2,10 @@ import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { FindingsWatch } from '../../src/domain/prediction/findingsWatch.ts';
+import { checkMessages } from '../../src/ha/checks/checkMessages.ts';
+import { haDocumentMessages } from '../../src/ui/checks/haDocumentMessages.ts';
+import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
+import { inOrder, startsWith } from '../support/expectedTexts.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,
@@ -11,13 +15,15 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';
+const misplacedTitle = checkMessages.outsideStrictNodesTitle({ sid: 'vm:101', node: 'pve1' });
 
-/** Something of every severity, and a name with markup. */
+/** A cluster with an HA resource that could not be parsed. */
 const faulty: Partial<FleetRecords> = {
   ...buildFleet(),
   clusters: [buildCluster('prod', { sections: { haResources: { droppedRows: 1 } } })],
@@ -39,7 +45,7 @@ describe('findings on the HA status page in a browser', function () {
   });
   after(() => shown.close());
 
-  /** The section as it reads once the records were looked through. */
+  /** Shows the page for these records and returns the text of its findings section. */
   async function show(records: Partial<FleetRecords>, isLookedThrough = true): Promise<string> {
     const clock = new FakeClock(builtAtMs);
     const model = new FleetModel(clock);
@@ -53,24 +59,29 @@ describe('findings on the HA status page in a browser', function () {
     return shown.page.locator('#findings').innerText();
   }
 
-  it('stand worst first with their number and next step', async () => {
+  it('are listed by severity, with a count and next steps', async () => {
     await show(broken);
-    assert.match(await shown.page.locator('#findings h2').innerText(), /^Findings \d+/);
-    const severities = await shown.page.locator('#findings tbody tr td:nth-of-type(1)').allInnerTexts();
-    assert.deepEqual(
-      [...severities].sort((a, b) => (a < b ? 1 : -1)),
-      severities,
-      severities.join(),
+    assert.match(
+      await shown.page.locator('#findings h2').innerText(),
+      startsWith(`${haTableMessages.findings()} `, /\d+/),
     );
-    const first = await shown.page
-      .locator('#findings tbody tr', { hasText: 'which is not allowed' })
-      .innerText();
-    assert.match(first, /vm:101 runs on pve1.*Look at the last migration task/s);
+    const severities = await shown.page.locator('#findings tbody tr td:nth-of-type(1)').allInnerTexts();
+    const order = [
+      haDocumentMessages.severityError(),
+      haDocumentMessages.severityUnknown(),
+      haDocumentMessages.severityWarning(),
+      haDocumentMessages.severityInformation(),
+    ];
+    const ranks = severities.map((severity) => order.indexOf(severity.trim()));
+    assert.ok(!ranks.includes(-1), severities.join());
+    assert.deepEqual(ranks.toSorted(), ranks, severities.join());
+    const first = await shown.page.locator('#findings tbody tr', { hasText: misplacedTitle }).innerText();
+    assert.match(first, inOrder(misplacedTitle, checkMessages.checkMigrationStep()));
   });
 
-  it('lead to the guest that they are about', async () => {
+  it('link to the affected guest', async () => {
     await show(broken);
-    await shown.page.getByText('vm:101 runs on pve1').click();
+    await shown.page.getByText(misplacedTitle).click();
     const sent = (await shown.sent()) as { action?: unknown }[];
     assert.deepEqual(sent.at(-1)?.action, { kind: 'open', id: 'guest:c0.prod/101' });
   });
@@ -81,19 +92,19 @@ describe('findings on the HA status page in a browser', function () {
     assert.equal(await shown.page.evaluate('window.hacked'), undefined);
   });
 
-  it('call a cluster faultless only when all of it was read and looked through', async () => {
+  it('are reported as none only after all data was loaded and checked', async () => {
     const fleet = buildFleet();
     const faultless = { ...fleet, guests: fleet.guests.filter(({ haManaged }) => haManaged === 'managed') };
-    assert.match(await show(faultless), /No findings/);
-    assert.match(await show(faultless, false), /Not checked yet/);
+    assert.match(await show(faultless), messagePattern(haTableMessages.noFindings));
+    assert.match(await show(faultless, false), messagePattern(haTableMessages.notChecked));
     const text = await show(faulty);
-    assert.match(text, /Could not be checked in full/);
-    assert.match(text, /not checked/);
-    assert.doesNotMatch(text, /No findings/);
+    assert.match(text, messagePattern(checkMessages.partlyCheckedTitle));
+    assert.match(text, messagePattern(haDocumentMessages.severityUnknown));
+    assert.doesNotMatch(text, messagePattern(haTableMessages.noFindings));
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme}, however narrow`, async () => {
+    it(`are accessible in ${theme} at every width`, async () => {
       await shown.page.setViewportSize({ width: 1280, height: 800 });
       await show(broken);
       await assertLooksGood(shown, 'findings', theme);

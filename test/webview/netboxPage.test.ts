@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
+import { netboxViewMessages } from '../../src/ui/netbox/netboxViewMessages.ts';
 import { differenceOfAllKinds, openBench, type PageBench } from '../unit/ui/netbox/pageBench.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1">';
 
-describe('page of what NetBox has otherwise in a browser', function () {
+describe('NetBox differences page in a browser', function () {
   this.timeout(60_000);
   let shown: PageHarness;
   let bench: PageBench;
@@ -23,16 +24,16 @@ describe('page of what NetBox has otherwise in a browser', function () {
     await shown.close();
   });
 
-  it('hands over what is selected and what an answer is about', async () => {
+  it('sends the selected object and the object to adopt', async () => {
     await shown.show(bench.page.build(bench.nowMs), bench.nowMs);
     const row = shown.page.getByRole('row', { name: /105 web-1/ });
-    await row.getByText('Select').click();
+    await row.getByText(netboxViewMessages.select()).click();
     const last = async () => (await shown.sent()).at(-1);
     assert.deepEqual(await last(), {
       type: 'action',
       action: { kind: 'input', name: 'choose', value: 'vm:prod/105' },
     });
-    await shown.page.getByText('It Is the Same').click();
+    await shown.page.getByText(netboxViewMessages.adopt()).click();
     assert.deepEqual(await last(), {
       type: 'action',
       action: { kind: 'input', name: 'adopt', value: 'vm:prod/107' },
@@ -41,7 +42,7 @@ describe('page of what NetBox has otherwise in a browser', function () {
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme}, however narrow`, async () => {
+    it(`is accessible in ${theme} at every width`, async () => {
       await shown.show(bench.page.build(bench.nowMs), bench.nowMs);
       await assertLooksGood(shown, 'netbox', theme);
     });

@@ -1,9 +1,22 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import type { FleetRecords } from '../../src/contract/model/fleet.ts';
+import { quorumAlarmMessages } from '../../src/domain/alarms/quorumAlarmMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
+import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
+import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';
+import { stateMessages } from '../../src/domain/states/stateMessages.ts';
+import { explanationMessages } from '../../src/ha/prediction/explanationMessages.ts';
 import { guestContent } from '../../src/ui/guest/guestContent.ts';
+import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { guestTaskMessages } from '../../src/ui/guest/guestTaskMessages.ts';
 import { GuestView } from '../../src/ui/guest/guestView.ts';
+import { haStatusMessages } from '../../src/ui/haStatus/haStatusMessages.ts';
+import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
+import { placementViewMessages } from '../../src/ui/prediction/placementViewMessages.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import { webviewMessages } from '../../webview/webviewMessages.ts';
+import { inOrder, quorateText } from '../support/expectedTexts.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,
@@ -15,6 +28,7 @@ import {
   builtAtMs,
   FakeConnection,
 } from '../support/fleetBuilders.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { ShownHaStatus } from '../support/shownHaStatus.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
@@ -37,7 +51,7 @@ function records(resourceCount: number): Partial<FleetRecords> {
   };
 }
 
-/** A model over one hand-made connection. */
+/** Creates a model with one fake connection. */
 function openModel(picture: Partial<FleetRecords>) {
   const clock = new FakeClock(builtAtMs);
   const model = new FleetModel(clock);
@@ -46,7 +60,7 @@ function openModel(picture: Partial<FleetRecords>) {
   return { clock, model, connection };
 }
 
-/** What the editor's context menu would be told at an element, gathered as the editor does: the nearest word wins. */
+/** Returns the context menu's data for an element. As in VS Code, the nearest ancestor's value wins. */
 function contextOf(shown: PageHarness, selector: string): Promise<Record<string, unknown>> {
   return shown.page
     .locator(selector)
@@ -68,13 +82,13 @@ describe('HA status page', function () {
   let host: ShownHaStatus;
 
   const postModel = () => shown.post(host.send(builtAtMs));
-  /** Changes records as a server would, and sends the page what follows from it. */
+  /** Changes records as a server would, and sends the resulting update to the page. */
   const change = async (upserted: Partial<FleetRecords>, removed: string[] = []): Promise<void> => {
     harness.connection.change(upserted, removed, harness.clock.now());
     await harness.clock.advance(250);
     await shown.post(host.send(harness.clock.now()));
   };
-  /** Sends what the page asks for until it has every row. */
+  /** Answers the page's requests for more rows until it has all of them. */
   const answerMore = async (): Promise<void> => {
     const asked = () => shown.page.evaluate('sentMessages.filter(({ type }) => type === "more").length');
     for (let more = true, answered = 0; more; answered += 1) {
@@ -99,11 +113,11 @@ describe('HA status page', function () {
   });
   afterEach(() => shown.close());
 
-  it('draws quorum, nodes, resources and rules, and breaks no policy', async () => {
-    assert.match(await text('.cards'), /quorate 3\/3 · can lose 1/);
+  it('renders quorum, nodes, resources and rules without CSP violations', async () => {
+    assert.match(await text('.cards'), inOrder(quorateText(3, 1)));
     assert.equal(await shown.page.locator('#nodes tbody tr').count(), 3);
     assert.equal(await shown.page.locator('#resources tbody tr').count(), 12);
-    assert.match(await text('#rules tbody'), /infeasible, not applied/);
+    assert.match(await text('#rules tbody'), messagePattern(placementStateMessages.ignored));
     assert.deepEqual(shown.faults, []);
   });
 
@@ -113,7 +127,7 @@ describe('HA status page', function () {
     assert.equal(await shown.page.locator('#resources img').count(), 0);
   });
 
-  it('has controls to narrow a table down only where it is long', async () => {
+  it('shows filter controls only for long tables', async () => {
     for (const [id, controls] of [
       ['nodes', 0],
       ['resources', 2],
@@ -121,13 +135,13 @@ describe('HA status page', function () {
       assert.equal(await shown.page.locator(`#${id} :is(select, input)`).count(), controls, id);
   });
 
-  it('leads from the card about the loss of one node to the question', async () => {
-    await shown.page.locator('.card vscode-button', { hasText: 'What If…' }).click();
+  it('links from the failure tolerance card to What If', async () => {
+    await shown.page.locator('.card vscode-button', { hasText: haStatusMessages.whatIf() }).click();
     const sent = (await shown.sent()) as { action?: unknown }[];
     assert.deepEqual(sent.at(-1)?.action, { kind: 'whatIf', id: 'cluster:c0.prod' });
   });
 
-  it('leads the keyboard past its head into the first table', async () => {
+  it('has a skip link to the first table', async () => {
     await shown.page.keyboard.press('Tab');
     await shown.page.keyboard.press('Enter');
     assert.equal(
@@ -136,19 +150,22 @@ describe('HA status page', function () {
     );
   });
 
-  it('is left by the Tab key in two steps per table, its other columns reached by arrows', async () => {
+  it('has two tab stops per table, and arrow keys for the column headers', async () => {
     const at = () => shown.page.evaluate('document.activeElement?.textContent?.trim()');
     await shown.page.locator('#nodes thead button').first().focus();
     await shown.page.keyboard.press('ArrowRight');
-    assert.equal(await at(), 'State');
+    assert.equal(await at(), commonMessages.state());
     await shown.page.keyboard.press('Enter');
-    assert.equal(await shown.page.locator('#nodes th[aria-sort=ascending]').innerText(), 'State');
+    assert.equal(
+      await shown.page.locator('#nodes th[aria-sort=ascending]').innerText(),
+      commonMessages.state(),
+    );
     await shown.page.locator('#nodes thead button').first().focus();
     await shown.page.keyboard.press('Tab');
     assert.match(String(await at()), /^pve1/);
   });
 
-  it('asks the host to open a guest by keyboard alone', async () => {
+  it('opens a guest with the keyboard', async () => {
     await shown.page.locator('#resources tbody tr').first().focus();
     await shown.page.keyboard.press('End');
     await shown.page.keyboard.press('Home');
@@ -157,7 +174,7 @@ describe('HA status page', function () {
     assert.deepEqual(sent.at(-1)?.action, { kind: 'open', id: 'guest:c0.prod/100' });
   });
 
-  it('keeps rows in place while the focus is in the table, and says how many would move', async () => {
+  it('keeps the row order while the table has the focus, and offers to sort again', async () => {
     await shown.page.locator('#resources tbody tr').nth(2).focus();
     const before = await rowIds();
     await change({ resources: [buildResource(111, { state: 'error', crmState: 'error' })] });
@@ -167,22 +184,28 @@ describe('HA status page', function () {
     assert.equal((await rowIds())[0], 'ha:c0.prod/vm:111');
   });
 
-  it('marks a row that says something else for a moment, but not for load that moves', async () => {
+  it('highlights a row whose text changed, but not for a change in load', async () => {
     const marked = shown.page.locator('#nodes tr.changed');
     await change({ nodes: [buildNode('pve1', { cpuRatio: 0.83 })] });
-    assert.match(await text('#nodes tbody tr'), /83 %/);
+    assert.match(await text(/83%/), /83 %/);
     assert.equal(await marked.count(), 0);
     await change({ nodes: [buildNode('pve1', { online: false })] });
     await marked.waitFor();
   });
 
-  it('has what no column has room for in the second line, and leaves out what is none', async () => {
+  it('moves the values of hidden columns to a second line, except empty ones', async () => {
     await shown.page.setViewportSize({ width: 500, height: 800 });
-    assert.match(await text('#nodes tbody tr .more'), /CPU 34 %.*Watchdog/s);
-    assert.doesNotMatch(await text('#resources tbody tr .more'), /Limits/);
+    assert.match(
+      await text('#nodes tbody tr .more'),
+      inOrder(`${commonMessages.cpu()} 34%`, haTableMessages.watchdog()),
+    );
+    assert.doesNotMatch(
+      await text('#resources tbody tr .more'),
+      messagePattern(haTableMessages.rulesAndGroup),
+    );
   });
 
-  it('breaks no name of a node at its hyphen, however full the row is', async () => {
+  it('does not wrap a node name at its hyphen', async () => {
     await shown.page.setViewportSize({ width: 1000, height: 800 });
     await change({ nodes: [buildNode('px-02', { haState: 'maintenance', online: true })] });
     const name = shown.page.locator('#nodes tbody th a', { hasText: 'px-02' });
@@ -193,13 +216,13 @@ describe('HA status page', function () {
     assert.equal(rectangles, 1);
   });
 
-  it('keeps a row that went for a while, struck through', async () => {
+  it('briefly shows a deleted row with a strikethrough', async () => {
     await change({}, ['ha:prod/vm:103']);
     await shown.page.locator('#resources tr.gone').waitFor();
-    assert.match(await text('#resources tr.gone'), /gone/);
+    assert.match(await text('#resources tr.gone'), messagePattern(webviewMessages.removed));
   });
 
-  it('filters by typing after a slash, and takes the filter off with Escape', async () => {
+  it('focuses the filter on a slash, and clears it on Escape', async () => {
     await shown.page.locator('#resources tbody tr').first().focus();
     await shown.page.keyboard.press('/');
     await shown.page.keyboard.type('guest-105');
@@ -208,15 +231,20 @@ describe('HA status page', function () {
     assert.equal((await rowIds()).length, 12);
   });
 
-  it('says out loud that quorum is lost', async () => {
+  it('announces a loss of quorum to screen readers', async () => {
     await change({
       clusters: [buildCluster('prod', { quorum: { state: 'notQuorate', votes: 1, margin: -1 } })],
     });
-    await shown.page.locator('[role=alert]', { hasText: 'no quorum' }).waitFor({ state: 'attached' });
-    assert.match(await text('#resources tbody'), /was started/);
+    await shown.page
+      .locator('[role=alert]', { hasText: quorumAlarmMessages.noQuorum() })
+      .waitFor({ state: 'attached' });
+    assert.match(
+      await text('#resources tbody'),
+      messagePattern(stateMessages.lastKnown, { state: haResourceStateMessages.started() }),
+    );
   });
 
-  it('tells the context menu which record a row shows and what can be done with it', async () => {
+  it("passes a row's record and its available operations to the context menu", async () => {
     const context = (selector: string) => contextOf(shown, selector);
     assert.deepEqual(await context('#resources tr[data-id="ha:c0.prod/vm:103"] td >> nth=0'), {
       webviewSection: 'ha',
@@ -245,15 +273,15 @@ describe('HA status page', function () {
     assert.deepEqual([gone.webviewSection, gone.rowId], ['gone', undefined]);
   });
 
-  it('ignores messages it does not know', async () => {
+  it('ignores unknown messages', async () => {
     await shown.post({ type: 'nonsense' });
     await shown.post('text');
     await shown.post(null);
     assert.deepEqual(shown.faults, []);
   });
 
-  it('leaves the picture as it is when it cannot draw a message, says that it is old, and tells the host', async () => {
-    const oldNotice = shown.page.getByRole('alert').filter({ hasText: 'what stands here is old' });
+  it('keeps its content, shows a warning and reports the error if rendering fails', async () => {
+    const oldNotice = shown.page.getByRole('alert').filter({ hasText: webviewMessages.renderFailed() });
     const whole = new ShownHaStatus(harness.model, 'cluster:c0.prod').send(builtAtMs);
     await shown.post({ ...whole, blocks: [{ id: 'x', kind: 'list' }] });
     assert.match(shown.faults.join(), /^undrawn: TypeError/);
@@ -264,22 +292,28 @@ describe('HA status page', function () {
     assert.equal(await oldNotice.count(), 0);
   });
 
-  it('asks for the rows that did not fit into the first message, and shows them in order while somebody is in the table', async () => {
+  it('loads the remaining rows on request and sorts them, even while the table has the focus', async () => {
     harness = openModel(records(1_500));
     host = new ShownHaStatus(harness.model, 'cluster:c0.prod');
     await shown.page.locator('#resources tbody tr').first().focus();
     await postModel();
-    assert.match(await text('#resources h2'), /200 of 1500/);
+    assert.match(
+      await text('#resources h2'),
+      messagePattern(webviewMessages.rowCount, { shown: 200, total: 1500 }),
+    );
     await shown.page.locator('#resources input.filter').fill('guest-1599');
-    assert.match(await text('#resources .empty'), /1300 rows are still to come/);
+    assert.match(
+      await text('#resources .empty'),
+      messagePattern(webviewMessages.loadingRows, { count: 1300 }),
+    );
     await answerMore();
     assert.deepEqual(await rowIds(), ['ha:c0.prod/vm:1599']);
     await shown.page.keyboard.press('Escape');
     assert.equal(await shown.page.locator('#resources .chip').count(), 0);
-    assert.match(await text('#resources h2'), /HA resources 1500/);
+    assert.match(await text('#resources h2'), inOrder(`${haStatusMessages.haResources()} 1500`));
   });
 
-  it('draws ten thousand resources with few elements', async () => {
+  it('renders ten thousand resources with few elements', async () => {
     harness = openModel(records(10_000));
     host = new ShownHaStatus(harness.model, 'cluster:c0.prod');
     await postModel();
@@ -299,7 +333,7 @@ describe('HA status page', function () {
     const scroller = shown.page.locator('#resources .scroller');
     const scrollTo = (part: number) =>
       scroller.evaluate((element, to) => element.scrollTo(0, element.scrollHeight * to), part);
-    /** Rows that can be seen whole, below the head. */
+    /** Returns the VMIDs of the rows that are fully visible below the header. */
     const inSight = async () =>
       (await shown.page.evaluate(`(() => {
         const scroller = document.querySelector('#resources .scroller').getBoundingClientRect();
@@ -316,7 +350,7 @@ describe('HA status page', function () {
     await scrollTo(0.5);
     const isMiddle = (vmid: number): boolean => Math.abs(vmid - 5_100) < 50;
     await waitUntil('the rows there', async () => (await inSight()).filter(isMiddle).length >= 15, 5_000);
-    assert.equal(await focused(), null, 'no other row takes the focus over');
+    assert.equal(await focused(), null, 'no other row takes the focus');
     await scrollTo(0);
     await waitUntil('the first rows', async () => (await inSight())[0] === 100, 5_000);
     await shown.page.locator('#resources tbody tr[data-id]').first().focus();
@@ -324,7 +358,7 @@ describe('HA status page', function () {
     assert.ok((await inSight()).includes(115));
     await shown.page.locator('#resources input.filter').fill('guest-99');
     assert.equal((await rowIds())[0], 'ha:c0.prod/vm:990');
-    // Values of columns without room stand under the name, so that rows are several times as high.
+    // Values of hidden columns move below the name, which makes the rows several times taller.
     await shown.page.setViewportSize({ width: 500, height: 800 });
     await shown.page.locator('#resources tbody tr[data-id]').first().focus();
     for (const key of ['PageDown', 'PageDown', 'ArrowDown', 'End']) {
@@ -334,7 +368,7 @@ describe('HA status page', function () {
           .split(':')
           .at(-1),
       );
-      assert.ok((await inSight()).includes(id), `${id} is in sight after ${key}`);
+      assert.ok((await inSight()).includes(id), `${id} is visible after ${key}`);
     }
     assert.deepEqual(shown.faults, []);
   });
@@ -345,7 +379,7 @@ describe('HA status page', function () {
       picker().evaluate((select) => (select as HTMLSelectElement).selectedOptions[0]?.label);
     const join = (key: string) => change({ clusters: [buildCluster(key)] });
 
-    it('stays on the chosen cluster, with the focus, when others come before it and go again', async () => {
+    it('keeps its selection and focus when other clusters are added or removed', async () => {
       await picker().focus();
       await join('edge');
       assert.equal(await picker().locator('option').count(), 3);
@@ -356,20 +390,20 @@ describe('HA status page', function () {
       assert.equal(await shown.page.evaluate('document.activeElement?.name'), 'cluster');
     });
 
-    it('asks the host for what a reader chooses, and follows it there', async () => {
+    it("sends the user's selection to the extension and shows the result", async () => {
       await picker().selectOption('all');
       const last = (await shown.sent()).at(-1);
       assert.deepEqual(last, { type: 'action', action: { kind: 'input', name: 'cluster', value: 'all' } });
       host.page.turnTo?.('all');
       await postModel();
-      assert.equal(await shownLabel(), 'All clusters');
-      assert.match(await text('h1'), /all clusters/);
-      assert.match(await text('#nodes thead'), /Cluster/);
+      assert.equal(await shownLabel(), commonMessages.allClusters());
+      assert.match(await text('h1'), messagePattern(haStatusMessages.titleAllClusters));
+      assert.match(await text('#nodes thead'), messagePattern(commonMessages.cluster));
     });
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme}, however narrow`, () => assertLooksGood(shown, 'haStatus', theme));
+    it(`is accessible in ${theme} at every width`, () => assertLooksGood(shown, 'haStatus', theme));
 });
 
 describe('guest page', function () {
@@ -410,16 +444,26 @@ describe('guest page', function () {
       })),
     );
     const all = await shown.page.locator('main').innerText();
-    for (const expected of ['managed', 'Max restart', 'start', 'Disks', 'scsi0', '<img src=x'])
+    for (const expected of [
+      guestPageMessages.managed(),
+      guestPageMessages.maxRestart(),
+      guestTaskMessages.start(),
+      guestPageMessages.disksSection(),
+      'scsi0',
+      '<img src=x',
+    ])
       assert.ok(all.includes(expected), expected);
     await shown.page.locator('#load canvas').waitFor();
     await shown.page.locator('summary').click();
-    assert.match(await shown.page.locator('details table').innerText(), /no data/);
+    assert.match(
+      await shown.page.locator('details table').innerText(),
+      messagePattern(guestPageMessages.noData),
+    );
     assert.deepEqual(shown.faults, []);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme}, however narrow`, async () => {
+    it(`is accessible in ${theme} at every width`, async () => {
       await show(
         'guest:c0.prod/100',
         Array.from({ length: 20 }, (_unused, index) => ({
@@ -431,22 +475,22 @@ describe('guest page', function () {
       await shown.page.setViewportSize({ width: 1280, height: 800 });
     });
 
-  it('words a guest that HA does not manage otherwise than one of which nobody knows', async () => {
+  it('distinguishes a guest without HA from one whose HA status is unknown', async () => {
     await show('guest:c0.prod/7');
     assert.match(
       await shown.page.locator('main').innerText(),
-      /not HA-managed: if pve1 dies, it stays stopped/,
+      messagePattern(guestPageMessages.unmanaged, { node: 'pve1' }),
     );
     harness.connection.change({ guests: [buildGuest(7, { haManaged: 'unknown', haState: null })] });
     await harness.clock.advance(250);
     await show('guest:c0.prod/7');
     assert.match(
       await shown.page.locator('main').innerText(),
-      /Whether this guest is HA-managed is not known/,
+      messagePattern(guestPageMessages.managementUnknownExplanation),
     );
   });
 
-  it('tells the context menu its guest, and nothing of a guest that nobody knows', async () => {
+  it('passes its guest to the context menu, unless the guest is unknown', async () => {
     await show('guest:c0.prod/7');
     const { rowId, webviewSection, hasNode } = await contextOf(shown, 'h1');
     assert.deepEqual([rowId, webviewSection, hasNode], ['guest:c0.prod/7', 'guest', true]);
@@ -454,9 +498,9 @@ describe('guest page', function () {
     assert.deepEqual(await contextOf(shown, 'h1'), {});
   });
 
-  it('unfolds why the guest is where it is, in words and tables', async () => {
+  it('expands the placement explanation', async () => {
     await show('guest:c0.prod/100');
-    const button = shown.page.getByText('Explain Placement');
+    const button = shown.page.getByText(guestPageMessages.explainPlacement());
     assert.equal(await shown.page.locator('#placement').count(), 0);
     await button.click();
     assert.deepEqual((await shown.sent()).at(-1), input('placement', 'unfold'));
@@ -466,9 +510,12 @@ describe('guest page', function () {
       builtAtMs,
     );
     const text = await shown.page.locator('#placement').innerText();
-    assert.match(text, /vm:100 is on pve1 because /);
-    assert.match(text, /No rule or group names it\./);
-    assert.deepEqual(await shown.page.locator('#placement h3').allInnerTexts(), ['Nodes', 'Not known']);
+    assert.match(text, messagePattern(explanationMessages.alreadyRunning, { sid: 'vm:100', node: 'pve1' }));
+    assert.match(text, messagePattern(placementViewMessages.noRules));
+    assert.deepEqual(await shown.page.locator('#placement h3').allInnerTexts(), [
+      commonMessages.nodes(),
+      placementViewMessages.unknowns(),
+    ]);
     for (const theme of Object.keys(themes) as ThemeName[]) await assertLooksGood(shown, 'placement', theme);
     await shown.page.setViewportSize({ width: 1280, height: 800 });
     await button.click();
@@ -476,14 +523,17 @@ describe('guest page', function () {
     assert.deepEqual(shown.faults, []);
   });
 
-  it('names the rules of a guest beside their state', async () => {
+  it("lists a guest's rules with their state", async () => {
     harness.connection.change({ rules: [buildRule('keep-web', { resources: ['vm:100', 'vm:101'] })] });
     await harness.clock.advance(250);
     await show('guest:c0.prod/100');
-    assert.match(await shown.page.locator('main').innerText(), /Rules\s+keep-web \(/);
+    assert.match(
+      await shown.page.locator('main').innerText(),
+      new RegExp(`${guestPageMessages.rules()}\\s+keep-web \\(`),
+    );
   });
 
-  it('leads to the node of a guest', async () => {
+  it("links to the guest's node", async () => {
     await show('guest:c0.prod/100');
     await shown.page.locator('#cards').getByRole('link', { name: 'pve1', exact: true }).click();
     assert.deepEqual((await shown.sent()).at(-1), {
@@ -492,11 +542,11 @@ describe('guest page', function () {
     });
   });
 
-  it('leads back to the page of the cluster, and stays where it is scrolled', async () => {
+  it('links to the cluster page without changing the scroll position', async () => {
     await show('guest:c0.prod/7');
     await shown.page.setViewportSize({ width: 1280, height: 200 });
     await shown.page.evaluate('window.scrollTo(0, 60)');
-    await shown.page.getByText('HA Status of the Cluster').click();
+    await shown.page.getByText(guestPageMessages.clusterHaStatus()).click();
     assert.ok(((await shown.page.evaluate('window.scrollY')) as number) > 0);
     const sent = (await shown.sent()) as { action?: unknown }[];
     assert.deepEqual(sent.at(-1)?.action, { kind: 'open', id: 'cluster:c0.prod' });

@@ -1,10 +1,18 @@
 import assert from 'node:assert/strict';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { applyBlockerMessages } from '../../src/ui/plans/applyBlockerMessages.ts';
 import { planContent } from '../../src/ui/plans/planContent.ts';
+import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
+import { webviewMessages } from '../../webview/webviewMessages.ts';
+import { inOrder, vmLabel } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { buildPlan, buildRun, openSession, wireVerdict } from '../unit/ui/changes/support.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const hostile = '<img src=x onerror="window.hacked=1"><b>bold</b>';
+const partialResult = messagePattern(planPageMessages.resultPartial, { succeeded: 2, total: 3 });
 
 const mixed = () =>
   buildPlan({
@@ -51,30 +59,37 @@ describe('plan page', function () {
     opened.model.dispose();
   });
 
-  it('asks for a plan while there is none', async () => {
+  it('offers to create a plan if there is none', async () => {
     await post();
-    assert.match(await text('#empty'), /Nothing has been planned yet/);
-    await shown.page.getByText('Plan', { exact: true }).last().click();
+    assert.match(await text('#empty'), messagePattern(planPageMessages.noPlanYet));
+    await shown.page.getByText(planPageMessages.planButton(), { exact: true }).last().click();
     assert.deepEqual(await last(), input('planAgain'));
   });
 
-  it('puts blocked changes first and says on the button why Apply is off', async () => {
+  it('lists blocked changes first and shows why Apply is disabled', async () => {
     opened.port.planReply = mixed();
     await opened.session.makePlan();
     await post();
     assert.deepEqual(
       (await texts('details h2')).map((title) => title.trim()),
-      ['Blocked (1)', 'Delete by request (1)', 'Update (1)'],
+      [planPageMessages.blocked(), planPageMessages.requestDeletion(), runStateMessages.update()].map(
+        (title) => `${title} (1)`,
+      ),
     );
-    const apply = shown.page.locator('.action', { hasText: '1 blocked' }).locator('vscode-button');
-    assert.equal(await apply.innerText(), 'Apply 2 Changes');
+    const apply = shown.page
+      .locator('.action', { hasText: applyBlockerMessages.blockedChanges({ count: 1 }) })
+      .locator('vscode-button');
+    assert.equal(await apply.innerText(), changeTextMessages.applyButton({ count: 2 }));
     assert.equal(await apply.getAttribute('disabled'), '');
     await apply.click({ force: true });
     assert.notDeepEqual(await last(), input('apply'));
-    assert.match(await text('#delete'), /HA: Rule keep-db goes too\./);
+    assert.match(
+      await text('#delete'),
+      inOrder(changeTextMessages.haConsequence({ consequence: 'Rule keep-db goes too.' })),
+    );
   });
 
-  it('shows names with markup as text, and breaks no policy', async () => {
+  it('escapes markup in names and has no CSP violations', async () => {
     opened.port.planReply = mixed();
     await opened.session.makePlan();
     await post();
@@ -84,26 +99,36 @@ describe('plan page', function () {
     assert.deepEqual(shown.faults, []);
   });
 
-  it('counts down, and asks the host for the confirmation', async () => {
+  it('counts down to expiration, and sends Apply to the extension', async () => {
     await opened.session.makePlan();
     await post();
-    assert.match(await text('[role=timer]'), /^(?:5 min|4 min \d+ s)$/);
-    await shown.page.locator('vscode-button', { hasText: 'Apply 3 Changes' }).click();
+    assert.match(await text('[role=timer]'), /^(?:5m|4m \d+s)$/);
+    await shown.page
+      .locator('vscode-button', { hasText: changeTextMessages.applyButton({ count: 3 }) })
+      .click();
     assert.deepEqual(await last(), input('apply'));
   });
 
-  it('opens comparison and line of a row by keyboard', async () => {
+  it("opens a row's diff and source line with the keyboard", async () => {
     await opened.session.makePlan();
     await post();
-    await shown.page.getByRole('link', { name: 'diff of vm 101 guest-101' }).focus();
+    await shown.page
+      .getByRole('link', {
+        name: `${planPageMessages.diffLink()} ${webviewMessages.linkTarget({ target: vmLabel(101, 'guest-101') })}`,
+      })
+      .focus();
     await shown.page.keyboard.press('Enter');
     assert.deepEqual(await last(), input('openDiff', '1'));
-    await shown.page.getByRole('link', { name: 'line 6 of vm 140 web-4' }).focus();
+    await shown.page
+      .getByRole('link', {
+        name: `${planPageMessages.lineLink({ line: 6 })} ${webviewMessages.linkTarget({ target: vmLabel(140, 'web-4') })}`,
+      })
+      .focus();
     await shown.page.keyboard.press('Enter');
     assert.deepEqual(await last(), input('goToLine', '0'));
   });
 
-  it('turns into the run: rows keep the order of the plan, the rest can be cancelled', async () => {
+  it("shows the run in the plan's order, and can cancel the remaining changes", async () => {
     await opened.session.makePlan();
     await opened.session.apply();
     const items = buildRun(['succeeded', 'running', 'queued']).results;
@@ -112,24 +137,30 @@ describe('plan page', function () {
     await shown.page.locator('#run .framed').waitFor();
     const changes = (await texts('tbody th')).map((label) => label.replaceAll(/\s+/g, ' ').trim());
     assert.deepEqual(changes, [
-      'create vm 140 web-4',
-      'update vm 101 guest-101',
-      'delete by request vm 105 guest-105',
+      `${runStateMessages.create()} ${vmLabel(140, 'web-4')}`,
+      `${runStateMessages.update()} ${vmLabel(101, 'guest-101')}`,
+      `${planPageMessages.requestDeletion()} ${vmLabel(105, 'guest-105')}`,
     ]);
-    assert.match(await text('#run .framed'), /1 of 3/);
-    await shown.page.locator('vscode-button', { hasText: 'Cancel Rest' }).click();
+    assert.match(
+      await text('#run .framed'),
+      messagePattern(planPageMessages.progress, { done: 1, total: 3 }),
+    );
+    await shown.page.locator('vscode-button', { hasText: planPageMessages.cancelRemaining() }).click();
     assert.deepEqual(await last(), input('cancelRest'));
     opened.port.handlers?.onRun(
       buildRun(['succeeded', 'failed', 'delete-pending-approval'], { state: 'done', overall: 'partial' }),
     );
     await post();
-    assert.match(await text('#run'), /Applied in part: 2 of 3/);
-    assert.equal(await shown.page.locator('vscode-button', { hasText: 'Cancel Rest' }).count(), 0);
-    assert.match(await text('#status'), /Applied in part/);
+    assert.match(await text('#run'), partialResult);
+    assert.equal(
+      await shown.page.locator('vscode-button', { hasText: planPageMessages.cancelRemaining() }).count(),
+      0,
+    );
+    assert.match(await text('#status'), partialResult);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme}, however narrow`, async () => {
+    it(`is accessible in ${theme} at every width`, async () => {
       opened.port.planReply = mixed();
       await opened.session.makePlan();
       await post();
@@ -137,13 +168,13 @@ describe('plan page', function () {
     });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme} once it is that of a run, however narrow`, async () => {
+    it(`is accessible in ${theme} at every width while it shows a run`, async () => {
       await opened.session.makePlan();
       await opened.session.apply();
       const over = { state: 'done', overall: 'partial' } as const;
       opened.port.handlers?.onRun(buildRun(['succeeded', 'failed', 'delete-pending-approval'], over));
       await post();
-      assert.match(await text('#run'), /Applied in part/);
+      assert.match(await text('#run'), partialResult);
       await assertLooksGood(shown, 'run', theme);
     });
 });

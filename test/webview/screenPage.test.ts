@@ -4,19 +4,20 @@ import type { FromScreen, ToScreen } from '../../src/contract/screen.ts';
 import { RfbServer } from '../../src/simulator/consoles/rfbServer.ts';
 import { SimulatedTerminal } from '../../src/simulator/consoles/terminal.ts';
 import { TextPicture } from '../../src/simulator/consoles/textPicture.ts';
+import { screenMessages } from '../../webview/screen/screenMessages.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const password = 'Pa55word';
 
-/** Messages of the page since the last call, with bytes in base64. */
+/** A script that returns the page's messages since the last call, with bytes in base64. */
 const takeSent = `window.sentMessages.splice(0).map((message) => message.type === 'bytes'
   ? { type: 'bytes', text: btoa(String.fromCharCode(...message.bytes)) }
   : message)`;
 
-describe('the page with the screen of a machine', () => {
+describe('VM screen page', () => {
   let harness: PageHarness;
-  /** `null` while another takes its place, so that neither gets what was meant for the other. */
+  /** `null` while the server is being replaced, so that neither one receives the other's data. */
   let server: RfbServer | null = null;
   let resets = 0;
   const asked: string[] = [];
@@ -73,8 +74,8 @@ describe('the page with the screen of a machine', () => {
     await harness.close();
   });
 
-  it('draws the picture, under the policy of pages', async () => {
-    await statusIs('Opening…');
+  it('renders the screen under the content security policy', async () => {
+    await statusIs(screenMessages.opening());
     await show(password);
     await statusIs('');
     const size = await harness.page.evaluate(
@@ -84,31 +85,31 @@ describe('the page with the screen of a machine', () => {
     assert.equal(await harness.page.getByRole('heading').textContent(), '101 web-1 · lab');
   });
 
-  it('presses Ctrl, Alt and Del together', async () => {
+  it('sends Ctrl+Alt+Del', async () => {
     await harness.page.getByRole('button', { name: 'Ctrl+Alt+Del' }).click();
-    await waitUntil('the machine to be told', async () => resets === 1, 20_000);
+    await waitUntil('the VM to receive the keys', async () => resets === 1, 20_000);
   });
 
-  it('says why the console ended, and asks for another', async () => {
+  it('shows why the console closed, and can reconnect', async () => {
     await post({ type: 'ended', why: 'Proxmox closed it.' });
     await statusIs('Proxmox closed it.');
     assert.ok(await harness.page.getByRole('button', { name: 'Ctrl+Alt+Del' }).isDisabled());
-    await harness.page.getByRole('button', { name: 'Reconnect' }).click();
-    await harness.page.getByRole('button', { name: 'Open Terminal' }).click();
-    await waitUntil('both to be asked for', async () => asked.includes('openTerminal'), 20_000);
+    await harness.page.getByRole('button', { name: screenMessages.reconnect() }).click();
+    await harness.page.getByRole('button', { name: screenMessages.openTerminal() }).click();
+    await waitUntil('both requests', async () => asked.includes('openTerminal'), 20_000);
     assert.deepEqual(asked, ['reopen', 'openTerminal']);
     await show(password);
     await statusIs('');
   });
 
-  it('says that the machine refused the login', async () => {
+  it('shows that the VM rejected the login', async () => {
     await show('wrong');
-    await statusIs('The machine refused the login: Authentication failed.');
+    await statusIs(screenMessages.loginRejected({ reason: 'Authentication failed' }));
     assert.deepEqual(harness.faults, []);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be used in ${theme}, however narrow`, async () => {
+    it(`is accessible in ${theme} at every width`, async () => {
       await show(password);
       await statusIs('');
       await assertLooksGood(harness, 'screen', theme);

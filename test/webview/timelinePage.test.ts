@@ -1,16 +1,25 @@
 import assert from 'node:assert/strict';
 import { type FleetEvent, fleetEventKinds } from '../../src/contract/model/fleetEvent.ts';
+import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
+import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { ListedTable } from '../../src/ui/table/listedTable.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { eventTable, type TimelineFacts } from '../../src/ui/timeline/eventTable.ts';
 import { feedSources } from '../../src/ui/timeline/feedSources.ts';
+import { recordedStateMessages } from '../../src/ui/timeline/recordedStateMessages.ts';
 import { rangeMs, type TimelineChoice } from '../../src/ui/timeline/timelineChoice.ts';
 import { timelineContent } from '../../src/ui/timeline/timelineContent.ts';
 import { TimelineFeed } from '../../src/ui/timeline/timelineFeed.ts';
+import { timelinePageMessages } from '../../src/ui/timeline/timelinePageMessages.ts';
+import { webviewMessages } from '../../webview/webviewMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../support/fleetBuilders.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { only, openModel } from '../unit/ui/support.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
+const onNode = (state: string, node: string): string => recordedStateMessages.onNode({ state, node });
 const ago = (minutes: number): number => builtAtMs - minutes * 60_000;
 
 const service = (vmid: number, minutes: number, from: string, to: string, node = 'pve3'): FleetEvent =>
@@ -26,7 +35,7 @@ const service = (vmid: number, minutes: number, from: string, to: string, node =
     node,
   });
 
-/** A node dies, is fenced, its resource moves, and reading fails for a while. */
+/** A node fails and is fenced, its resource is recovered, and polling fails for a while. */
 const story: readonly FleetEvent[] = [
   buildEvent({ atMs: ago(200) }),
   buildEvent({ kind: 'fencing', atMs: ago(190), from: 'offline', to: 'fence' }),
@@ -107,20 +116,35 @@ describe('timeline page in a browser', function () {
   const changes = (): Promise<string[]> => shown.page.locator('tbody td:nth-of-type(2)').allInnerTexts();
   const sentLast = async (): Promise<unknown> => (await shown.sent()).at(-1);
 
-  it('shows events newest first, and every strip in words as well', async () => {
+  it('lists the newest events first, and gives each strip an accessible label', async () => {
     await post();
     assert.deepEqual(await changes(), [
-      'started on pve3 → migrating from pve3',
-      'answers',
-      'no answer',
-      'online → maintenance, lost 2 h 20 min · 1 guest runs again',
+      `${onNode(haResourceStateMessages.started(), 'pve3')} → ${haResourceStateMessages.migratingFrom({ node: 'pve3' })}`,
+      recordedStateMessages.connected(),
+      recordedStateMessages.noResponse(),
+      timelinePageMessages.guestsRecovered({
+        change: timelinePageMessages.afterOffline({
+          change: `${recordedStateMessages.online()} → ${recordedStateMessages.maintenance()}`,
+          duration: '2h 20m',
+        }),
+        count: 1,
+      }),
     ]);
     const strips = shown.page.locator('svg[role=img]');
     const words = await strips.evaluateAll((list) => list.map((each) => each.getAttribute('aria-label')));
     const node = words.find((text) => text?.startsWith('pve3:'));
     assert.match(
       node ?? '',
-      /online until .*, lost until .*, being fenced until .*, lost until .*, not known until .*, then maintenance$/,
+      inOrder(
+        ...[
+          recordedStateMessages.online,
+          recordedStateMessages.offline,
+          recordedStateMessages.fencing,
+          recordedStateMessages.offline,
+          recordedStateMessages.unknown,
+        ].map((state) => messagePattern(timelinePageMessages.stateUntil, { state: state() })),
+        timelinePageMessages.finalState({ state: recordedStateMessages.maintenance() }),
+      ),
     );
     const tones = await strips
       .nth(words.indexOf(node ?? ''))
@@ -133,9 +157,11 @@ describe('timeline page in a browser', function () {
     assert.deepEqual(shown.faults, []);
   });
 
-  it('unfolds what belongs together by click and by key, and what is looked for by itself', async () => {
+  it('expands related events by click, by key and for a filter match', async () => {
     await post();
-    const loss = shown.page.locator('tbody tr', { hasText: 'node pve3' }).first();
+    const loss = shown.page
+      .locator('tbody tr', { hasText: changeTextMessages.node({ name: 'pve3' }) })
+      .first();
     assert.equal(await loss.getAttribute('aria-expanded'), 'false');
     await loss.locator('.twistie').click();
     assert.equal(await loss.getAttribute('aria-expanded'), 'true');
@@ -147,45 +173,57 @@ describe('timeline page in a browser', function () {
     await shown.page.keyboard.press('ArrowRight');
     assert.equal((await changes()).length, 9);
     await shown.page.keyboard.press('ArrowLeft');
-    await shown.page.getByLabel('Filter Events').fill('recovery');
+    const filter = shown.page.getByLabel(
+      webviewMessages.filterTable({ table: timelinePageMessages.eventsTitle() }),
+    );
+    await filter.fill('matches-nothing');
     assert.deepEqual(await changes(), []);
-    await shown.page.getByLabel('Filter Events').fill('finding');
+    await filter.fill(haResourceStateMessages.recovering());
     const [, guest, ...steps] = await changes();
-    assert.equal(guest, 'started on pve3 → started on pve1, down 12 min');
+    assert.equal(
+      guest,
+      timelinePageMessages.afterDowntime({
+        change: ['pve3', 'pve1'].map((node) => onNode(haResourceStateMessages.started(), node)).join(' → '),
+        duration: '12m',
+      }),
+    );
     assert.equal(steps.length, 2);
-    await shown.page.getByLabel('Filter Events').fill('');
+    await filter.fill('');
     assert.deepEqual(shown.faults, []);
   });
 
-  it('asks for another cluster, guest, time or kind, and for a file', async () => {
+  it('sends changes of cluster, guest, time range and event type, and Export', async () => {
     await post();
-    await shown.page.getByLabel('Time', { exact: true }).selectOption('week');
+    await shown.page.getByLabel(commonMessages.timeRange(), { exact: true }).selectOption('week');
     assert.deepEqual(await sentLast(), input('range', 'week'));
-    await shown.page.getByLabel('Guest', { exact: true }).selectOption('101');
+    await shown.page.getByLabel(commonMessages.guest(), { exact: true }).selectOption('101');
     assert.deepEqual(await sentLast(), input('guest', '101'));
     await shown.page.getByRole('button', { name: '102 guest-102' }).click();
     assert.deepEqual(await sentLast(), input('guest', '102'));
-    await shown.page.getByLabel('Cluster', { exact: true }).selectOption('all');
+    await shown.page.getByLabel(commonMessages.cluster(), { exact: true }).selectOption('all');
     assert.deepEqual(await sentLast(), input('cluster', 'all'));
-    await shown.page.getByLabel('Tasks').uncheck();
+    await shown.page.getByLabel(timelinePageMessages.tasks()).uncheck();
     assert.deepEqual(await sentLast(), input('kind', 'task'));
-    await shown.page.getByText('Export…').click();
+    await shown.page.getByText(timelinePageMessages.export()).click();
     assert.deepEqual(await sentLast(), input('export'));
   });
 
-  it('holds thousands of events with few rows in the page, and asks for older ones', async () => {
+  it('renders few rows for thousands of events, and can load older ones', async () => {
     const many = Array.from({ length: 5_000 }, (_, index) =>
       service(100 + (index % 500), index * 0.06, 'started', index % 2 === 0 ? 'error' : 'stopped'),
     ).map((event, index) => ({ ...event, id: `many${index}` }));
     await post(many, { range: 'day' }, '1.1');
     assert.ok((await shown.page.locator('tbody tr').count()) < 80);
     assert.match(await shown.page.locator('.table-head h2').innerText(), /5000/);
-    assert.match(await shown.page.locator('#states').innerText(), /more guests had events/);
-    await shown.page.getByText('Read older events').click();
+    assert.match(
+      await shown.page.locator('#states').innerText(),
+      messagePattern(timelinePageMessages.moreGuests),
+    );
+    await shown.page.getByText(timelinePageMessages.loadOlder()).click();
     assert.deepEqual(await sentLast(), input('more'));
   });
 
-  it('adds what is new without a new beginning', async () => {
+  it('adds new events without losing the focus', async () => {
     await post(story.slice(0, 5), { range: 'week' });
     await shown.page.locator('tbody tr').first().focus();
     await post(story, { range: 'week' });
@@ -198,7 +236,7 @@ describe('timeline page in a browser', function () {
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme}, however narrow`, async () => {
+    it(`is accessible in ${theme} at every width`, async () => {
       await post();
       await assertLooksGood(shown, 'timeline', theme);
     });

@@ -1,12 +1,20 @@
 import assert from 'node:assert/strict';
+import { freshnessStateMessages } from '../../src/domain/states/freshnessStateMessages.ts';
 import { stateView } from '../../src/domain/states/states.ts';
+import { predictionMessages } from '../../src/ha/prediction/predictionMessages.ts';
+import { readinessMessages } from '../../src/ha/prediction/readinessMessages.ts';
 import { failureAnswer } from '../../src/ui/prediction/failureAnswer.ts';
 import { foresightContent } from '../../src/ui/prediction/foresightPage.ts';
 import { maintenanceAnswer } from '../../src/ui/prediction/maintenanceAnswer.ts';
+import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import { inOrder } from '../support/expectedTexts.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { guest, pictureWith, rule, service } from '../unit/ha/pictureBuilders.ts';
 import { assertLooksGood } from './support/looks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
+const gpuRuleReason = predictionMessages.ruleAllowsOnly({ rule: 'gpu', nodes: 'pve3' });
 describe('what-if page in a browser', function () {
   this.timeout(60_000);
   let shown: PageHarness;
@@ -36,7 +44,7 @@ describe('what-if page in a browser', function () {
       guest(200, 'pve3', { haManaged: 'notManaged' }),
     ],
   });
-  const freshness = stateView('live', 'calm', 'pass', 'Read now.');
+  const freshness = stateView(freshnessStateMessages.live, 'calm', 'pass', 'Up to date.');
   const post = (nodes: readonly string[]) =>
     shown.show(
       foresightContent({ nodes, mode: 'failure' }, failureAnswer(picture, 'prod', nodes), freshness),
@@ -44,16 +52,29 @@ describe('what-if page in a browser', function () {
     );
   const input = (name: string, value = '') => ({ type: 'action', action: { kind: 'input', name, value } });
 
-  it('gives the answer first, then the picture, then every guest with its reason', async () => {
+  it('shows the summary, each guest with its reason, and the timeline', async () => {
     await post(['pve3']);
     const text = await shown.page.locator('main').innerText();
-    assert.match(text, /Quorum holds with 2 votes, 2 needed\. 1 resource recovers, 1 resource finds no node/);
-    assert.match(text, /1 guest without HA stays down/);
-    assert.match(await shown.page.locator('tbody tr').first().innerText(), /Rule gpu allows only pve3\./);
-    assert.match(await shown.page.locator('#timeline').innerText(), /After 1 min: pve3 is fenced/);
+    assert.match(
+      text,
+      inOrder(
+        predictionPageMessages.quorumHoldsWithVotes({ votes: 2, needed: 2 }),
+        predictionPageMessages.resourcesRecover({ count: 1 }),
+        predictionPageMessages.resourcesStuck({ count: 1 }),
+      ),
+    );
+    assert.match(text, messagePattern(predictionPageMessages.unmanagedDown, { count: 1 }));
+    assert.match(await shown.page.locator('tbody tr').first().innerText(), inOrder(gpuRuleReason));
+    assert.match(
+      await shown.page.locator('#timeline').innerText(),
+      messagePattern(predictionPageMessages.timelineStep, {
+        duration: '1m',
+        event: predictionMessages.timelineFenced({ nodes: 'pve3', count: 1 }),
+      }),
+    );
   });
 
-  it('draws each node before on the left and after on the right', async () => {
+  it("shows each node's guests before on the left and after on the right", async () => {
     await post(['pve3']);
     const lists = await shown.page
       .locator('.picture > div')
@@ -70,20 +91,26 @@ describe('what-if page in a browser', function () {
 
   it('can be copied as text', async () => {
     await post(['pve3']);
-    await shown.page.getByRole('button', { name: 'Copy as Text' }).click();
+    await shown.page.getByRole('button', { name: predictionPageMessages.copyAsText() }).click();
     assert.deepEqual((await shown.sent()).at(-1), input('copy'));
   });
 
-  it('asks anew when another node is chosen', async () => {
+  it('requests a new prediction when another node is selected', async () => {
     await post(['pve3']);
     await shown.page.getByLabel('pve2').check();
     assert.deepEqual((await shown.sent()).at(-1), input('node', 'pve2'));
     await post(['pve2', 'pve3']);
-    assert.match(await shown.page.locator('#verdict').innerText(), /Quorum is lost/);
-    assert.match(await shown.page.locator('.picture > div').first().innerText(), /resets itself/);
+    assert.match(
+      await shown.page.locator('#verdict').innerText(),
+      messagePattern(predictionPageMessages.quorumLostWithVotes),
+    );
+    assert.match(
+      await shown.page.locator('.picture > div').first().innerText(),
+      messagePattern(predictionPageMessages.nodeSelfFences),
+    );
   });
 
-  it('answers for maintenance of one node, with what speaks against it', async () => {
+  it('shows the maintenance readiness of a node with its blockers', async () => {
     const postMaintenance = (node: string) =>
       shown.show(
         foresightContent(
@@ -95,16 +122,26 @@ describe('what-if page in a browser', function () {
       );
     await postMaintenance('pve3');
     const text = await shown.page.locator('main').innerText();
-    assert.match(text, /pve3 cannot be taken out of service now\./);
+    assert.match(text, messagePattern(predictionPageMessages.blocked, { node: 'pve3' }));
     assert.match(
       await shown.page.locator('#reasons').innerText(),
-      /vm:104 cannot leave\. Rule gpu allows only pve3\./,
+      messagePattern(readinessMessages.resourceCannotMove, { sid: 'vm:104', reason: gpuRuleReason }),
     );
-    assert.match(await shown.page.locator('#status').innerText(), /cannot be taken out of service/);
+    assert.match(
+      await shown.page.locator('#status').innerText(),
+      messagePattern(predictionPageMessages.blocked),
+    );
     assert.equal(await shown.page.locator('#timeline').count(), 0);
     assert.match(
-      (await shown.page.getByRole('list', { name: 'Nodes' }).textContent()) ?? '',
-      /pve2: stays, memory 8 GiB to 12 GiB of 16 GiB/,
+      (await shown.page.getByRole('list', { name: commonMessages.nodes() }).textContent()) ?? '',
+      inOrder(
+        `pve2: ${predictionPageMessages.nodeOnline()}, `,
+        messagePattern(predictionPageMessages.load, {
+          memoryBefore: '8 GiB',
+          memoryAfter: '12 GiB',
+          memoryTotal: '16 GiB',
+        }),
+      ),
     );
     assert.equal(await shown.page.getByRole('radio', { name: 'pve3' }).isChecked(), true);
     await shown.page.getByRole('radio', { name: 'pve1' }).check();
@@ -116,7 +153,7 @@ describe('what-if page in a browser', function () {
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
-    it(`can be read in ${theme}, however narrow`, async () => {
+    it(`is accessible in ${theme} at every width`, async () => {
       await post(['pve3']);
       await assertLooksGood(shown, 'whatIf', theme);
     });

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { connectionSetupMessages } from '../../../src/extension/connections/connectionSetupMessages.ts';
+import { tlsPromptMessages } from '../../../src/extension/connections/tlsPromptMessages.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import type { Workbench } from './workbench.ts';
 
 const waitMs = 90_000;
 
-/** Adds a simulated cluster by hand, as somebody would a real one, and waits until it shows. */
+/** Adds a simulated cluster through the connection wizard and waits for its row. */
 export async function connectNodes(
   workbench: Workbench,
   simulator: Simulator,
@@ -20,15 +23,15 @@ export async function connectNodes(
     await dialog.getByText(what, { exact: true }).click();
   };
   await workbench.runCommand('Proxbox: Add Connection…');
-  await workbench.choose(/Proxmox nodes/);
-  await workbench.answerBox(/Address of a node/, new URL(cluster.url).host);
-  // A whole token is taken as soon as it stands there.
-  const token = workbench.quickInput().filter({ hasText: /Token id/ });
+  await workbench.choose(messagePattern(connectionSetupMessages.kindProxmox));
+  await workbench.answerBox(messagePattern(connectionSetupMessages.nodesPrompt), new URL(cluster.url).host);
+  // A full token is accepted without Enter.
+  const token = workbench.quickInput().filter({ hasText: connectionSetupMessages.tokenIdPrompt() });
   await token.locator('input').first().fill(cluster.token, { timeout: waitMs });
-  await workbench.choose(/Trust This Certificate/);
-  await trust('Trust This Certificate');
-  await workbench.choose(new RegExp(`Trust the Authority of ${name}`));
-  await trust('Trust This Authority');
-  await workbench.answerBox(/Name of this connection/, connectionName);
+  await workbench.choose(messagePattern(tlsPromptMessages.trustCertificateItem));
+  await trust(tlsPromptMessages.trustCertificateButton());
+  await workbench.choose(messagePattern(tlsPromptMessages.trustAuthorityItem, { cluster: name }));
+  await trust(tlsPromptMessages.trustAuthorityButton());
+  await workbench.answerBox(messagePattern(connectionSetupMessages.namePrompt), connectionName);
   await workbench.tree('Clusters').waitForRow(row);
 }

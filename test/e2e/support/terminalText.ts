@@ -3,7 +3,10 @@ import type { Workbench } from './workbench.ts';
 
 const waitMs = 60_000;
 
-/** Waits until the terminal that was opened last shows a text. Needs `terminal.integrated.gpuAcceleration` off. */
+/**
+ * Waits until the most recently opened terminal shows a text. Requires `terminal.integrated.gpuAcceleration` to be
+ * off.
+ */
 export async function terminalText({ page }: Workbench, expected: RegExp): Promise<void> {
   const rows = page.locator('.terminal-wrapper .xterm-rows').last();
   await waitUntil(

@@ -1,5 +1,6 @@
-// A running workbench for tests: the editor host with the extension in it, and a browser that shows it. Helpers wait
-// for what they need on screen and say what they waited for; nothing sleeps.
+// Drives a VS Code workbench with the extension in a browser, for end-to-end tests. The helpers wait for the elements
+// that they need instead of sleeping, and name them on timeout.
+
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -16,11 +17,14 @@ import {
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { ensureVsix } from '../../../scripts/lib/vsix.ts';
 import { writesPhrase } from '../../../src/contract/intent/settings.ts';
+import { intentCommandMessages } from '../../../src/extension/commands/intent/intentCommandMessages.ts';
+import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
-/** Generous: a busy machine takes a minute to draw a first workbench. */
+/** A busy machine can take a minute to render the first workbench. */
 const waitMs = 90_000;
 
-/** Themes by what they are, as the editor names them in its setting, and the class it then puts on its root. */
+/** Each theme's ID in the settings, and the class that it puts on the root element. */
 export const themes = {
   dark: { id: 'Dark Modern', cssClass: 'vs-dark' },
   light: { id: 'Light Modern', cssClass: 'vs' },
@@ -31,18 +35,18 @@ export const themes = {
 export type ThemeName = keyof typeof themes;
 
 export interface WorkbenchOptions {
-  /** `vsix` (default): the installed product. `development`: straight from this folder's dist/. */
+  /** `vsix` (default) installs the packaged extension. `development` runs it from dist/. */
   readonly extension?: 'vsix' | 'development';
-  /** Settings, of whatever scope, on top of those for a calm screen. */
+  /** Settings of any scope, in addition to those that turn off distractions. */
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** Folder to open; an empty one when left out. */
+  /** Folder to open. Defaults to an empty one. */
   readonly folder?: string;
   readonly theme?: ThemeName;
-  /** Pixels; 1280 × 800 when left out. */
+  /** In pixels. Defaults to 1280 × 800. */
   readonly viewport?: { readonly width: number; readonly height: number };
-  /** For the editor host and with it the extension. */
+  /** Environment variables for the editor server and the extension. */
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Keeps using this server data folder (a second start of the same installation). It is not removed by `close`. */
+  /** Reuses this server data folder, to start the same installation again. `close` does not remove it. */
   readonly dataDir?: string;
 }
 
@@ -62,7 +66,7 @@ export interface StatusBarItem {
   readonly id: string;
   readonly text: string;
   readonly ariaLabel: string;
-  /** Such as `error-kind` or `warning-kind` for the two backgrounds an extension may ask for. */
+  /** Includes `error-kind` or `warning-kind` if the item has a background color. */
   readonly classes: string;
 }
 
@@ -73,36 +77,39 @@ export interface Workbench {
   /** Writes test-results/e2e/NAME.png and returns its path. */
   screenshot(name: string): Promise<string>;
   setTheme(name: ThemeName): Promise<void>;
-  /** Replaces the settings given at launch; the workbench takes them over while it runs. */
+  /** Replaces the launch settings in the running workbench. */
   setSettings(settings: Readonly<Record<string, unknown>>): void;
-  /** Runs a command of the palette by its title, with or without category (`Proxbox: Refresh` or `Refresh`). */
+  /**
+   * Runs a command from the Command Palette by its title, with or without the category (`Proxbox: Refresh` or
+   * `Refresh`).
+   */
   runCommand(title: string): Promise<void>;
   /** The open quick pick or input box. */
   quickInput(): Locator;
-  /** Clicks the first row of the open quick pick that has this text, after typing `filter` if there is one. */
+  /** Clicks the first matching row of the open quick pick, after typing `filter` if given. */
   choose(label: RegExp, filter?: string): Promise<void>;
-  /** Types into the box that asks this, and presses Enter. */
+  /** Types into the input box with this prompt and presses Enter. */
   answerBox(question: RegExp, text: string): Promise<void>;
-  /** Opens a file of the folder by its name. */
+  /** Opens a workspace file by name. */
   openFile(name: string): Promise<void>;
-  /** Lets the console change a cluster, as an operator does it. */
+  /** Turns on writes for a cluster through the UI. */
   turnOnWrites(cluster: string): Promise<void>;
-  /** Waits for a notice with this text. */
+  /** Waits for a notification with this text. */
   notice(expected: RegExp, withinMs?: number): Promise<void>;
-  /** Shows the view container with this title of the activity bar. */
+  /** Opens the activity bar's view container with this title. */
   openViewContainer(title: string): Promise<void>;
   /** A tree view by its title. */
   tree(viewTitle: string): Tree;
   statusBarItems(): Promise<StatusBarItem[]>;
   /** Text of all visible status bar items, one per line. */
   statusBarText(): Promise<string>;
-  /** Content of the webview panel or view with this title, when it has loaded. */
+  /** Waits for the webview with this title to load and returns its frame. */
   webviewFrame(title: string): Promise<Frame>;
-  /** Texts of the notices on screen. */
+  /** Texts of the visible notifications. */
   notifications(): Promise<string[]>;
-  /** Text of the extension host's log files of this run, for a failure's explanation. */
+  /** Returns the extension host's logs, to help diagnose a failure. */
   readLogs(): string;
-  /** Ends the browser and the editor host with everything they started. Safe to call twice. */
+  /** Stops the browser, the editor server and their child processes. Safe to call twice. */
   close(): Promise<void>;
 }
 
@@ -111,7 +118,7 @@ function quoted(text: string): string {
   return JSON.stringify(text);
 }
 
-/** Rows of one tree view. The editor draws only the rows in sight, so make the window tall for long trees. */
+/** Drives one tree view. VS Code renders only the visible rows, so use a tall window for long trees. */
 export class Tree {
   readonly pane: Locator;
   private readonly title: string;
@@ -124,7 +131,7 @@ export class Tree {
       .first();
   }
 
-  /** The row with exactly this label, in sight. */
+  /** Locates the visible row with exactly this label. */
   row(label: string): Locator {
     return this.pane
       .locator('.monaco-list-row[role="treeitem"]')
@@ -133,7 +140,7 @@ export class Tree {
   }
 
   async rows(): Promise<TreeRow[]> {
-    // Read in one go: the list may be redrawn between two questions.
+    // Read all rows in one call, because the list may be rendered again between two calls.
     const read = `elements => elements.map(element => ({
       index: Number(element.getAttribute('data-index')),
       label: element.querySelector('.label-name')?.textContent ?? '',
@@ -150,7 +157,7 @@ export class Tree {
     return (await this.rows()).map((row) => row.label);
   }
 
-  /** Waits until a row fulfils the condition and returns it; tells the rows there were when none does. */
+  /** Waits for a row that meets the condition and returns it. On timeout, the error lists the actual rows. */
   async waitForRow(label: string, condition: (row: TreeRow) => boolean = () => true): Promise<TreeRow> {
     let rows: TreeRow[] = [];
     return waitUntil(
@@ -198,8 +205,8 @@ export class Tree {
   }
 
   /**
-   * Opens the context menu of a row and returns its labels. The editor closes a menu when the focus moves, as it does
-   * while a page loads, so the row is clicked until the menu stays open.
+   * Opens a row's context menu and returns its labels. VS Code closes a menu when the focus moves, such as while a
+   * page loads, so this clicks until the menu stays open.
    */
   async openContextMenu(label: string): Promise<string[]> {
     const page = this.pane.page();
@@ -232,7 +239,7 @@ export class Tree {
     await waitUntil(
       `the menu of "${label}" to take "${entry}"`,
       async () => {
-        // A menu that has just opened ignores clicks, so that the one that opened it chooses nothing.
+        // A newly opened menu ignores clicks, so that the click that opened it selects nothing.
         if (await item.isVisible()) await item.click({ timeout: 1_000 });
         await menu.waitFor({ state: 'hidden', timeout: 1_000 });
         return true;
@@ -253,7 +260,7 @@ function compiled<T>(source: string): (elements: unknown) => T {
 
 let installation: Promise<string> | undefined;
 
-/** The folder of extensions with the product in it, which is installed once for all workbenches of this process. */
+/** Installs the extension once for all workbenches in this process, and returns the extensions folder. */
 function installedExtensions(): Promise<string> {
   installation ??= (async () => {
     const dataDir = mkdtempSync(path.join(tmpdir(), 'proxbox-e2e-installed-'));
@@ -264,7 +271,7 @@ function installedExtensions(): Promise<string> {
   return installation;
 }
 
-/** Starts the editor host with the extension and opens it in a browser. Resolves when the workbench is drawn. */
+/** Starts the editor server with the extension, opens it in a browser, and waits until the workbench is rendered. */
 export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<Workbench> {
   const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-e2e-'));
   const dataDir = options.dataDir ?? path.join(workDir, 'data');
@@ -281,7 +288,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       'workbench.reduceMotion': 'on',
       ...settings,
     };
-    // In both places, so that a test need not know the scope of a setting.
+    // Write both files, so that tests need not know a setting's scope.
     writeSettings(dataDir, 'User', all);
     writeSettings(dataDir, 'Machine', all);
   };
@@ -330,19 +337,19 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       .waitFor({ timeout: waitMs });
     await waitForTheme();
 
-    /** Clicks a row of a list, which may close on the click before the driver of a busy machine knows that it clicked. */
+    /** Clicks a list row. On a busy machine, the list may close before Playwright confirms the click. */
     const press = async (row: Locator): Promise<void> => {
       await row.waitFor({ timeout: 5_000 });
       await row.click({ timeout: 5_000 }).catch(async (error: unknown) => {
         if (await row.isVisible()) throw error;
       });
     };
-    // The editor gives the focus back to a page late, after a question was closed, and that closes the list again.
+    // VS Code returns the focus to a webview shortly after a prompt closes, which closes this list again, so retry.
     const fromQuickAccess = async (what: string, key: string, text: string, row: Locator): Promise<void> => {
       await waitUntil(
         `${what} to choose`,
         async () => {
-          // One that is still open keeps what it found.
+          // A list that is still open would keep its old results.
           if (await workbench.quickInput().isVisible()) await page.keyboard.press('Escape');
           await page.keyboard.press(key);
           await workbench.quickInput().locator('input').first().fill(text, { timeout: 3_000 });
@@ -360,7 +367,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       async screenshot(name) {
         const file = path.join(resultsDir, 'e2e', `${name}.png`);
         mkdirSync(path.dirname(file), { recursive: true });
-        // Icons are letters of a font. A frame that closes meanwhile needs none.
+        // Wait for the icon font. Frames that close in the meantime can be ignored.
         const drawn = page.frames().map((frame) => frame.evaluate('document.fonts.ready.then(() => null)'));
         await Promise.allSettled(drawn);
         await page.screenshot({ path: file, animations: 'disabled', caret: 'hide', timeout: waitMs });
@@ -390,7 +397,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         await fromQuickAccess(`the file "${name}"`, 'Control+P', name, row);
       },
       async choose(label, filter) {
-        // What is resolved anew each time: a list that is filled again has other rows.
+        // Locate the row on each attempt, because the list may be repopulated.
         await waitUntil(
           `a row ${label} to choose`,
           async () => {
@@ -409,17 +416,18 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
       },
       async turnOnWrites(cluster) {
         await workbench.runCommand('Proxbox: Turn On Writes…');
-        const question = workbench.quickInput().filter({ hasText: /Turn On Writes on/ });
+        const title = messagePattern(changeTextMessages.enableWritesTitle);
+        const question = workbench.quickInput().filter({ hasText: title });
         const row = workbench.quickInput().locator('.monaco-list-row', { hasText: cluster });
-        // A single cluster is not asked for.
+        // There is no cluster prompt if there is only one cluster.
         await question.or(row).first().waitFor({ timeout: waitMs });
         if (!(await question.isVisible())) await workbench.choose(new RegExp(cluster));
-        await workbench.answerBox(/Turn On Writes on/, writesPhrase);
-        await workbench.notice(new RegExp(`writes to ${cluster} are on`));
+        await workbench.answerBox(title, writesPhrase);
+        await workbench.notice(messagePattern(intentCommandMessages.writesEnabled, { cluster }));
       },
       async notice(expected, withinMs = waitMs) {
         await waitUntil(
-          `a notice ${expected}`,
+          `a notification ${expected}`,
           async () => {
             const texts = await workbench.notifications();
             if (!texts.some((text) => expected.test(text))) throw new Error(texts.join(' | '));
@@ -474,7 +482,7 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
               if ((await element?.getAttribute('id').catch(() => null)) !== 'active-frame') {
                 continue;
               }
-              // The editor forgets a new title of the frame while the page is still being loaded; its document has it.
+              // VS Code drops a title change while the frame is loading, but the document has the new title.
               const drawn = await frame.title().catch(() => '');
               const framed = (await element?.getAttribute('title').catch(() => null)) ?? '';
               const own = ['', 'Proxbox'].includes(drawn) ? framed : drawn;
@@ -484,7 +492,9 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
               }
             }
             const notices = (await workbench.notifications()).join(' | ');
-            throw new Error(`Pages open: ${titles.join(', ') || 'none'}. Notices: ${notices || 'none'}.`);
+            throw new Error(
+              `Pages open: ${titles.join(', ') || 'none'}. Notifications: ${notices || 'none'}.`,
+            );
           },
           waitMs,
         );

@@ -2,26 +2,28 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import type { TestAccess } from '../../../src/extension/extension.ts';
 
+/** Helpers to access the running extension and to stub VS Code's prompts in host tests. */
+
 export const extensionId = 'proxbox.proxbox-operator-console';
 
-/** The parts of the running extension; it hands them out because the editor runs its tests. */
+/** Activates the extension and returns the internals that it exposes in test mode. */
 export async function access(): Promise<TestAccess> {
   const extension = vscode.extensions.getExtension<TestAccess | undefined>(extensionId);
   assert.ok(extension, `${extensionId} is not installed`);
   const parts = await extension.activate();
-  assert.ok(parts, 'the extension runs as if it were not tested');
+  assert.ok(parts, 'the extension is not running in test mode');
   await parts.services.registry.ready;
   return parts;
 }
 
-/** Replaces the connection list as a person would in the settings; resolves when the extension has taken it over. */
+/** Replaces the connection list in the user settings. */
 export async function setConnections(list: unknown): Promise<void> {
   await vscode.workspace
     .getConfiguration('proxbox')
     .update('connections', list, vscode.ConfigurationTarget.Global);
 }
 
-/** Waits until `read` returns something other than undefined; tells what it last saw when it never does. */
+/** Polls `read` until it returns a value other than `undefined`. On timeout, the error includes the last state. */
 export async function eventually<T>(
   what: string,
   read: () => T | undefined | Promise<T | undefined>,
@@ -32,7 +34,8 @@ export async function eventually<T>(
   for (;;) {
     const value = await read();
     if (value !== undefined) return value;
-    if (Date.now() > until) throw new Error(`${what} did not come about. Seen: ${JSON.stringify(seen())}`);
+    if (Date.now() > until)
+      throw new Error(`Timed out waiting for ${what}. Last state: ${JSON.stringify(seen())}`);
     await new Promise((resolve) => setTimeout(resolve, 25));
   }
 }
@@ -46,7 +49,7 @@ type Asking =
   | 'showSaveDialog'
   | 'withProgress';
 
-/** Answers one kind of the editor's questions for as long as `body` runs; the browser suite answers them by hand. */
+/** Stubs one of VS Code's prompt functions while `body` runs. The e2e suite tests the real prompts. */
 export async function answering<T>(
   asking: Asking,
   answer: (...args: readonly unknown[]) => unknown,
@@ -66,7 +69,7 @@ export async function answering<T>(
   }
 }
 
-/** Types a text into every input box opened while `body` runs, accepts it, and leaves a box that does not take it. */
+/** Types a text into every input box that opens while `body` runs, accepts it, and closes the box. */
 export async function typing<T>(text: string, body: () => Promise<T>): Promise<T> {
   const original = vscode.window.createInputBox;
   const fake = (): vscode.InputBox => {

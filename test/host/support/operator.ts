@@ -2,22 +2,24 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { answering, typing } from './access.ts';
 
-/** How an operator answers what a command asks. */
+/** Runs commands with scripted answers to their prompts. */
+
+/** The answers to a command's prompts. */
 export interface Answers {
-  /** What to pick from each list, by its label; several of one list are separated by `|`. */
+  /** The label to select in each quick pick. Separate several labels for one quick pick with `|`. */
   readonly picks?: readonly string[];
-  /** Buttons to press where they are offered. */
+  /** Buttons to press when they are offered. */
   readonly buttons?: readonly string[];
-  /** Typed where a name is asked for because something may be lost. */
+  /** The text for typed confirmations. */
   readonly typed?: string;
-  /** Given where a line is asked for; what stands there already otherwise. */
+  /** The text for input boxes. Defaults to their prefilled value. */
   readonly line?: string;
 }
 
 /**
- * Runs a command as an operator does, and resolves to everything that it said: questions with their details, and notices.
+ * Runs a command and resolves to the texts of all its dialogs and notifications.
  *
- * @param argument the row that it is called on, or several that are selected.
+ * @param argument the row to invoke it on, or an array of selected rows.
  */
 export async function command(
   name: string,
@@ -53,11 +55,11 @@ export async function command(
   wrap('showQuickPick', pick);
   wrap('showInputBox', (options) => line ?? (options as vscode.InputBoxOptions).value);
   await typing(typed, run);
-  assert.deepEqual(left, [], 'every list was asked for');
+  assert.deepEqual(left, [], 'every expected quick pick was shown');
   return said;
 }
 
-/** What commands type into terminals that they open while `body` runs. */
+/** Returns the texts that commands type into new terminals while `body` runs. */
 export async function typedInTerminals(body: () => Promise<unknown>): Promise<string[]> {
   const original = vscode.window.createTerminal;
   const texts: string[] = [];

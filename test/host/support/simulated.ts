@@ -4,8 +4,9 @@ import { access, eventually, setConnections } from './access.ts';
 export type Simulated = Awaited<ReturnType<typeof connectSimulator>>;
 
 /**
- * A simulation in this process, and the setting and secret of a connection to it, which are stored. It is in a hurry: nodes report
- * of their guests every 10 s otherwise, miss a dead one after 8 s, and refuse a token after 3 s.
+ * Starts a simulator in this process, stores its secret, and returns a connection setting for it. It runs at five
+ * times real speed, because nodes otherwise report guest status every 10s and detect a failure after 8s. It also
+ * skips the 3s delay for a rejected token.
  */
 export async function connectSimulator(id: string, options: SimulatorOptions = {}) {
   const simulator = await startSimulator({
@@ -33,15 +34,15 @@ export async function connectSimulator(id: string, options: SimulatorOptions = {
   return { simulator, setting, tokens };
 }
 
-/** Shows one simulation as the only connection and waits until its clusters are read. */
+/** Makes a simulator the only connection and waits until its clusters are loaded. */
 export async function showSimulator(simulated: Simulated): Promise<void> {
   const { services } = await access();
   await setConnections([simulated.setting]);
   for (const { name } of simulated.simulator.clusters) {
     const id = `cluster:${simulated.setting.id}.${name}`;
     await eventually(
-      `${id} to be read`,
-      // The tree follows the model in batches.
+      `${id} to be loaded`,
+      // The tree is updated in batches, after the model.
       () =>
         services.model.cluster(id)?.quorum.state === 'quorate' &&
         services.tree.children(null).includes(id) &&

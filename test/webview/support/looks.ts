@@ -7,7 +7,10 @@ import type { PageHarness, ThemeName } from './pageHarness.ts';
 const axePath = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 const pictures = new URL('../../../test-results/webview/', import.meta.url);
 
-/** Takes pictures wide and narrow in a theme, and asserts that nothing scrolls sideways or shuts anybody out. */
+/**
+ * Takes screenshots at several widths in a theme, and asserts that there is no horizontal scrolling and no axe
+ * violation.
+ */
 export async function assertLooksGood(shown: PageHarness, name: string, theme: ThemeName): Promise<void> {
   await shown.setTheme(theme);
   mkdirSync(pictures, { recursive: true });

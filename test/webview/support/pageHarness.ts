@@ -9,9 +9,11 @@ import { waitUntil } from '../../../scripts/lib/processes.ts';
 import type { PageContent } from '../../../src/ui/pages/consolePage.ts';
 import { PageChanges } from '../../../src/ui/pages/pageChanges.ts';
 
+/** Loads the webview bundles in a real browser, with a stub for VS Code. */
+
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Variables of the editor that pages use, as its themes set them. */
+/** The colors that pages use, as VS Code's themes define them. */
 export const themes = {
   dark: {
     background: '#1f1f1f',
@@ -62,7 +64,7 @@ export const themes = {
     button: '#000000',
     buttonText: '#ffffff',
     secondButton: '#000000',
-    // As in the editor, which has no such background there.
+    // VS Code's high-contrast theme does not define this background.
     danger: null,
   },
   highContrastLight: {
@@ -87,19 +89,19 @@ export type ThemeName = keyof typeof themes;
 
 export interface PageHarness {
   readonly page: Page;
-  /** Texts of everything that broke the content policy, was thrown, or did not fit what the page expects. */
+  /** CSP violations, uncaught exceptions and rendering errors. */
   readonly faults: string[];
-  /** What the page sent to its host. */
+  /** Returns the messages that the page has sent. */
   sent(): Promise<unknown[]>;
-  /** Resolves once the page has drawn what it makes of the message. */
+  /** Sends a message and resolves after the page has rendered it. */
   post(message: unknown): Promise<void>;
-  /** Shows what differs from the content before, as the extension does. */
+  /** Sends the difference from the previous content, as the extension does. */
   show(content: PageContent, nowMs: number): Promise<void>;
   setTheme(theme: ThemeName): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Shows a page as the extension does: its own bundle, the strict policy, a stand-in for the editor's side of the wire. */
+/** Opens a page with the real bundle and content security policy. */
 export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page'): Promise<PageHarness> {
   const entry = bundle === 'page' ? ['index.ts'] : ['screen', 'index.ts'];
   const result = await build({
@@ -150,7 +152,7 @@ export async function openPage(width = 1280, bundle: 'page' | 'screen' = 'page')
     page,
     faults,
     sent: () => page.evaluate('window.sentMessages'),
-    // The page listens since before, so its answer to the message is drawn when ours has heard it and a frame has passed.
+    // The page's listener was added first, so it has rendered the message one frame after this listener runs.
     post: (message) =>
       page.evaluate(
         `new Promise((resolve) => { window.addEventListener('message', () => requestAnimationFrame(() => resolve()), { once: true }); window.postMessage(${JSON.stringify(message)}, '*'); })`,
@@ -187,7 +189,7 @@ window.acquireVsCodeApi = () => ({
   getState: () => state,
   setState: (next) => { state = next; window.savedState = next; return next; },
 });
-// What the editor makes of links that a page leaves to it.
+// Imitates how VS Code handles link clicks that the page does not stop.
 window.addEventListener('click', (event) => {
   const link = event.composedPath().find((node) => node.tagName === 'A' && node.href);
   if (link === undefined) return;

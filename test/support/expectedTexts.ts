@@ -1,0 +1,32 @@
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { changeLabel } from '../../src/ui/changes/planWords.ts';
+import { patternSequence } from './patternSequence.ts';
+
+/** Builds the composite texts and patterns that the editor and browser tests look for. */
+
+/** Returns a pattern that matches the parts in this order, with any text between them. */
+export function inOrder(...parts: readonly (string | RegExp)[]): RegExp {
+  const literal = (text: string): RegExp => new RegExp(text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
+  return patternSequence(...parts.map((part) => (typeof part === 'string' ? literal(part) : part)));
+}
+
+/** Returns a pattern that matches the parts in this order, starting at the beginning of the text. */
+export function startsWith(...parts: readonly (string | RegExp)[]): RegExp {
+  return new RegExp(`^${inOrder(...parts).source}`, 's');
+}
+
+/** Returns the label of a quorate cluster with all votes present, with its margin if one is given. */
+export function quorateText(votes: number, margin?: number): string {
+  const state = quorumStateMessages.withVotes({
+    state: quorumStateMessages.quorate(),
+    votes: quorumStateMessages.votesOfExpected({ votes, expected: votes }),
+  });
+  return margin === undefined
+    ? state
+    : quorumStateMessages.withMargin({ state, margin: quorumStateMessages.margin({ count: margin }) });
+}
+
+/** Returns the label of a VM in plans, runs and notifications. */
+export function vmLabel(vmid: number, name: string): string {
+  return changeLabel({ kind: 'qemu', vmid, name });
+}
