@@ -1,12 +1,12 @@
 /**
- * Whether two names are one person. Case, blanks, accents and what cannot be seen do not make a second person; names from
- * before the set of characters was narrowed may hold them.
+ * Whether two actor names belong to the same person. Case, whitespace, accents and invisible characters are ignored,
+ * because names stored by earlier releases may contain them.
  */
 export function isSameActor(a: string, b: string): boolean {
   return personOf(a) === personOf(b);
 }
 
-/** The same text for every spelling of one name, see {@link isSameActor}. */
+/** Returns the same string for every spelling of an actor name. */
 export function personOf(name: string): string {
   return name
     .normalize('NFKD')

@@ -4,7 +4,7 @@ import { type ConfiguredKey, configuredKeyId, type KeyIdentity } from './identit
 import { makerOf, makersOf } from './identity/keyMakers.ts';
 import { isUsable, type KeyRepository } from './identity/keyRepository.ts';
 
-/** Looks keys up by their id, for runs that continue without the request that started them. */
+/** Creates a lookup of actors by key ID, for runs that continue after the request that started them has ended. */
 export function createActorOfKey(
   configured: readonly ConfiguredKey[],
   keys: Pick<KeyRepository, 'list'>,

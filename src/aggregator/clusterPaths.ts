@@ -1,6 +1,6 @@
-/** Reads paths of one cluster beside its rounds. */
+/** Sends GET requests to one cluster, outside the polling rounds. */
 export interface ClusterPaths {
   readonly key: string;
-  /** `data` of a GET. @param deadlineMs for what may take longer than a call usually does. */
+  /** Returns the `data` of the response. @param deadlineMs overrides the timeout for slow requests. */
   readonly get: (path: string, deadlineMs?: number) => Promise<unknown>;
 }

@@ -7,13 +7,13 @@ import type { ResolvedCluster, ResolvedConfig } from './config.ts';
 import { createReaders } from './createReaders.ts';
 
 /**
- * The clusters of an aggregator: those of its configuration first, then those that are added while it runs. The lists grow and
- * shrink in place, so that whoever holds one sees them all.
+ * The clusters of an aggregator: first the configured ones, then those added at runtime. The arrays are modified in
+ * place, so existing references stay current.
  */
 export class ClusterSet {
   readonly readers: PveClusterReader[];
   readonly intent: IntentCluster[];
-  /** Keys of the clusters in the configuration. */
+  /** The keys of the clusters in the configuration file. */
   readonly configured: ReadonlySet<string>;
   readonly #callDeadlineMs: number;
   readonly #clock: Clock;
@@ -29,7 +29,7 @@ export class ClusterSet {
     this.#nextEndpointId = 1 + config.clusters.reduce((count, { endpoints }) => count + endpoints.length, 0);
   }
 
-  /** Whoever reads the clusters is told of those that come and go. */
+  /** Sets the collector to notify when clusters are added or removed. */
   set collector(collector: ChangingFleetCollector) {
     this.#collector = collector;
   }
@@ -38,7 +38,7 @@ export class ClusterSet {
     return this.readers.some((reader) => reader.key === key);
   }
 
-  /** Key of the cluster of the configuration that has this address. */
+  /** Returns the key of the configured cluster that has this address. */
   configuredAt(host: string | null, port: number): string | null {
     const found = this.readers.find(
       ({ key, addresses }) =>
@@ -48,7 +48,7 @@ export class ClusterSet {
     return found?.key ?? null;
   }
 
-  /** Its name must be free. */
+  /** Adds a cluster. Its name must not be in use. */
   add(cluster: ResolvedCluster): void {
     const config = { clusters: [cluster], callDeadlineMs: this.#callDeadlineMs };
     for (const reader of createReaders(config, readFileSync, this.#clock, this.#nextEndpointId)) {
@@ -59,7 +59,7 @@ export class ClusterSet {
     this.#nextEndpointId += cluster.endpoints.length;
   }
 
-  /** Only for one that was added. */
+  /** Removes a cluster that was added at runtime. Configured clusters are ignored. */
   remove(key: string): void {
     const index = this.readers.findIndex((reader) => reader.key === key);
     if (index < 0 || this.configured.has(key)) return;

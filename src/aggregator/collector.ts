@@ -8,16 +8,20 @@ import type { GuestDetail } from '../contract/model/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
 import type { PveList, PveListName } from '../pve/clusterLists.ts';
 import type { ClusterPaths } from './clusterPaths.ts';
+import type { GuestConfigCache } from './collect/guestConfigCache.ts';
 
-/** Proxmox lists the HA reference is made from. */
+/** The interfaces through which the HTTP routes and the timeline read cluster data. `collect/` implements them. */
+
+/** The Proxmox lists that the proxbox-api-compatible routes are built from. */
 export type ClusterList = Extract<
   PveListName,
   'status' | 'resources' | 'nodes' | 'haStatus' | 'haResources' | 'haGroups' | 'haRules'
 >;
 
 /**
- * One list of one cluster. `notOffered`: this Proxmox version has no such model (501 for rules on PVE 8);
- * `movedToRules`: groups were migrated (PVE 9's 500). Neither is a failure, and both are different from "no rows".
+ * The result of reading one list of one cluster. `notOffered` means that this Proxmox version lacks the list (501 for
+ * rules on PVE 8). `movedToRules` means that HA groups were migrated (500 on PVE 9). Neither is a failure, and both
+ * differ from an empty list.
  */
 export type Reading<List extends PveListName = PveListName> =
   | PveList<List>
@@ -29,81 +33,85 @@ export interface FailedReading {
   readonly error: FleetError;
 }
 
-/** Where a cluster can be reached, as selectors see it. */
+/** An address of a cluster, as matched by endpoint selectors. */
 export interface EndpointAddress {
-  /** Number of the endpoint in the order of the configuration, from 1 over all clusters. */
+  /** The position of the endpoint in the configuration, counted from 1 across all clusters. */
   readonly endpointId: number;
   readonly host: string;
   readonly port: number;
 }
 
-/** Reads one cluster: failover between its endpoints, deadlines, and one shared call for simultaneous askers. */
+/** Reads one cluster, with endpoint failover, timeouts and deduplication of concurrent requests. */
 export interface ClusterReader {
-  /** Name in the configuration. */
+  /** The cluster's name in the configuration. */
   readonly key: string;
   readonly addresses: readonly EndpointAddress[];
   /**
-   * Name for `cluster_name`: the Proxmox cluster's, the node's when standalone, the configured key when neither could be
-   * learned. Costs a call only until it is known.
+   * Returns the value for `cluster_name`: the Proxmox cluster name, the node name if standalone, or the configured
+   * key if neither is known. Sends a request only until the name is known.
    */
   name(): Promise<string>;
   /**
-   * Never rejects. Those who ask while a call is under way share it, and what was read a moment ago may be the answer.
-   *
-   * @param isAnew Proxmox is asked in any case.
+   * Reads a list. Never rejects. Concurrent callers share one request, and a recent response may be reused.
+   * @param bypassCache always send a request to Proxmox.
    */
   read<List extends ClusterList>(list: List, isAnew?: boolean): Promise<Reading<List>>;
-  /** What is known of how long a list takes. */
+  /** Returns timing statistics for a list. */
   pace(list: ClusterList): ListPace;
 }
 
-/** How long a list of a cluster takes, so that askers of several clusters know for which one waiting makes sense. */
+/** Timing statistics for a list, which show callers how long a cluster is worth waiting for. */
 export interface ListPace {
-  /** How long it takes when it is answered, milliseconds, single long answers aside; `null` before it ever was. */
+  /** The typical response time, ignoring outliers. `null` before the first response. */
   readonly usualMs: number | null;
   /**
-   * What it, or its whole cluster, failed with last, when that kept the askers waiting: nobody else need wait to hear it
-   * again while it is tried. `null` once it was answered, or failed quickly.
+   * The last failure of this list or its cluster, if it was slow. Callers can report it instead of waiting for the
+   * retry. `null` after a response or a fast failure.
    */
   readonly slowFailure: FleetError | null;
-  /** How long the call that is under way has been out, milliseconds; `null` when there is none. */
+  /** How long the current request has been in flight, or `null` if there is none. */
   readonly underWayMs: number | null;
 }
 
-/** Keeps the picture of the whole fleet. */
+/** Maintains the current state of all clusters. */
 export interface FleetCollector extends Disposable {
   readonly readers: readonly ClusterReader[];
-  /** Last known picture; does no I/O. Clusters never read are present with mode `undefined`. */
+  /** Returns the last known state without any I/O. Clusters that were never read have the mode `undefined`. */
   snapshot(): FleetSnapshot;
-  /** The same of one cluster alone; `null` when no cluster has that key. They are never changed, only replaced. */
+  /** Returns the records of one cluster, or `null` for an unknown key. Records are immutable. */
   records(clusterKey: string): FleetRecords | null;
-  /** One event per change, `seq` growing by one. */
+  /** Fires once per change. `seq` increases by one each time. */
   readonly onDidChange: Event<FleetDelta>;
   /**
-   * Keeps the poll loops running while at least one handle is held; with `ties`, guests' configurations are read as well, in
-   * the background.
+   * Keeps polling while at least one handle is held. With `guestConfigs`, guest configurations are also read in the
+   * background.
    */
   watch(options?: { readonly ties: boolean }): Disposable;
-  /** Reads one or all clusters now; resolves with the keys that answered, once each answered or failed. */
+  /** Reads one or all clusters now. Resolves with the keys of those that responded, once all have responded or failed. */
   refresh(clusterKey?: string): Promise<string[]>;
   /**
-   * Makes sure the picture is at most `maxAgeMs` old where that can be had: waits for clusters that need reading, but
-   * not for one that is known to fail, and not longer than `waitMs` for any. With a key it is about that cluster alone.
+   * Reads clusters whose data is older than `maxAgeMs`, and waits for them for up to `waitMs`. It does not wait for
+   * clusters that are known to be failing. With a key, only that cluster is checked.
    */
   ensureFresh(maxAgeMs: number, waitMs: number, clusterKey?: string): Promise<void>;
   /**
-   * Reads what ties these guests of a cluster to their nodes, where it is not known or too old. Waits for it, but not longer
-   * than `waitMs`; what cannot be read stays unknown.
+   * Reads the local resources of these guests if they are missing or stale, and waits for up to `waitMs`. Guests that
+   * cannot be read stay unknown.
    */
   ensureTies(clusterKey: string, vmids: Iterable<number>, waitMs: number): Promise<void>;
-  /** Takes a list of the cluster's tasks that somebody read: configurations that they changed are read anew. */
+  /** Processes a cluster's task list. Guest configurations that these tasks changed are read again. */
   noteTasks(clusterKey: string, reading: Reading): void;
-  /** Puts who has taken notice of which alarm into the record of a cluster. */
+  /** Stores alarm acknowledgements in a cluster's record. */
   setAcknowledgements(clusterKey: string, list: readonly SharedAcknowledgement[]): void;
-  /** Reads a guest where the picture has it; make sure that is fresh. `null` when no cluster has that key. */
+  /**
+   * Reads a guest's details from the node in its record, so call `ensureFresh` first. Returns `null` for an unknown
+   * key.
+   */
   guestDetail(clusterKey: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail | null>;
-  /** Reads paths of a cluster beside its rounds, for whoever asks for more than its records. `null` when no cluster has that key. */
+  /** Returns a client for arbitrary GET requests to a cluster, or `null` for an unknown key. */
   paths(clusterKey: string): ClusterPaths | null;
-  /** Asks the cluster for its nodes' addresses and certificates. `null` when no cluster has that key. */
+  /** Returns the guest configuration cache of a cluster, or `null` for an unknown key. */
+  guestConfigCache(clusterKey: string): GuestConfigCache | null;
+  /** Reads the addresses and certificates of a cluster's nodes. Returns `null` for an unknown key. */
   addresses(clusterKey: string): Promise<ClusterAddresses | null>;
 }

@@ -9,26 +9,29 @@ import {
   type HistoryConfig,
 } from '../contract/aggregatorConfig.ts';
 import { parsePveToken, pveTokenText } from '../contract/pveToken.ts';
+import { configFileMessages } from './configFileMessages.ts';
 import type { ConfiguredKey } from './identity/apiKeys.ts';
 import { type ResolvedNetBox, resolveNetBox } from './netbox/resolveNetBox.ts';
 import type { ResolvedStore } from './store/store.ts';
 
-/** How an endpoint is logged in to, secrets resolved. */
+/** Parses and validates the aggregator's configuration, and resolves its secrets from the environment. */
+
+/** The credential for an endpoint, with its secret resolved. */
 export type EndpointCredential =
   | { readonly kind: 'token'; readonly token: string }
   | { readonly kind: 'password'; readonly username: string; readonly password: string }
-  /** There is none, so nothing is sent. */
+  /** No credential is configured, so no requests are sent. */
   | { readonly kind: 'missing' };
 
 export interface ResolvedEndpoint {
   readonly url: string;
   readonly credential: EndpointCredential;
   readonly verifyTls: boolean;
-  /** SHA-256 the certificate must have, whoever signed it; `null` when not pinned. */
+  /** The pinned SHA-256 fingerprint of the certificate, or `null`. A pin applies regardless of the issuer. */
   readonly fingerprint: string | null;
-  /** File with the authorities to trust; `null` for the system's. */
+  /** The file with the trusted CA certificates, or `null` for the system's. */
   readonly caFile: string | null;
-  /** Authority of the cluster as PEM text; `null` when not given. */
+  /** The cluster's CA certificate in PEM format, or `null`. */
   readonly clusterCa: string | null;
 }
 
@@ -37,27 +40,27 @@ export interface ResolvedCluster {
   readonly endpoints: readonly ResolvedEndpoint[];
 }
 
-/** A checked configuration in which every secret is at hand. */
+/** A validated configuration with all secrets resolved. */
 export interface ResolvedConfig {
   readonly clusters: readonly ResolvedCluster[];
   readonly apiKeys: readonly ConfiguredKey[];
-  /** `null`: this aggregator only reads. */
+  /** `null` makes the aggregator read-only. */
   readonly store: ResolvedStore | null;
-  /** Where a proxy with TLS answers for this aggregator; `null` without one. */
+  /** The URL of the TLS reverse proxy in front of the aggregator, or `null`. */
   readonly publicUrl: string | null;
   readonly allowedHosts: readonly string[];
   readonly history: HistoryConfig;
   readonly approvals: ApprovalsConfig;
-  /** `null`: there is no NetBox to keep. */
+  /** `null` if no NetBox is configured. */
   readonly netbox: ResolvedNetBox | null;
-  /** Encrypts what NetBox's plugin sends; `null`: no credentials are taken from it. */
+  /** Encrypts the credentials that the NetBox plugin sends. If `null`, they are not accepted. */
   readonly pluginEncryptionKey: string | null;
   readonly pollIntervalMs: number;
   readonly callDeadlineMs: number;
   readonly rateLimitPerMinute: number;
 }
 
-/** What is wrong with a configuration, one line per finding, each with the path of the field. Never holds a value. */
+/** An invalid configuration, with one line per problem. It names fields but never includes their values. */
 export class ConfigError extends Error {
   readonly findings: readonly string[];
 
@@ -67,92 +70,92 @@ export class ConfigError extends Error {
   }
 }
 
-/** What the parser's codes mean for who wrote the file; its own messages may quote a line, which may hold a secret. */
-const faults: Readonly<Record<string, string>> = {
-  TAB_AS_INDENT: 'it is indented by a tab; use blanks',
-  DUPLICATE_KEY: 'this key stands twice',
-  MISSING_CHAR: 'a quote, a bracket or a comma is missing',
-  BAD_INDENT: 'it is indented unlike the lines around it',
-  BLOCK_AS_IMPLICIT_KEY: 'it is indented unlike the lines around it, or a value with ": " needs quotes',
-  MULTILINE_IMPLICIT_KEY: 'a colon is missing, or it is indented by something else than blanks',
+/** Hints by YAML error code. The parser's own messages are not used because they may quote a line with a secret. */
+const syntaxHints: Readonly<Record<string, () => string>> = {
+  TAB_AS_INDENT: configFileMessages.tabIndent,
+  DUPLICATE_KEY: configFileMessages.duplicateKey,
+  MISSING_CHAR: configFileMessages.missingCharacter,
+  BAD_INDENT: configFileMessages.badIndent,
+  BLOCK_AS_IMPLICIT_KEY: configFileMessages.badIndentOrUnquotedValue,
+  MULTILINE_IMPLICIT_KEY: configFileMessages.missingColon,
 };
 
 /**
- * Text of a configuration file as editors save it: UTF-8, or UTF-16 as editors and shells on Windows write it, with or
- * without a mark at its start, and with the line ends of any system.
+ * Decodes a configuration file. Accepts UTF-8 and UTF-16 (common on Windows), with or without a byte order mark, and
+ * any line endings.
  */
 export function decodeConfig(bytes: Uint8Array): string {
   const [first, second] = bytes;
-  // A configuration begins with a plain character, which has a zero beside it in UTF-16.
+  // A configuration starts with an ASCII character, which has a zero byte in UTF-16.
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
   const encoding = isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8';
   return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
 }
 
-/** Reads a configuration text. JSON is a part of YAML, so one parser takes both. */
+/** Parses a configuration. JSON is a subset of YAML, so one parser handles both. */
 export function parseConfigText(text: string): AggregatorConfig {
   const lineCounter = new LineCounter();
-  // Pretty errors quote the line, which may hold a secret.
+  // Pretty errors quote the line, which may contain a secret.
   const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: true });
   const findings = document.errors.map((error) => {
     const { line, col } = lineCounter.linePos(error.pos[0]);
-    const fault = faults[error.code];
-    return `line ${line}, column ${col}: not readable as YAML or JSON (${error.code})${fault === undefined ? '' : `: ${fault}`}`;
+    const problem = configFileMessages.syntaxError({ line, column: col, code: error.code });
+    const hint = syntaxHints[error.code]?.();
+    return hint === undefined ? problem : `${problem} ${hint}`;
   });
   if (findings.length > 0) throw new ConfigError(findings);
   let value: unknown;
   try {
     value = document.toJS({ maxAliasCount: 100 });
   } catch {
-    throw new ConfigError(['aliases in the file cannot be resolved']);
+    throw new ConfigError([configFileMessages.unresolvedAliases()]);
   }
   const foreign = foreignCharacters(value, []);
   if (foreign.length > 0) throw new ConfigError(foreign);
   return parseConfig(withoutEmptySections(value));
 }
 
-/** A character of another encoding in a comment does no harm; in a value it would be taken for another one. */
+/** Finds values with undecodable characters. Such characters are harmless in comments, but would corrupt a value. */
 function foreignCharacters(value: unknown, path: readonly PropertyKey[]): string[] {
   if (typeof value === 'string')
-    return value.includes('\ufffd')
-      ? [`${formatPath(path)}: holds a character that is not UTF-8. Save the file with the encoding UTF-8`]
-      : [];
+    return value.includes('\ufffd') ? [configFileMessages.notUtf8({ path: formatPath(path) })] : [];
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) =>
     foreignCharacters(inner, [...path, Array.isArray(value) ? Number(key) : key]),
   );
 }
 
-/** A section of which every line is a comment has no value; it says as much as one that is left out. */
+/** A section that contains only comments parses as `null`. It is treated as omitted. */
 function withoutEmptySections(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).filter(([, inner]) => inner !== null));
 }
 
-/** Checks a configuration that is already data. Unknown keys are refused with their path. */
+/** Validates an already parsed configuration. Unknown keys are rejected. */
 export function parseConfig(value: unknown): AggregatorConfig {
   const parsed = aggregatorConfigSchema.safeParse(value ?? {});
   if (parsed.success) return parsed.data;
   throw new ConfigError(
     parsed.error.issues.flatMap((issue) =>
       issue.code === 'unrecognized_keys'
-        ? issue.keys.map((key) => `${formatPath([...issue.path, key])}: unknown key`)
-        : [`${formatPath(issue.path)}: ${reasonOf(issue)}`],
+        ? issue.keys.map((key) => configFileMessages.unknownKey({ path: formatPath([...issue.path, key]) }))
+        : [describeIssue(issue)],
     ),
   );
 }
 
-/** A name without anything behind it is read as null. */
-function reasonOf({ code, path, message }: core.$ZodIssue): string {
-  if (code !== 'invalid_type') return message;
-  if (/received null$/.test(message)) return 'has no value. Give one, or remove the line';
-  if (path.length === 1 && path[0] === 'clusters' && /received undefined$/.test(message))
-    return 'is missing or empty. List at least the name and one address of a cluster; [] stands for none';
-  return message;
+/** Describes a validation issue. A key without a value parses as `null`. */
+function describeIssue({ code, path, message }: core.$ZodIssue): string {
+  if (code === 'invalid_type') {
+    if (/received null$/.test(message)) return configFileMessages.missingValue({ path: formatPath(path) });
+    if (path.length === 1 && path[0] === 'clusters' && /received undefined$/.test(message))
+      return configFileMessages.missingClusters();
+  }
+  return `${formatPath(path)}: ${message}`;
 }
 
-/** Path of a field as people write it: `clusters[0].endpoints[1].verifyTls`. */
+/** Formats the path of a field, such as `clusters[0].endpoints[1].verifyTls`. */
 export function formatPath(path: readonly PropertyKey[]): string {
   const text = path
     .map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`))
@@ -162,9 +165,9 @@ export function formatPath(path: readonly PropertyKey[]): string {
 }
 
 /**
- * Puts the values of the named environment variables in place. Only variables that the configuration names are read.
+ * Substitutes the values of environment variables. Only variables that the configuration names are read.
  *
- * @throws ConfigError with every variable that is missing or holds something unusable.
+ * @throws ConfigError that lists every missing or invalid variable.
  */
 export function resolveConfig(
   config: AggregatorConfig,
@@ -174,7 +177,11 @@ export function resolveConfig(
   const variable = (name: string, path: string): string => {
     const value = environment[name];
     if (value === undefined || value === '') {
-      findings.push(`${path}: environment variable ${name} is ${value === undefined ? 'not set' : 'empty'}`);
+      findings.push(
+        value === undefined
+          ? configFileMessages.variableNotSet({ path, name })
+          : configFileMessages.variableEmpty({ path, name }),
+      );
       return '';
     }
     return value;
@@ -190,10 +197,7 @@ export function resolveConfig(
     const text = variable(name, `${path}.tokenEnv`);
     const token = parsePveToken(text);
     if (token !== null) return { kind: 'token', token: pveTokenText(token) };
-    if (text !== '')
-      findings.push(
-        `${path}.tokenEnv: environment variable ${name} does not hold a token of the form user@realm!tokenid=secret`,
-      );
+    if (text !== '') findings.push(configFileMessages.variableNotToken({ path: `${path}.tokenEnv`, name }));
     return { kind: 'missing' };
   };
 
@@ -212,12 +216,13 @@ export function resolveConfig(
     const path = `apiKeys[${index}].keyEnv`;
     const key = entry.key ?? variable(entry.keyEnv ?? '', path);
     if (key !== '' && !apiKeyConfigSchema.safeParse({ key }).success) {
-      findings.push(`${path}: environment variable ${entry.keyEnv} holds fewer than 32 characters`);
+      findings.push(configFileMessages.variableTooShort({ path, name: entry.keyEnv ?? '' }));
     }
     const label = entry.label ?? null;
     return {
       key,
       label,
+      // The default actor name is stored in approval requests and the journal, so it must not change.
       actor: entry.actor ?? label ?? `key ${index + 1} of the configuration`,
       permissions: entry.permissions ?? (['view'] as const),
     };
@@ -227,7 +232,10 @@ export function resolveConfig(
   const pluginEncryptionKey = pluginKeyOf(config, variable);
   if (pluginEncryptionKey !== null && pluginEncryptionKey !== '' && pluginEncryptionKey.length < 32)
     findings.push(
-      `netboxPlugin.encryptionKeyEnv: environment variable ${config.netboxPlugin?.encryptionKeyEnv} holds fewer than 32 characters`,
+      configFileMessages.variableTooShort({
+        path: 'netboxPlugin.encryptionKeyEnv',
+        name: config.netboxPlugin?.encryptionKeyEnv ?? '',
+      }),
     );
   if (findings.length > 0) throw new ConfigError(findings);
   return {
@@ -270,7 +278,7 @@ function storeOf(
   };
 }
 
-/** Every secret of a configuration, for removing them from logs by value. */
+/** Returns all secrets of a configuration, so that they can be redacted from logs. */
 export function secretsOf(config: ResolvedConfig): string[] {
   return [
     ...config.apiKeys.map(({ key }) => key),

@@ -47,76 +47,73 @@ import { StoreHealth } from './store/storeHealth.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** True on routes of the contract that need no key. */
+    /** True for routes that require no API key. */
     keyless?: boolean;
-    /** What the key must permit; `null` for any valid key. */
+    /** The required permission, or `null` if any valid key is accepted. */
     permission?: Permission | null;
   }
   interface FastifyRequest {
-    /** Whose key the request came with; `null` on keyless routes. */
+    /** The identity of the request's API key. `null` on keyless routes. */
     identity: KeyIdentity | null;
   }
 }
 
 export interface AggregatorOptions {
   readonly collector: FleetCollector;
-  /** The timeline; the caller's, who also ends it. */
+  /** The timeline recorder. The caller disposes of it. */
   readonly history: HistoryRecorder;
   readonly keys: ApiKeyVerifier;
-  /** What can change something; `null` on an aggregator that only reads. */
+  /** The services that can make changes. `null` on a read-only aggregator. */
   readonly writeSide: WriteSide | null;
-  /** Keeps a NetBox up to date; left out where there can be none. The caller's. */
+  /** Returns the NetBox sync service. Omit it if NetBox cannot be configured. The caller disposes of the service. */
   readonly netbox?: FindKeeper | null;
-  /** What NetBox's plugin needs of its backend; left out where nothing can be kept for it. */
+  /** The backend for the NetBox plugin. Omit it if there is no store. */
   readonly plugin?: Plugin | null;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Requests per client address in a sliding minute. */
+  /** The maximum number of requests per client address in a sliding one-minute window. */
   readonly rateLimitPerMinute: number;
-  /**
-   * Host names (without port) under which requests are accepted; pass `loopbackHosts` when listening on loopback. `null`
-   * accepts any name, for a listener that is reachable under names it does not know.
-   */
+  /** The accepted host names, without ports. Pass `loopbackHosts` when listening on loopback. `null` accepts any name. */
   readonly allowedHosts: readonly string[] | null;
-  /** Origin of the address that a proxy in front answers for. Default: none. */
+  /** The origin of the reverse proxy. Default: none. */
   readonly publicOrigin?: string | null;
-  /** How old the picture may be for `GET /fleet`, milliseconds. Default 5 000. */
+  /** The maximum data age for `GET /fleet`. Default: 5,000. */
   readonly maxAgeMs?: number;
-  /** How long `GET /fleet` waits for a cluster, milliseconds. Default 2 000. */
+  /** How long `GET /fleet` waits for a cluster. Default: 2,000. */
   readonly fleetWaitMs?: number;
-  /** How much longer reference routes wait for the others once a cluster answered, milliseconds. Default 1 000. */
+  /** How much longer proxbox-api routes wait for the other clusters once one has responded. Default: 1,000. */
   readonly stragglerGraceMs?: number;
-  /** How long reference routes wait for any cluster, milliseconds. Default 9 000. */
+  /** The maximum time that proxbox-api routes wait for any cluster. Default: 9,000. */
   readonly waitAtMostMs?: number;
   readonly streamLimits?: Partial<StreamLimits>;
 }
 
-/** Parts of an aggregator that has a store. They are the caller's, who also ends them. */
+/** The services of an aggregator that has a store. The caller disposes of them. */
 export interface WriteSide {
   readonly store: Store;
   readonly ring: KeyRing;
   readonly intent: IntentService;
   readonly consoles: ConsoleService;
-  /** Offered while there is no key at all; `null` where the first key is made by the command line alone. */
+  /** Exists while there is no API key. `null` if the first key can only be created on the command line. */
   readonly firstKey: FirstKeyOffer | null;
 }
 
 export interface Aggregator {
-  /** Answers requests by injection at once; call `listen` on it to open a socket. */
+  /** Accepts injected requests immediately. Call `listen` to open a socket. */
   readonly app: FastifyInstance;
-  /** Ends streams, waits a moment for running requests, then closes every socket. The collector is the caller's. */
+  /** Ends streams, waits briefly for running requests, then closes all sockets. It does not dispose of the collector. */
   dispose(): Promise<void>;
 }
 
-/** Streams of run events that may be open at once. */
+/** The maximum number of open run event streams. */
 const maxRunStreams = 100;
 
-/** How long running requests may take to end when the server stops, milliseconds. */
+/** How long running requests may take to finish during shutdown. */
 const politeEndMs = 500;
 
 /**
- * The HTTP side of the aggregator over a collector. Reads no environment, no arguments and no files, and opens no
- * socket by itself, so that it runs the same standalone, embedded and under test.
+ * Creates the aggregator's HTTP server. It reads no environment variables, arguments or files and opens no socket, so
+ * it behaves the same standalone, embedded and in tests.
  */
 export function createAggregator(options: AggregatorOptions): Aggregator {
   const { collector, keys, clock, logger, writeSide, plugin } = options;
@@ -137,7 +134,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const app = Fastify({
     logger: false,
     exposeHeadRoutes: false,
-    // Time for a client to send its request; a stream's reply is not bound by it.
+    // The time limit for receiving a request. It does not apply to streamed responses.
     requestTimeout: 30_000,
     keepAliveTimeout: 30_000,
     return503OnClosing: true,
@@ -153,7 +150,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     reply.header('cache-control', 'no-store');
     reply.header('x-content-type-options', 'nosniff');
     refuseForeignSites(request.headers, siteNames);
-    // A path that does not exist is no keyless route: 401 comes before 404.
+    // Unknown paths also require a key, so 401 takes precedence over 404.
     if (request.routeOptions.config.keyless === true) return;
     const presented = request.headers[apiKeyHeader];
     request.identity = await access.check(
@@ -196,7 +193,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetWaitMs ?? 2_000,
   });
-  const books = new FleetAddressIndex(collector, clock);
+  const books = new FleetAddressIndex(collector);
   registerFactsRoutes(registrar, {
     collector,
     books,
@@ -254,7 +251,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     books.dispose();
     acknowledgements?.dispose();
     runStreams?.dispose();
-    // The server waits for every connection that is open, and Node no longer knows those of websockets.
+    // The server waits for all open connections, but Node does not track upgraded WebSocket connections.
     await writeSide?.consoles.dispose();
     const force = clock.setTimeout(() => app.server.closeAllConnections(), politeEndMs);
     try {
@@ -272,7 +269,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   };
 }
 
-/** The registrar reads bodies by the route's schema; the framework only collects them. */
+/** Makes Fastify pass bodies on as bytes. The registrar parses them with the route's schema. */
 function keepBodiesAsBytes(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
@@ -296,7 +293,7 @@ function isUnusableStore(error: Error): boolean {
   return isStoreFailure(error) || error instanceof AuditUnavailable;
 }
 
-/** The framework's own refusals keep their status; anything unforeseen is a 500 that tells nothing of the inside. */
+/** Keeps the status of Fastify's own 4xx errors. Any unexpected error becomes a 500 that reveals no internal details. */
 function toReplyError(error: Error | FastifyError, request: FastifyRequest, logger: Logger): ReplyError {
   const status = 'statusCode' in error ? error.statusCode : undefined;
   if (status !== undefined && status >= 400 && status < 500) {
@@ -304,7 +301,7 @@ function toReplyError(error: Error | FastifyError, request: FastifyRequest, logg
     return ReplyError.detail(status, texts[status] ?? 'Bad Request');
   }
   if (isUnusableStore(error)) {
-    logger.error('the store cannot be used', { error });
+    logger.error('the store is not working', { error });
     return storeFailure(request.method === 'GET', isStoreAway(error));
   }
   logger.error('a request failed unexpectedly', {
@@ -316,7 +313,7 @@ function toReplyError(error: Error | FastifyError, request: FastifyRequest, logg
   return ReplyError.application(500, 'Internal server error');
 }
 
-/** Methods the table offers under the path of a URL. */
+/** Returns the HTTP methods that the route table supports for a URL. */
 function methodsOf(url: string, rows: readonly AnyRoute[]): string[] {
   const segments = segmentsOf(url.split('?', 1)[0] ?? '');
   const isMatch = (row: AnyRoute): boolean => {

@@ -4,6 +4,7 @@ import { parsePveToken } from '../contract/pveToken.ts';
 import { NoAuthorities, readAuthorities } from '../http/authorities.ts';
 import { authoritiesOf } from '../http/caFile.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
+import { httpMessages } from '../http/httpMessages.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import {
   type AnswerScanner,
@@ -14,10 +15,11 @@ import {
 } from '../pve/pveClient.ts';
 import type { ConsoleWish, PveConsole } from '../pve/pveConsole.ts';
 import { PveClusterReader } from './collect/clusterReader.ts';
+import { collectMessages } from './collect/collectMessages.ts';
 import { EndpointSet } from './collect/endpointSet.ts';
 import type { ResolvedConfig, ResolvedEndpoint } from './config.ts';
 
-/** One reader per cluster. Endpoints are numbered in the order of the configuration, from 1 unless said otherwise. */
+/** Creates one reader per cluster. Endpoints are numbered in configuration order, starting at `firstEndpointId`. */
 export function createReaders(
   config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>,
   readCaFile: (path: string) => Uint8Array,
@@ -43,11 +45,7 @@ export function createReaders(
           const { credential } = endpoint;
           const { callDeadlineMs: deadlineMs } = config;
           if (credential.kind === 'missing')
-            throw new HttpFailure(
-              'secretUnavailable',
-              `${url.hostname}:${port}`,
-              'no token is stored for this cluster',
-            );
+            throw new HttpFailure('secretUnavailable', `${url.hostname}:${port}`, collectMessages.noToken());
           return new PveClient({ origin, trust: trust(readCaFile), credential, clock, deadlineMs });
         }),
       };
@@ -70,8 +68,8 @@ function userOf({ credential }: ResolvedEndpoint): string[] {
 }
 
 /**
- * Opens the client with the first call. What it needs may be missing, a file or a credential, which is the failure of this endpoint
- * alone and is tried again with the next call.
+ * Creates its client on the first request. A missing CA file or credential then fails only this endpoint, and is
+ * retried on the next request.
  */
 class LateEndpoint implements PveEndpoint {
   readonly endpoint: string;
@@ -101,7 +99,8 @@ class LateEndpoint implements PveEndpoint {
   }
 
   #use<T>(call: (client: PveEndpoint) => Promise<T>): Promise<T> {
-    if (this.#disposed) return Promise.reject(new HttpFailure('cancelled', this.endpoint, 'closed'));
+    if (this.#disposed)
+      return Promise.reject(new HttpFailure('cancelled', this.endpoint, collectMessages.connectionClosed()));
     try {
       this.#client ??= this.#open();
     } catch (error) {
@@ -116,7 +115,7 @@ class LateEndpoint implements PveEndpoint {
   }
 }
 
-/** A pin wins over everything: it is the strictest choice. */
+/** Returns the TLS trust mode of an endpoint. A pinned fingerprint takes precedence because it is the strictest. */
 function trustOf(
   endpoint: ResolvedEndpoint,
   url: URL,
@@ -151,12 +150,15 @@ function clusterAuthorityOf(pem: string, address: string): string {
   try {
     return readAuthorities(Buffer.from(pem));
   } catch (error) {
-    const why = error instanceof NoAuthorities ? error.message : 'cannot be read';
-    throw new HttpFailure('tlsUntrusted', address, `the authority given for this cluster ${why}`);
+    const reason = error instanceof NoAuthorities ? error.message : httpMessages.caUnreadable();
+    throw new HttpFailure('tlsUntrusted', address, httpMessages.invalidClusterCa({ reason }));
   }
 }
 
-/** Proxmox listens on 8006 unless a port is written; a written default port (443, 80) vanishes from parsed URLs. */
+/**
+ * Returns the port, which defaults to Proxmox's 8006. It is read from the original text because `URL` drops 443 and
+ * 80.
+ */
 function portOf(written: string, url: URL): number {
   const explicit = /^[a-z]+:\/\/(?:\[[^\]]*\]|[^/:]*):(\d+)/i.exec(written)?.[1];
   return explicit !== undefined ? Number(explicit) : url.port === '' ? 8006 : Number(url.port);

@@ -51,21 +51,21 @@ export interface OpenAggregatorOptions
   > {
   readonly config: ResolvedConfig;
   /**
-   * Texts that the journal and the caller's log leave out: the secrets of the configuration, to which those that NetBox sends are
-   * added.
+   * Secrets to redact from the journal and the caller's log. Credentials that NetBox sends are appended to this
+   * array.
    */
   readonly secrets?: string[];
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: () => number;
   /**
-   * Folder of this service alone, where its administrator finds what it writes; beside a SQLite store by default, else that for
-   * temporary files, which a service may have one of its own of.
+   * The folder for files that the administrator must be able to find, such as the bootstrap secret. With SQLite, the
+   * store's folder is used instead. Default: the temporary folder, which may be private to the service.
    */
   readonly ownFolder?: string | undefined;
-  /** Pause between looks at a task of Proxmox, milliseconds. Default 1 000. */
+  /** The interval for polling a Proxmox task. Default: 1,000. */
   readonly taskPauseMs?: number;
-  /** How long a task may be out of sight, milliseconds. Default two minutes. */
+  /** How long the status of a task may be unavailable. Default: two minutes. */
   readonly taskPatienceMs?: number;
 }
 
@@ -75,19 +75,19 @@ export interface OpenedAggregator {
   readonly history: HistoryRecorder;
   /** `null` without a store. */
   readonly writeSide: WriteSide | null;
-  /** Resolves once no run is under way that was begun here. */
+  /** Resolves when all runs started by this process have ended. */
   runsEnded(): Promise<void>;
-  /** Lets running work come to a stop, then closes everything. */
+  /** Waits for running work to stop, then closes everything. */
   dispose(): Promise<void>;
 }
 
-/** Events kept without a store. */
+/** The maximum number of timeline events without a store. */
 const maxRowsInMemory = 10_000;
 
 /**
- * An aggregator with all its parts, as a configuration asks for it. Listening is the caller's.
+ * Assembles an aggregator from its configuration. The caller starts listening.
  *
- * @throws StoreError when the store cannot be used.
+ * @throws StoreError if the store cannot be opened.
  */
 export async function openAggregator(given: OpenAggregatorOptions): Promise<OpenedAggregator> {
   const { config, random } = given;
@@ -103,7 +103,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
           secrets,
           forbidsSelfApproval: config.approvals.strict,
         });
-  // Consoles compare times of the store with the time that this server reports them.
+  // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = store?.clock ?? options.clock;
   const clusters = new ClusterSet(config, clock);
   const { readers } = clusters;
@@ -124,7 +124,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
   clusters.collector = collector;
   const history = recordHistory({
     collector,
-    // Asked for again when a cluster shows that was not there.
+    // A getter, because clusters can be added at runtime.
     get clusters() {
       return readers.map((reader) => ({
         key: reader.key,
@@ -216,7 +216,7 @@ export async function openAggregator(given: OpenAggregatorOptions): Promise<Open
   };
 }
 
-/** What time the first cluster has that tells it. */
+/** Returns the current time of the first cluster that reports it. */
 async function firstTime(clusters: readonly IntentCluster[]): Promise<number | null> {
   const reported = clusters.map(async ({ api }) => {
     const timeMs = await timeOfCluster(api);
@@ -226,7 +226,7 @@ async function firstTime(clusters: readonly IntentCluster[]): Promise<number | n
   return Promise.any(reported).catch(() => null);
 }
 
-/** Where events are kept, and how many of them. */
+/** Chooses where timeline events are stored, and how many. */
 function historyPlace(
   config: HistoryConfig,
   writeSide: WriteSide | null,
@@ -275,7 +275,8 @@ async function openWriteSide(
     clock,
     logger,
   });
-  // Over the network the first to come would own the server, so there the command line makes the first key.
+  // Over the network, the first caller would gain control of the server. There, only the command line can create the
+  // first key.
   const isOffered = !hasConfiguredKeys && !ring.isConfigured && allowedHosts !== null;
   const folder = config.store?.kind === 'sqlite' ? path.dirname(path.resolve(config.store.file)) : ownFolder;
   const firstKey = isOffered ? offerFirstKey(logger, folder) : null;
@@ -286,17 +287,20 @@ async function openWriteSide(
 function offerFirstKey(logger: Logger, folder: string | undefined): FirstKeyOffer | null {
   try {
     const offer = new FirstKeyOffer(folder);
-    logger.warn('there is no key yet: make the first with keys bootstrap, or register it with this secret', {
-      file: offer.file,
-    });
+    logger.warn(
+      'no API key exists yet; create one with "keys bootstrap", or register one with the secret in this file',
+      {
+        file: offer.file,
+      },
+    );
     return offer;
   } catch (error) {
-    logger.warn('there is no key yet: make the first with keys bootstrap', { error });
+    logger.warn('no API key exists yet; create one with "keys bootstrap"', { error });
     return null;
   }
 }
 
-/** The stored switches in the words of the intent path. */
+/** Maps the stored settings to the form that the change services use. */
 function readIntentSettings(settings: SettingsRepository, approvals: ApprovalsConfig): ReadIntentSettings {
   return async () => {
     const now = await settings.read();

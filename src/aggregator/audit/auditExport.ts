@@ -19,7 +19,7 @@ const columns = [
   'hash',
 ] as const;
 
-/** Rows of the chain as a JSON list, one row per line. Times are seconds since the epoch. */
+/** Exports journal rows as a JSON array with one row per line. Times are in epoch seconds. */
 export async function* exportJson(pages: Pages): AsyncGenerator<string> {
   yield '[';
   let isFirst = true;
@@ -31,7 +31,7 @@ export async function* exportJson(pages: Pages): AsyncGenerator<string> {
   yield '\n]\n';
 }
 
-/** Rows of the chain as CSV (RFC 4180), with a header line. */
+/** Exports journal rows as CSV (RFC 4180) with a header line. */
 export async function* exportCsv(pages: Pages): AsyncGenerator<string> {
   yield `${columns.join(',')}\r\n`;
   for await (const rows of pages) {
@@ -48,7 +48,7 @@ function toRecord({ at_ms, details_json, ...row }: AuditRow) {
   return { ...row, at: at_ms / 1000, details: JSON.parse(details_json) as unknown };
 }
 
-/** A cell of a CSV file. A text that a spreadsheet would take for a formula gets an apostrophe in front. */
+/** Formats a CSV cell. Text that a spreadsheet would run as a formula is prefixed with an apostrophe. */
 export function csvCell(value: unknown): string {
   if (value === null || value === undefined) return '';
   if (typeof value === 'number') return String(value);

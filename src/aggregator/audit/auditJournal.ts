@@ -6,6 +6,7 @@ import type { AuditEntry, AuditQuery, AuditVerification, auditResults } from '..
 import type { Dialect } from '../database/dialect.ts';
 import { pick, seconds } from '../database/rowOnWire.ts';
 import type { AuditPhase, AuditRow, StoreSchema } from '../database/schema.ts';
+import { auditJournalMessages } from './auditJournalMessages.ts';
 import { AuditUnavailable } from './auditUnavailable.ts';
 import { chainStart, hashOf } from './chain.ts';
 import { RefusedChange } from './refusedChange.ts';
@@ -13,18 +14,18 @@ import { scrub, scrubText } from './scrub.ts';
 
 export type AuditResult = Exclude<(typeof auditResults)[number], 'open'>;
 
-/** Who is about to do what. */
+/** An action that is about to be performed, and its actor. */
 export interface AuditAction {
   readonly actor: string;
   readonly keyId?: string | null;
-  /** Verb in snake case, such as `intent_update_qemu`. */
+  /** The action's name in snake case, such as `intent_update_qemu`. */
   readonly action: string;
-  /** What it is done to, such as `vm:prod/105`. */
+  /** The object of the action, such as `vm:prod/105`. */
   readonly target?: string | null;
   readonly cluster?: string | null;
-  /** Particulars; plain data. Secrets in it are removed. */
+  /** Additional plain data. Secrets are removed. */
   readonly details?: unknown;
-  /** Names the entry, for who writes the name down before; a new UUID by default. */
+  /** The entry's ID, for callers that store it in advance. Default: a new UUID. */
   readonly entryId?: string;
 }
 
@@ -32,39 +33,42 @@ export interface AuditCompletion {
   readonly result: AuditResult;
   /** One sentence for an operator. */
   readonly message?: string | null;
-  /** What was learned, such as the UPID; plain data. Secrets in it are removed. */
+  /** Result data, such as the UPID. Secrets are removed. */
   readonly outcome?: unknown;
 }
 
 export type AuditFilter = Omit<AuditQuery, 'before' | 'limit'>;
 
 export interface AuditJournalOptions {
-  /** A transaction, for rows that stand or fall with it. On PostgreSQL every other writer of the journal waits for its end. */
+  /** Pass a transaction to commit the rows with it. On PostgreSQL, all other journal writers wait until it ends. */
   readonly db: Kysely<StoreSchema>;
   readonly dialect: Dialect;
   readonly clock: Clock;
-  /** Secrets of the configuration, removed by value. */
+  /** Secrets from the configuration, which are redacted wherever they appear. */
   readonly secrets: readonly string[];
 }
 
-/** Held on PostgreSQL from reading the head of the chain until the commit, so that two writers cannot fork it. */
+/**
+ * A PostgreSQL advisory lock, held from reading the chain's head until the commit, so that two writers cannot fork
+ * the chain.
+ */
 const chainLock = 5_702_417_733_481;
 
 const maxTextLength = 2_000;
 const maxDetailsLength = 64 * 1024;
 const pageRows = 2_000;
 
-/** What the rows of one entry have in common. */
+/** The columns that all rows of an entry share. */
 type Head = Pick<AuditRow, 'entry_id' | 'actor' | 'key_id' | 'action' | 'target' | 'cluster'>;
 
-/** What a row says beside that, before secrets are removed. */
+/** The other content of a row, before secrets are removed. */
 interface Said extends Partial<AuditCompletion> {
   readonly phase: AuditPhase;
 }
 
 /**
- * The append-only record of who did what. An action is announced before it begins and completed after it ended, as two
- * rows of one chain in which every row carries the hash of the row before.
+ * The append-only audit log. Each action has one row written before it starts and one after it ends. Every row
+ * includes the hash of the previous row.
  */
 export class AuditJournal {
   readonly #options: AuditJournalOptions;
@@ -74,20 +78,20 @@ export class AuditJournal {
   }
 
   /**
-   * Announces an action, and answers with the name of its entry. Only begin it when this resolved.
+   * Records that an action is about to start, and returns the entry's ID. Start the action only after this resolves.
    *
-   * @throws AuditUnavailable when the row cannot be written.
+   * @throws AuditUnavailableError if the row cannot be written.
    */
   begin(action: AuditAction): Promise<string> {
     return this.#writeFirst(action, { phase: 'begin', outcome: action.details });
   }
 
   /**
-   * Writes how an announced action ended, before that is written anywhere else: an end that is known and not journaled would
-   * stay so. Whoever takes up the work of a dead process cannot know how far that came: the first completion holds, and what
-   * was never announced has none.
+   * Records the result of an action. Call this before storing the result anywhere else, or a crash could leave it
+   * unjournaled. It is safe to call during crash recovery: the first completion wins, and an entry that was never
+   * begun is ignored.
    *
-   * @throws AuditUnavailable when the row cannot be written.
+   * @throws AuditUnavailableError if the row cannot be written.
    */
   async complete(entryId: string, completion: AuditCompletion): Promise<void> {
     await this.#writing(async (db) => {
@@ -102,8 +106,8 @@ export class AuditJournal {
   }
 
   /**
-   * Changes what the store holds: announced before, and completed in the transaction that makes the change, so that none is without
-   * its entry. What `work` rejects with is passed on, and a {@link RefusedChange} stands in the journal as one.
+   * Runs an audited change to the store. The entry is completed in the same transaction, so no change can lack its
+   * entry. Errors from `work` are rethrown, and a `ChangeRejectedError` is journaled as blocked.
    */
   async change<T>(action: AuditAction, work: (db: Transaction<StoreSchema>) => Promise<T>): Promise<T> {
     const entryId = await this.begin(action);
@@ -118,25 +122,25 @@ export class AuditJournal {
         entryId,
         error instanceof RefusedChange
           ? { result: 'blocked', message: error.message }
-          : { result: 'failed', message: 'The store refused the change.' },
+          : { result: 'failed', message: auditJournalMessages.storeRejected() },
       );
       throw error;
     }
   }
 
-  /** Announcements from before a time that nobody completed, oldest first. */
+  /** Returns the entries that were begun before this time and never completed, oldest first. */
   forgotten(beforeMs: number): Promise<AuditRow[]> {
     const open = this.#matching({ result: 'open' }).selectAll('a');
     return open.where('a.at_ms', '<', beforeMs).orderBy('a.seq').execute();
   }
 
-  /** Records what needs no announcement, such as a refusal. @throws AuditUnavailable when it cannot be written. */
+  /** Records a single-row event, such as a rejection. @throws AuditUnavailableError if it cannot be written. */
   async event(action: AuditAction & AuditCompletion): Promise<void> {
     const { details = null, outcome = null, ...event } = action;
     await this.#writeFirst(action, { ...event, phase: 'event', outcome: { details, outcome } });
   }
 
-  /** Actions that pass the filter, newest first, at most `limit` (default 100) of them. */
+  /** Returns the entries that match the filter, newest first. The default limit is 100. */
   async list(
     query: AuditQuery,
   ): Promise<{ readonly entries: AuditEntry[]; readonly nextBefore: number | null }> {
@@ -177,10 +181,7 @@ export class AuditJournal {
     };
   }
 
-  /**
-   * Rows of the chain as they are stored, oldest first, page by page. A filter keeps announcements and completions of an
-   * action together.
-   */
+  /** Yields the stored rows in pages, oldest first. A filter keeps the begin and end rows of an entry together. */
   async *pages(filter: AuditFilter = {}): AsyncGenerator<readonly AuditRow[]> {
     for (let after = 0; ; ) {
       const rows = await this.#matching(filter)
@@ -193,12 +194,12 @@ export class AuditJournal {
       if (last === undefined) return;
       yield rows;
       after = last.seq;
-      // SQLite answers at once: without this a long journal would keep every other request waiting.
+      // SQLite is synchronous, so a long journal would otherwise block all other requests.
       await nextTurn();
     }
   }
 
-  /** Recomputes the whole chain. */
+  /** Verifies the whole hash chain. */
   async verify(): Promise<AuditVerification> {
     let head: Pick<AuditRow, 'seq' | 'hash'> = { seq: 0, hash: chainStart };
     const verified = (brokenAt: number | null, message: string | null): AuditVerification => ({
@@ -209,17 +210,14 @@ export class AuditJournal {
       for (const row of rows) {
         const problem = problemOf(row, head);
         if (problem !== null)
-          return verified(
-            row.seq,
-            `Row ${row.seq}: ${problem}. Rows up to ${head.seq} are whole. Compare with an export or a backup.`,
-          );
+          return verified(row.seq, `${problem} ${auditJournalMessages.intactUpTo({ row: head.seq })}`);
         head = row;
       }
     }
     return verified(null, null);
   }
 
-  /** Rows of the actions that pass a filter, those of their ends among them. */
+  /** Selects the rows of the entries that match a filter, including their end rows. */
   #matching({ result, from, to, ...named }: AuditFilter) {
     let select = this.#options.db.selectFrom('audit as a');
     for (const column of ['actor', 'action', 'target', 'cluster'] as const) {
@@ -236,7 +234,7 @@ export class AuditJournal {
     });
   }
 
-  /** Writes the first row of an entry and answers with its name. */
+  /** Writes the first row of an entry and returns the entry's ID. */
   async #writeFirst(
     { actor, keyId, action, target, cluster, entryId }: AuditAction,
     said: Said,
@@ -258,13 +256,13 @@ export class AuditJournal {
     try {
       await (db.isTransaction ? write(db) : db.transaction().execute(write));
     } catch (error) {
-      throw new AuditUnavailable('the audit journal cannot be written', error);
+      throw new AuditUnavailable('could not write to the audit journal', error);
     }
   }
 
-  /** Adds a row to the chain, unless the entry has one of its kind: whoever lost the answer writes it again. */
+  /** Appends a row unless the entry already has one of that phase, which makes retries safe. */
   async #append(db: Kysely<StoreSchema>, head: Head, said: Said): Promise<void> {
-    // Transactions on SQLite hold the only write lock already.
+    // SQLite transactions already hold the only write lock.
     if (this.#options.dialect === 'postgres')
       await sql`select pg_advisory_xact_lock(${sql.lit(chainLock)})`.execute(db);
     const last = await db
@@ -309,8 +307,9 @@ export class AuditJournal {
 }
 
 function problemOf(row: AuditRow, head: { readonly seq: number; readonly hash: string }): string | null {
-  if (row.seq !== head.seq + 1) return `rows ${head.seq + 1} to ${row.seq - 1} are missing`;
-  if (row.prev_hash !== head.hash) return 'it does not continue the row before';
+  if (row.seq !== head.seq + 1)
+    return auditJournalMessages.rowsMissing({ first: head.seq + 1, last: row.seq - 1, row: row.seq });
+  if (row.prev_hash !== head.hash) return auditJournalMessages.brokenLink({ row: row.seq });
   const { hash, ...fields } = row;
-  return hashOf(fields) === hash ? null : 'its content was changed';
+  return hashOf(fields) === hash ? null : auditJournalMessages.rowModified({ row: row.seq });
 }

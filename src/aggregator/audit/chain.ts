@@ -1,14 +1,14 @@
 import { hash } from 'node:crypto';
 import type { AuditRow } from '../database/schema.ts';
 
-/** What the first row carries as the hash of the row before. */
+/** The previous hash of the first row in the audit journal's hash chain. */
 export const chainStart = '0'.repeat(64);
 
 /**
- * Hash of a row: SHA-256 over all its fields and the hash of the row before, in a fixed order and as JSON, which keeps
- * fields apart whatever they hold. Changing, removing, inserting or reordering rows breaks the chain at that place.
- * Whoever can write the database can compute a whole new chain, or cut its end off; keeping the head's hash elsewhere
- * (`GET /audit/verify` tells it) shows that too.
+ * Returns the SHA-256 of a row's fields and the previous hash. The fields are encoded as a JSON array, so their
+ * boundaries are unambiguous. Changing, removing, inserting or reordering rows breaks the chain at that point. Anyone
+ * with write access to the database can still recompute or truncate the chain. To detect that, keep the head hash
+ * from `GET /audit/verify` elsewhere.
  */
 export function hashOf(row: Omit<AuditRow, 'hash'>): string {
   const fields = [

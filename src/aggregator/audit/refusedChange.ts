@@ -1,2 +1,2 @@
-/** A change of what the store holds that is refused; its text is for a person and stands in the journal. */
+/** A rejected change to the store. Its message is shown to the user and recorded in the journal. */
 export class RefusedChange extends Error {}

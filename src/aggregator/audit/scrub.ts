@@ -4,30 +4,32 @@ import { cutText, isSecretName, shortestSecret } from '../../base/secretWords.ts
 import { TextHider } from '../../base/textHider.ts';
 import { scrubbed, withoutAssigned, withoutForms } from './secretText.ts';
 
-/** What a guest runs at its first start: programs of others, who put secrets wherever they like. Only its hash is kept. */
+/** Removes secrets from data before it is stored. */
+
+/** Cloud-init data can contain secrets anywhere, so only its hash is kept. */
 const programName = /^(user|vendor|meta)[-_]?data$/i;
 
-/** Under these names stand keys, but also ids of keys and names of properties: only long values are hidden. */
+/** Fields with these names hold keys, but also key IDs and property names, so only long values are masked. */
 const keyName = /(^|[-_.\s]|[a-z])keys?$/i;
 const shortestKey = 20;
 
-/** Names that hold a word from above and are no secret. */
+/** Names that look like secrets but are not. */
 const plainName = /^intent_warn_plaintext_password$/;
 
-/** `{key: 'cipassword', before: …, after: …}`: the name of the secret stands in a field beside it. */
+/** Fields that hold the name of a sibling value, as in `{key: 'cipassword', before: …, after: …}`. */
 const nameFields = ['key', 'name', 'slot', 'field', 'property', 'option'];
 
-/** A value that this very entry calls a secret is looked for from this length on. */
+/** A secret found in the data is also masked elsewhere in it if it has at least this length. */
 const shortestLiteral = 4;
 
-/** Secrets of a configuration stay the same, and so does what finds them. The list may grow. */
+/** Caches the masker for each list of configured secrets. A list can grow, so its length is cached too. */
 const hidersOfKnown = new WeakMap<readonly string[], { readonly count: number; readonly hider: TextHider }>();
 
 /**
- * Removes secrets from whatever is about to be written down: by the name they stand under, by their form, and wherever
- * a value found under a secret name appears again. Every writer of the audit journal and of JSON columns passes here.
+ * Removes secrets by field name and by format, and masks other occurrences of the values it finds. Everything written
+ * to the audit journal or to a JSON column passes through this function.
  *
- * @param known secrets of the configuration, removed by value.
+ * @param known secrets from the configuration, which are masked wherever they appear.
  */
 export function scrub<T>(value: T, known: readonly string[] = []): T {
   const literals = new Set<string>();
@@ -35,7 +37,7 @@ export function scrub<T>(value: T, known: readonly string[] = []): T {
   return clean(value, [hiderOfKnown(known), new TextHider(literals)]) as T;
 }
 
-/** {@link scrub} for one text. */
+/** Removes secrets from a string. */
 export function scrubText(text: string, known: readonly string[] = []): string {
   return scrub(text, known);
 }
@@ -61,7 +63,7 @@ function collectLiterals(value: unknown, isSecret: boolean, into: Set<string>): 
   }
 }
 
-/** Tells which fields of an object hold a secret. */
+/** Returns a predicate for the fields of an object that hold a secret. */
 function hiderOf(owner: object): (name: string, value: unknown) => boolean {
   const fields = owner as Readonly<Record<string, unknown>>;
   const isNamedBeside = nameFields.some((field) => {
@@ -102,7 +104,7 @@ function clean(value: unknown, hiders: readonly TextHider[]): unknown {
   return value;
 }
 
-/** Whether a secret is set says nothing about it. */
+/** Booleans and empty values only show whether a secret is set. */
 function isWorthHiding(value: unknown): boolean {
   return value !== null && value !== undefined && typeof value !== 'boolean';
 }
@@ -112,7 +114,7 @@ function cleanText(text: string, hiders: readonly TextHider[]): string {
   return redactText(withoutAssigned(withoutForms(withoutLiterals)));
 }
 
-/** Tells two documents apart without telling what stands in them. */
+/** Returns a hash that identifies a document without revealing its content. */
 function fingerprintOf(value: unknown): string {
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   return `sha256:${createHash('sha256').update(text, 'utf8').digest('hex')}`;

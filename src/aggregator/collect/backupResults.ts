@@ -4,32 +4,32 @@ import type { SeenTask } from '../history/historyStore.ts';
 import { missedBackups, type PlacedGuest } from './missedBackups.ts';
 
 export interface BackupResultsOptions {
-  /** `data` of a GET; its failure says nothing about the endpoint. */
+  /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string) => Promise<unknown>;
-  /** Guests of the cluster; none while their list was not read. */
+  /** Returns the cluster's guests. Empty until they have been read. */
   readonly guests: () => readonly PlacedGuest[];
 }
 
 type EndedBackup = Pick<FailedBackup, 'upid' | 'node' | 'vmid' | 'endMs'> & { readonly status: string };
 
-/** With how many lists of tasks the log of a job is asked for before it is given up. */
+/** How often a job's log is requested, once per task list. */
 const logTries = 3;
 
 /**
- * How backups ended that nobody has repeated with success since. Proxmox forgets tasks after a while; what failed is
- * remembered until it works. A node may have several jobs, so a good one makes up only for the guests that its log names.
+ * Tracks failed backups that have not been followed by a successful one. A failure is kept even after Proxmox drops
+ * the task from its list. A node can have several jobs, so a successful job clears only the guests in its log.
  */
 export class BackupResults {
   readonly #options: BackupResultsOptions;
   readonly #failures = new Map<string, FailedBackup>();
-  /** When the last backup of each guest ended, and the last job of each node, however that was. */
+  /** When the last backup of each guest and the last job of each node ended, regardless of the result. */
   readonly #guestEndMs = new Map<number, number>();
   readonly #jobEndMs = new Map<string, number>();
-  /** Jobs whose logs were not read yet, with the tries that are left. */
+  /** Jobs whose logs have not been read yet, with the remaining attempts. */
   readonly #unread = new Map<EndedBackup, number>();
-  /** Jobs that failed otherwise than for some guests, until the guests that they missed are known; with their logs, by UPID. */
+  /** The logs of aborted jobs by UPID, kept until the guests that they missed are known. */
   readonly #brokenOff = new Map<string, BackupLog | null>();
-  /** UPIDs of the last list; `null` before the first. */
+  /** The UPIDs in the last task list. `null` before the first list. */
   #listed: ReadonlySet<string> | null = null;
   #reading: Promise<void> = Promise.resolve();
 
@@ -37,13 +37,13 @@ export class BackupResults {
     this.#options = options;
   }
 
-  /** `null` before any list of tasks was read. */
+  /** The unresolved failures. `null` until a task list has been read. */
   get failed(): readonly FailedBackup[] | null {
     if (this.#listed === null) return null;
     return [...this.#failures.values()].flatMap((failure) => this.#restOf(failure) ?? []);
   }
 
-  /** Takes a list of tasks at once; resolves when the logs that it calls for were asked for. Never rejects. */
+  /** Processes a task list synchronously, and resolves when the required logs have been requested. Never rejects. */
   take(tasks: readonly SeenTask[]): Promise<void> {
     const ended = tasks.flatMap(({ type, upid, node, vmid, endMs, status }): EndedBackup[] =>
       type === 'vzdump' && endMs !== null && node !== null
@@ -69,7 +69,7 @@ export class BackupResults {
     if (vmid !== null) noteLatest(this.#guestEndMs, vmid, endMs);
     else {
       noteLatest(this.#jobEndMs, node, endMs);
-      // A job with warnings names no guest that a log could make up for.
+      // A job that only had warnings names no guest, so it does not require reading later logs.
       if ([...this.#failures.values()].some((failure) => failure.hasFailed || failure.vmid !== null))
         this.#unread.set(backup, logTries);
     }
@@ -85,7 +85,7 @@ export class BackupResults {
         this.#unread.delete(job);
       }
     }
-    // All at once: one log alone would bring back a failure that the next one makes up for.
+    // Apply the logs together. One log alone could briefly restore a failure that the next one clears.
     for (const [job, log] of logs) this.#takeLog(job, log);
     await this.#nameMissed();
     if (this.#unread.size + this.#brokenOff.size > 0) return;
@@ -99,7 +99,7 @@ export class BackupResults {
     const failure = this.#failures.get(upid);
     if (failure?.hasFailed !== true) return;
     const guests = reached.flatMap(([vmid, reason]) => (reason === null ? [] : [{ vmid, reason }]));
-    // A job that ended otherwise was cut short, and its log does not name the guests that were still to come.
+    // Any other status means that the job was aborted, so its log lacks the remaining guests.
     if (status === 'job errors' && guests.length > 0) this.#failures.set(upid, { ...failure, guests });
     else this.#brokenOff.set(upid, log);
   }
@@ -112,19 +112,19 @@ export class BackupResults {
       const failure = this.#failures.get(upid);
       if (failure === undefined) continue;
       const missed = await missedBackups(failure, log, guests, this.#options.get);
-      // Older failures of the same guests give way to this one.
+      // This failure replaces older failures of the same guests.
       for (const { vmid } of missed?.guests ?? []) noteLatest(this.#guestEndMs, vmid, failure.endMs);
       this.#failures.set(upid, { ...failure, ...missed });
     }
   }
 
-  /** Without their list none counts as gone. */
+  /** No guest counts as deleted until the guest list has been read. */
   #isGone(vmid: number): boolean {
     const guests = this.#options.guests();
     return guests.length > 0 && !guests.some((guest) => guest.vmid === vmid);
   }
 
-  /** What is left of a failure after the backups that followed it; `null` when nothing is. */
+  /** Returns the part of a failure that later backups have not resolved, or `null` if none is left. */
   #restOf(failure: FailedBackup): FailedBackup | null {
     const isLastJob = (this.#jobEndMs.get(failure.node) ?? 0) <= failure.endMs;
     const isOpen = (vmid: number): boolean =>

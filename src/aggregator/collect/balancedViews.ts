@@ -6,28 +6,29 @@ import type { Guest } from '../../contract/model/guest.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { RoundAnswers } from '../model/clusterParts.ts';
 import { haveSameNames } from '../model/diff.ts';
+import { collectMessages } from './collectMessages.ts';
 
-/** How long what a node said at an address counts, milliseconds; behind a balancer each comes up within some rounds. */
+/** How long a node's report stays valid. Behind a load balancer, each node responds within a few rounds. */
 const seenForMs = 30_000;
 
-/** How long guests have to stay the same before they are believed again, milliseconds. */
+/** How long the guests must stay the same before the address is trusted again. */
 const steadyAfterMs = 5 * 60_000;
 
 type GuestNames = readonly Pick<Guest, 'vmid' | 'name'>[];
 
 /**
- * Notices that one address is answered by nodes that contradict each other: a balancer stands before the two sides of a
- * split cluster, or before two clusters. Without it the picture would change with every answer.
+ * Detects contradicting responses from one address, which means that a load balancer is in front of both sides of a
+ * split cluster or of two clusters. Without this check, the state would flip with every response.
  */
 export class BalancedViews {
   readonly #clock: Clock;
-  /** The last view of each node at an address. */
+  /** The last quorum view of each node at an address. */
   readonly #views = new Map<string, { readonly view: QuorumView; readonly seenMs: number }>();
   #answer: GuestNames = [];
   #guests: GuestNames = [];
-  /** Those of before they last changed. */
+  /** The guests before the last change. */
   #guestsBefore: GuestNames = [];
-  /** When the guests were last others than before, on the monotonic clock. */
+  /** When the set of guests last changed, on the monotonic clock. */
   #changedMs: number | null = null;
   #isAlternating = false;
 
@@ -35,14 +36,14 @@ export class BalancedViews {
     this.#clock = clock;
   }
 
-  /** Takes what the nodes said that answered in a round. */
+  /** Records the quorum state that the responding nodes reported in a round. */
   noteQuorum(endpoint: string, { status, haStatus }: RoundAnswers): void {
     const statusRows = status?.state === 'read' ? status.parsed.rows : [];
     const haRows = haStatus?.state === 'read' ? haStatus.parsed.rows : [];
     const quorumRow = haRows.find(({ type }) => type === 'quorum');
     const reported = new Map<string, boolean>();
     const note = (node: string | null | undefined, quorate: boolean | null | undefined): void => {
-      // Of two flags of one node the bad news counts.
+      // If the two flags of a node differ, "not quorate" wins.
       if (node != null && quorate != null) reported.set(node, quorate && reported.get(node) !== false);
     };
     note(
@@ -57,7 +58,7 @@ export class BalancedViews {
       });
   }
 
-  /** Takes the guests of an answer. Those that are new, or whose node has just started or has gone, have no name in it. */
+  /** Records the guests in a response. Guests that are new, or whose node just started or went offline, have no name. */
   noteGuests(answer: GuestNames): void {
     const before = this.#answer;
     this.#answer = answer;
@@ -65,7 +66,7 @@ export class BalancedViews {
     const guests = answer.filter(({ name }) => name !== null);
     if (guests.length === 0) return;
     if (this.#guests.length > 0 && !haveSameGuests(this.#guests, guests)) {
-      // Once may be a new beginning; there and back is another cluster in between.
+      // A single change may be a reinstallation. A change back indicates a second cluster.
       this.#isAlternating =
         this.#hasJustChanged && (this.#isAlternating || haveSameGuests(this.#guestsBefore, guests));
       this.#guestsBefore = this.#guests;
@@ -78,7 +79,7 @@ export class BalancedViews {
     return this.#changedMs !== null && this.#clock.monotonicMs() < this.#changedMs + steadyAfterMs;
   }
 
-  /** Views of nodes at one address that contradict each other; empty while they agree. */
+  /** The views of nodes at one address that contradict each other. Empty while they agree. */
   get contradicting(): readonly QuorumView[] {
     const sinceMs = this.#clock.monotonicMs() - seenForMs;
     const byEndpoint = new Map<string, QuorumView[]>();
@@ -91,13 +92,10 @@ export class BalancedViews {
       .flat();
   }
 
-  /** Why nothing that the address says can be believed; `null` while it leads to one cluster. */
+  /** The error to report while the address alternates between clusters, otherwise `null`. */
   get error(): FleetError | null {
     return this.#isAlternating && this.#hasJustChanged
-      ? fleetError(
-          'unexpectedShape',
-          'the address leads to different clusters in turn: guests of one number change their names from answer to answer. Enter the addresses of the nodes instead of that of a balancer',
-        )
+      ? fleetError('unexpectedShape', collectMessages.alternatingGuests())
       : null;
   }
 }

@@ -5,30 +5,33 @@ import type { ClusterList, ClusterReader, EndpointAddress, ListPace, Reading } f
 import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
 import { counterparts, otherModelBesideMs, VerifiedReader } from './verifiedReader.ts';
 
-/** How the rounds read the cluster. */
+/** The polling schedule of the cluster. */
 export interface RoundsPace {
-  /** Pause between two rounds, milliseconds. */
+  /** The interval between two rounds. */
   readonly intervalMs: () => number;
-  /** How old the answers of a round get before those of the next one are there, milliseconds. */
+  /** The maximum age that a round's results reach before the next round replaces them. */
   readonly goodForMs: () => number;
-  /** Whether there are rounds now, because somebody watches. */
+  /** Whether the cluster is currently being polled. */
   readonly isOn: () => boolean;
 }
 
-/** For how long a list is kept, and read ahead, after somebody asked for it, milliseconds. */
+/** How long a list is cached and prefetched after it was last requested. */
 const askedForMs = 60_000;
 
 /**
- * However seldom the cluster is read, an answer that does not say how old it is may be no older than this, milliseconds. Proxmox
- * itself reports guests up to ten seconds late.
+ * The maximum age of a cached response, regardless of the poll interval. These responses do not state their age, and
+ * Proxmox itself reports guests up to ten seconds late.
  */
 const oldestMs = 10_000;
 
-/** A call that is out for longer than this, milliseconds, and than a multiple of the usual, makes older answers doubtful. */
+/**
+ * Cached responses are not used while a request has been in flight for this long and for a multiple of its typical
+ * duration.
+ */
 const doubtfulAfterMs = 400;
 const usualTimes = 4;
 
-/** A list that somebody asked for lately. */
+/** A recently requested list. */
 interface AskedList {
   readonly list: ClusterList;
   /** On the monotonic clock. */
@@ -44,8 +47,8 @@ interface Answer {
 }
 
 /**
- * Serves a recently read list if it was complete, came from a node with quorum, and nothing has failed or been written
- * since. Otherwise it uses {@link VerifiedReader}. Lists that were requested lately are prefetched until they fail.
+ * Serves a recently read list if it was complete, came from a node with quorum, and nothing has failed or been
+ * written since. Otherwise it uses {@link VerifiedReader}. Recently requested lists are prefetched until they fail.
  */
 export class CachedReader implements ClusterReader, Disposable {
   readonly #reader: PveClusterReader;
@@ -61,7 +64,7 @@ export class CachedReader implements ClusterReader, Disposable {
     this.#judged = new VerifiedReader(reader, clock);
     this.#clock = clock;
     this.#rounds = rounds;
-    reader.onDidRead((answer) => this.#note(answer));
+    reader.onDidRead((event) => this.#note(event));
   }
 
   get key(): string {
@@ -76,7 +79,7 @@ export class CachedReader implements ClusterReader, Disposable {
     return this.#reader.name();
   }
 
-  /** The list of the HA model that a cluster does not have is not asked for but known by the other one, and as late as that. */
+  /** The list of the unused HA model is inferred from the other model's list, so it has that list's timing. */
   pace(list: ClusterList): ListPace {
     const pace = this.#reader.pace(list);
     const other = counterparts[list];
@@ -87,9 +90,9 @@ export class CachedReader implements ClusterReader, Disposable {
   async read<List extends ClusterList>(list: List, isAnew = false): Promise<Reading<List>> {
     const asked = this.#ask(list);
     const { answer } = asked;
-    // What stands under the name of a list is a reading of it.
+    // The cast is safe because entries are keyed by list name.
     if (!isAnew && answer !== null && this.#isGood(asked, answer)) return answer.reading as Reading<List>;
-    // A call that was sent before the last change may not show it.
+    // A request that was sent before the last write may not reflect it.
     if (this.#isOfBefore(list)) await this.#reader.read(list);
     return this.#judged.read(list);
   }
@@ -131,7 +134,7 @@ export class CachedReader implements ClusterReader, Disposable {
     return this.#clock.monotonicMs() - sentAtMs <= Math.min(oldestMs, this.#rounds.goodForMs());
   }
 
-  /** A cluster that has one model of HA placement does not get the other one while the first is read. */
+  /** A cluster cannot have switched HA models while the list of its current model can still be read. */
   #isStillAbsent(list: ClusterList, { reading, sentAtMs }: Answer): boolean {
     const other = counterparts[list];
     const beside = other === undefined ? null : (this.#asked.get(other)?.answer ?? null);
@@ -170,7 +173,7 @@ export class CachedReader implements ClusterReader, Disposable {
     if (this.#asked.size > 0) this.#plan();
   }
 
-  /** Rounds read all but the list of nodes. That of guests is too large to be read for somebody who may not come. */
+  /** Polling reads every list except the nodes. The guest list is too large to prefetch speculatively. */
   #isReadAhead(list: ClusterList): boolean {
     if (this.#rounds.intervalMs() > oldestMs) return false;
     return this.#rounds.isOn() ? list === 'nodes' : list !== 'resources';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 
-/** What clocks are corrected by all the time, milliseconds. */
+/** Smaller changes are routine clock corrections. */
 const usualMs = 1_000;
 
 /** Detects when the system clock is set back. A forward jump may be a suspend, during which time did pass. */
@@ -13,7 +13,7 @@ export class ClockJumpDetector {
     this.#aheadMs = this.#ahead();
   }
 
-  /** By how much it was set back since the last look, milliseconds; 0 when it was not. */
+  /** Returns how many milliseconds the clock was set back since the last check, or 0. */
   look(): number {
     const before = this.#aheadMs;
     this.#aheadMs = this.#ahead();

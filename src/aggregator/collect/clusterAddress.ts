@@ -6,21 +6,22 @@ import { type PveList, readPveList } from '../../pve/clusterLists.ts';
 import type { PveClusterStatusRow } from '../../pve/clusterStatus.ts';
 import type { AnswerScanner, PveReader } from '../../pve/pveClient.ts';
 import type { ClusterIdentity } from './clusterIdentity.ts';
+import { collectMessages } from './collectMessages.ts';
 import { meaningOf } from './failureMeaning.ts';
 import { toFleetError } from './toFleetError.ts';
 import { type ReportedAuthority, reportedAuthority, type TwinCheck } from './twinCheck.ts';
 
-/** One address of a cluster, as configured. */
+/** The configuration of one cluster address. */
 export interface AddressSlot<Reader extends PveReader> {
   readonly endpointId: number;
   readonly url: string;
   readonly tls: ClusterEndpoint['tls'];
-  /** Whether wrong tries may lock the account for everybody, as those with a password do. */
+  /** Whether failed logins can lock the account, as they can with a password. */
   readonly locksOut: boolean;
   readonly reader: Reader;
 }
 
-/** Answer of `/cluster/status`. */
+/** The response from `/cluster/status`. */
 export interface StatusAnswer {
   readonly data: unknown;
   readonly list: PveList<'status'>;
@@ -28,39 +29,38 @@ export interface StatusAnswer {
 
 export const statusPath = '/cluster/status';
 
-/** Pauses between looks at an address that fails, milliseconds. */
+/** The backoff for probing a failing address. */
 const firstPauseMs = 10_000;
 const longestPauseMs = 60_000;
 
-/** Pause after a number of failures in a row, milliseconds. */
+/** Returns the backoff in milliseconds after this many consecutive failures. */
 export function pauseAfter(failures: number): number {
   return Math.min(longestPauseMs, firstPauseMs * 2 ** Math.min(failures - 1, 10));
 }
 
-/** One address of a cluster, and what is known of how it does. */
+/** One address of a cluster, with its health and its view of quorum. */
 export class ClusterAddress<Reader extends PveReader> {
   readonly slot: AddressSlot<Reader>;
   readonly #identity: ClusterIdentity<object>;
   readonly #clock: Clock;
   #error: FleetError | null = null;
   #view: QuorumView | null = null;
-  /** How often in a row a pause ended without an answer. */
+  /** The number of consecutive failed probes. */
   #failures = 0;
-  /** Before this moment, on the monotonic clock, an address that fails is not looked at again. */
+  /** When a failing address may be probed again, on the monotonic clock. */
   #nextLookMs = 0;
   #answered = false;
-  /** Calls that it has not answered yet. */
+  /** The number of requests in flight. */
   #underWay = 0;
-  /** The look that is under way. */
   #look: Promise<void> | null = null;
   #foreign: HttpFailure | null = null;
-  /** A call that it fails to answer while another address does; it is a failing one until it answers this again. */
+  /** A path that fails here but works at another address. This address counts as failing until the path works again. */
   #lacks: string | null = null;
   readonly #twins: TwinCheck | null;
   readonly #authority: ReportedAuthority;
   #localNode: string | null = null;
 
-  /** @param twins `null` for the only address of a cluster, which has nothing to differ from. */
+  /** @param caCheck `null` if this is the cluster's only address. */
   constructor(
     slot: AddressSlot<Reader>,
     identity: ClusterIdentity<object>,
@@ -78,38 +78,38 @@ export class ClusterAddress<Reader extends PveReader> {
     return this.#error;
   }
 
-  /** How it sees quorum. */
+  /** The quorum state that this address last reported. */
   get view(): QuorumView | null {
     return this.#view;
   }
 
-  /** Why it is no address of this cluster; only its status is asked then, to see whether that has changed. */
+  /** Set while the address leads to another cluster. Only its status is requested then, to detect a change. */
   get foreign(): HttpFailure | null {
     return this.#foreign;
   }
 
-  /** Whether it fails for one call only, so that it is better than nothing. */
+  /** Whether only one path fails, which makes the address usable as a last resort. */
   get isHalfAlive(): boolean {
     return this.#lacks !== null && this.#view?.quorate != null;
   }
 
-  /** Whether it may be looked at: an address that fails is left alone for a while. */
+  /** Whether the address may be probed. A failing address is skipped during its backoff. */
   get isDue(): boolean {
     return this.#error === null || this.#nextLookMs <= this.#clock.monotonicMs();
   }
 
-  /** A GET other than that of the status. */
+  /** Sends a GET request for any path except the cluster status. */
   async get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
     if (this.#foreign !== null) throw this.#foreign;
     const data = await this.note(path, this.slot.reader.get(path, deadlineMs, scan));
-    // The status may have reported it meanwhile.
+    // A concurrent status request may have detected another cluster.
     if (this.#foreign !== null) throw this.#foreign;
     return data;
   }
 
   /**
-   * An address that reports another cluster is a failing one: its rows would pass for this cluster's. So is one that reports
-   * nothing which can be understood: something else answers there.
+   * Reads the cluster status. The address fails if it reports another cluster, whose rows would be mistaken for this
+   * one's, or if the response is not a Proxmox status.
    */
   getStatus(deadlineMs?: number): Promise<StatusAnswer> {
     const { reader } = this.slot;
@@ -120,7 +120,7 @@ export class ClusterAddress<Reader extends PveReader> {
         throw new HttpFailure(
           'unexpectedShape',
           reader.endpoint,
-          `the answer of ${statusPath} has another form than expected`,
+          collectMessages.malformedResponse({ path: statusPath }),
         );
       const why = this.#identity.judge(this, list.parsed) ?? (await this.#judgeTwin(list.parsed.rows));
       this.#foreign = why === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, why);
@@ -130,7 +130,7 @@ export class ClusterAddress<Reader extends PveReader> {
     return this.note(statusPath, ask());
   }
 
-  /** Passes an answer on and remembers how the address did. */
+  /** Awaits a response and updates the health of the address. */
   async note<T>(path: string, answer: Promise<T>): Promise<T> {
     this.#underWay += 1;
     try {
@@ -142,14 +142,14 @@ export class ClusterAddress<Reader extends PveReader> {
     } catch (error) {
       const meaning = meaningOf(error, path);
       if (meaning === 'works') this.#noteAnswer();
-      // One that cannot even tell its status fails; what else it does not answer may be the cluster's fault.
+      // A failed status request always counts against the address. Other failures may be the cluster's fault.
       else if (meaning === 'refused' || meaning === 'address' || path === statusPath)
         this.#noteFailure(error);
       throw error;
     }
   }
 
-  /** Whether it answers a call now. */
+  /** Whether a request for this path succeeds now. */
   async answers(path: string): Promise<boolean> {
     try {
       await this.get(path);
@@ -159,7 +159,7 @@ export class ClusterAddress<Reader extends PveReader> {
     }
   }
 
-  /** Sees how it does and how it sees quorum. Never rejects. Those who look at the same time share the calls. */
+  /** Checks the health of the address and its view of quorum. Never rejects. Concurrent callers share one probe. */
   look(): Promise<void> {
     this.#look ??= this.#lookOnce().finally(() => {
       this.#look = null;
@@ -167,32 +167,32 @@ export class ClusterAddress<Reader extends PveReader> {
     return this.#look;
   }
 
-  /** Notes how it sees quorum, which somebody else has read there. */
+  /** Records a quorum state that was read from this address during a round. */
   noteView(quorate: boolean | null, node: string | null): void {
     this.#view = this.#viewOf(node ?? this.#view?.node ?? null, quorate, this.#error);
   }
 
-  /** Notes that another address answers what this one failed to answer. */
+  /** Records that a path failed here but works at another address. */
   noteLack(path: string, error: unknown): void {
     this.#lacks = path;
     this.#noteFailure(error);
   }
 
-  /** Notes that another address answered first, unless it has answered by now. */
+  /** Records that another address responded first, unless this one has responded since. */
   noteSilence(): void {
     if (this.#underWay === 0) return;
     const { endpoint } = this.slot.reader;
-    this.#noteFailure(new HttpFailure('timeout', endpoint, 'no answer, while another address answers'));
+    this.#noteFailure(new HttpFailure('timeout', endpoint, collectMessages.addressTimedOut()));
   }
 
-  /** From now on it stands for the cluster, with whatever it lacks. */
+  /** Marks this address as the active one, even if one path was failing. */
   takeOver(): void {
     if (this.#lacks === null) return;
     this.#lacks = null;
     this.#noteAnswer();
   }
 
-  /** Record for the contract. */
+  /** Returns the endpoint record for API responses. */
   describe(isPreferred: boolean): ClusterEndpoint {
     const { endpointId, url, tls } = this.slot;
     const standing = isPreferred ? 'answering' : 'standby';
@@ -208,9 +208,7 @@ export class ClusterAddress<Reader extends PveReader> {
 
   async #judgeTwin(rows: readonly PveClusterStatusRow[]): Promise<string | null> {
     this.#localNode = localName(rows);
-    return (await this.#twins?.isTwin(this.#authority)) === true
-      ? 'the address leads to another cluster with the same names and addresses: the authority of its certificates is another one. Add it as a cluster of its own'
-      : null;
+    return (await this.#twins?.isTwin(this.#authority)) === true ? collectMessages.differentCa() : null;
   }
 
   async #lookOnce(): Promise<void> {
@@ -246,9 +244,9 @@ export class ClusterAddress<Reader extends PveReader> {
   #noteFailure(error: unknown): void {
     const failure = toFleetError(error, this.#clock.now(), this.slot.reader.endpoint);
     this.#error = this.#error?.code === failure.code ? { ...failure, sinceMs: this.#error.sinceMs } : failure;
-    // What it saw before no longer counts: an old "quorate" beside a new "not quorate" would look like a split.
+    // Discard the old view. A stale "quorate" next to a new "not quorate" would look like a split.
     this.#view = this.#viewOf(this.#view?.node ?? null, null, this.#error);
-    // Calls that fail together are one failure.
+    // Requests that fail together count as one failure.
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < this.#nextLookMs) return;
     this.#failures += 1;

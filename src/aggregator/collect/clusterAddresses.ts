@@ -10,12 +10,12 @@ import type { EndpointSet } from './endpointSet.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /**
- * Finds out where all nodes of a cluster can be reached and how they prove who they are. Whoever has Sys.Audit on / may know
- * all of it; certificates of nodes that are on are open to everybody.
+ * Reads the addresses and certificates of all nodes in a cluster. This requires Sys.Audit on `/`, except for the
+ * certificates of online nodes, which any user can read.
  */
 export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock): Promise<ClusterAddresses> {
   let error: FleetError | null = null;
-  /** `undefined` for what failed; the first failure is reported. */
+  /** Returns `undefined` on failure. The first failure of a required request is reported. */
   const get = async (path: string, isNeeded: boolean): Promise<unknown> => {
     try {
       return await endpoints.getAside(path);
@@ -25,11 +25,11 @@ export async function readClusterAddresses(endpoints: EndpointSet, clock: Clock)
     }
   };
   const status = await get('/cluster/status', true);
-  // Proxmox lists them in changing order.
+  // Proxmox returns nodes in varying order.
   const members = parseClusterStatus(status)
     .rows.filter(({ type }) => type === 'node')
     .sort((a, b) => compareNatural(a.name ?? '', b.name ?? ''));
-  // A node outside any cluster answers 424.
+  // A standalone node responds to the join request with 424.
   const isCluster = members.length > 1;
   const [join, ...files] = await Promise.all([
     isCluster ? get('/cluster/config/join', true) : undefined,

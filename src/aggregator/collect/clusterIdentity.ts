@@ -1,28 +1,29 @@
 import { isStandalone, type PveClusterStatusRow } from '../../pve/clusterStatus.ts';
 import type { PveRows } from '../../pve/values.ts';
+import { collectMessages } from './collectMessages.ts';
 
-/** What tells one Proxmox cluster from another in a `/cluster/status`. */
+/** The fields of `/cluster/status` that identify a Proxmox cluster. */
 interface Identity {
-  /** Name of the cluster; `null` for a node that stands alone. */
+  /** The cluster name, or `null` for a standalone node. */
   readonly name: string | null;
-  /** Addresses by member name; `null` where Proxmox never learned it. */
+  /** IP addresses by node name. `null` if Proxmox does not know the address. */
   readonly members: ReadonlyMap<string, string | null>;
 }
 
 /**
- * Remembers which cluster the addresses of one configured cluster lead to, so that an address of another cluster is not
- * taken for one of this. The first good answer teaches it. An address that reported this cluster before may tell a new name or
- * new members, as clusters change; one that never did has to match.
+ * Verifies that all addresses of a configured cluster lead to the same Proxmox cluster. The first valid response
+ * defines the identity. An address that has matched before may report a new name or new members, because clusters
+ * change. Any other address must match exactly.
  */
 export class ClusterIdentity<Address> {
   #known: Identity | null = null;
   readonly #trusted = new Set<Address>();
-  /** Addresses that reported this cluster and led elsewhere since. */
+  /** Addresses that matched before and have reported another cluster since. */
   readonly #detours = new Map<Address, Detours>();
 
   /**
-   * Looks at the `/cluster/status` that an address gave. Answers why it is another cluster's, `null` when it is
-   * this cluster's or when it does not say.
+   * Checks the `/cluster/status` from an address. Returns an error message if it belongs to another cluster, or
+   * `null` if it matches or is inconclusive.
    */
   judge(address: Address, status: PveRows<PveClusterStatusRow>): string | null {
     const reported = identityOf(status);
@@ -32,25 +33,25 @@ export class ClusterIdentity<Address> {
     const isOther = known !== null && !(isTrusted ? mayHaveBecome(known, reported) : isSame(known, reported));
     const detours = isTrusted ? this.#noteDetour(address, isOther ? words(reported) : null) : null;
     if (known !== null && detours !== null)
-      return `the address leads to different clusters in turn: ${words(known)}, ${detours}. Enter the addresses of the nodes instead of that of a balancer`;
+      return collectMessages.alternatingClusters({ expected: words(known), other: detours });
     if (known !== null && isOther)
-      return `the address leads to another cluster: it reports ${words(reported)}, not ${words(known)}. If this one was set up anew, restart the aggregator`;
+      return collectMessages.wrongCluster({ actual: words(reported), expected: words(known) });
     this.#trusted.add(address);
     this.#known = reported;
     return null;
   }
 
-  /** Whether the cluster was last said to have a member of that name. */
+  /** Whether the last known status lists this node. */
   hasMember(name: string): boolean {
     return this.#known?.members.has(name) === true;
   }
 
   /**
-   * One wrong turn may be anybody's; an address that leads away again stands before several clusters, and is not believed
-   * before it has reported this one for a while.
+   * A single mismatch may be an accident. An address that mismatches again is in front of several clusters, and is
+   * not trusted until it has matched for a while.
    *
-   * @param elsewhere words for the other cluster; `null` when this one answered.
-   * @returns words for the other cluster while the address leads there in turn.
+   * @param otherCluster a description of the other cluster, or `null` if the address matched.
+   * @returns that description while the address is alternating.
    */
   #noteDetour(address: Address, elsewhere: string | null): string | null {
     const before = this.#detours.get(address);
@@ -74,10 +75,10 @@ interface Detours {
   readonly homeInARow: number;
 }
 
-/** Answers in a row by which an address proves that it leads to this cluster only. */
+/** How many consecutive matches restore trust in an address. */
 const provenAfter = 30;
 
-/** `null` when rows may be missing, because a part of a cluster looks like another one. */
+/** Returns `null` if rows may be missing, because a partial status can look like another cluster. */
 function identityOf({ rows, dropped }: PveRows<PveClusterStatusRow>): Identity | null {
   const cluster = rows.find((row) => row.type === 'cluster');
   const members = new Map(
@@ -96,7 +97,10 @@ function mayHaveBecome(known: Identity, reported: Identity): boolean {
   return (known.name !== null && known.name === reported.name) || sharesMember(known, reported, false);
 }
 
-/** Whether a node is in both; nodes of one name at two addresses are two nodes, unless one may have moved. */
+/**
+ * Whether both have a node in common. With `byAddress`, nodes with the same name but different addresses are
+ * distinct.
+ */
 function sharesMember(known: Identity, reported: Identity, byAddress: boolean): boolean {
   return [...reported.members].some(([name, ip]) => {
     const before = known.members.get(name);
@@ -107,5 +111,7 @@ function sharesMember(known: Identity, reported: Identity, byAddress: boolean): 
 
 function words({ name, members }: Identity): string {
   const nodes = [...members.keys()].sort().slice(0, 5).join(', ');
-  return name === null ? `the lone node ${nodes}` : `"${name}" with ${nodes}`;
+  return name === null
+    ? collectMessages.standaloneNode({ node: nodes })
+    : collectMessages.clusterWithNodes({ name, nodes });
 }

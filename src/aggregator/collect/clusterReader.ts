@@ -13,10 +13,13 @@ import {
 import { nameInStatus } from '../../pve/clusterStatus.ts';
 import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts';
 import type { ClusterReader, EndpointAddress, ListPace, Reading } from '../collector.ts';
+import { collectMessages } from './collectMessages.ts';
 import type { EndpointSet } from './endpointSet.ts';
 import { ListTimes } from './listTimes.ts';
 import { StandaloneNodeGuard } from './standaloneNodeGuard.ts';
 import { toFleetError } from './toFleetError.ts';
+
+/** Reads and parses the cluster-wide Proxmox lists, and distinguishes a failing list from a failing cluster. */
 
 const paths: Readonly<Record<PveListName, string>> = {
   status: '/cluster/status',
@@ -36,20 +39,20 @@ const paths: Readonly<Record<PveListName, string>> = {
 export interface PveClusterReaderOptions {
   readonly key: string;
   readonly addresses: readonly EndpointAddress[];
-  /** The Proxmox users and token ids of the endpoints. */
+  /** The Proxmox users and token IDs of the endpoints. */
   readonly users?: readonly string[];
   readonly endpoints: EndpointSet;
   readonly clock: Clock;
-  /** Deadline of one call, milliseconds; a list that usually takes long gets more, see {@link ListTimes}. */
+  /** The request timeout. Lists that are typically slow get a longer one. */
   readonly callDeadlineMs: number;
 }
 
-/** How a call for a list ended. */
+/** The result of one list request. */
 export type ListAnswer = {
   readonly [List in PveListName]: {
     readonly list: List;
     readonly reading: Reading<List>;
-    /** When it was asked for, on the monotonic clock. */
+    /** When the request was sent, on the monotonic clock. */
     readonly sentAtMs: number;
   };
 }[PveListName];
@@ -64,16 +67,16 @@ export class PveClusterReader implements ClusterReader {
   readonly #flights: SingleFlight<Reading>;
   readonly #loneNode = new StandaloneNodeGuard();
   #name: string | null = null;
-  /** Replies of any kind so far. */
+  /** The number of responses so far, including errors. */
   #replies = 0;
-  /** Lists that gave nothing usable since the last reply of any list. */
+  /** Lists that have failed without a usable response since the last response to any list. */
   readonly #silent = new Map<PveListName, FleetError>();
   readonly #times: ListTimes;
   #standing: FleetError | null = null;
-  /** What was understood of each list last. */
+  /** The last parsed value of each list. */
   readonly #understood: { -readonly [List in PveListName]?: ParsedLists[List] } = {};
   readonly #answers = new Emitter<ListAnswer>();
-  /** Every answer and every failure, whoever asked, before they get it. */
+  /** Fires for every result, including failures, before the caller receives it. */
   readonly onDidRead = this.#answers.event;
 
   constructor(options: PveClusterReaderOptions) {
@@ -86,7 +89,7 @@ export class PveClusterReader implements ClusterReader {
     this.#times = new ListTimes(options.clock, options.callDeadlineMs);
   }
 
-  /** The failure that the whole cluster is in, not one list alone; `null` from the next reply of any list on. */
+  /** The failure that affects the whole cluster rather than one list. Any response clears it. */
   get standingFailure(): FleetError | null {
     return this.#standing;
   }
@@ -95,7 +98,7 @@ export class PveClusterReader implements ClusterReader {
     return this.#times.pace(list, this.#standing);
   }
 
-  /** Whether any call is under way; who asks for its list now gets its answer. */
+  /** Whether any request is in flight. */
   get isBusy(): boolean {
     return this.#times.isBusy;
   }
@@ -106,7 +109,7 @@ export class PveClusterReader implements ClusterReader {
   }
 
   read<List extends PveListName>(list: List): Promise<Reading<List>> {
-    // Calls under way are kept by the name of their list.
+    // The cast is safe because requests are keyed by list name.
     return this.#flights.run(list, () => this.#timed(list)) as Promise<Reading<List>>;
   }
 
@@ -118,7 +121,7 @@ export class PveClusterReader implements ClusterReader {
     const reading = await this.#load(list);
     this.#times.end(list, {
       error: reading.state === 'failed' ? reading.error : null,
-      // For the first answers connections are made, and until another address took over nobody answered.
+      // The first responses include connection setup, and a failover includes the wait for the failed address.
       isUsual: repliesBefore > 0 && this.endpoints.source === source,
       othersAnswered: this.#replies > repliesBefore,
     });
@@ -140,9 +143,9 @@ export class PveClusterReader implements ClusterReader {
     }
   }
 
-  /** `null` when the answer is no list. */
+  /** Returns `null` if the response is not a list. */
   async #ask<List extends PveListName>(list: List): Promise<PveList<List> | null> {
-    // The addresses look at the status as well; it is parsed there.
+    // `ClusterAddress` also inspects the status, so it is parsed there.
     if (list === 'status') return this.#askStatus() as Promise<PveList<List>>;
     const data = await this.endpoints.get(paths[list], this.#times.deadlineMs(list), (chunks) =>
       scanPveList(list, chunks, this.#understood[list]),
@@ -152,7 +155,7 @@ export class PveClusterReader implements ClusterReader {
     return answer;
   }
 
-  /** Learns the cluster's name from the status, unless that is not believed. */
+  /** Reads the status and takes the cluster name from it, unless the status is implausible. */
   async #askStatus(): Promise<PveList<'status'>> {
     const answer = await this.endpoints.getStatus(this.#times.deadlineMs('status'));
     const { rows, dropped } = answer.parsed;
@@ -162,7 +165,10 @@ export class PveClusterReader implements ClusterReader {
     return answer;
   }
 
-  /** @param othersGotReplies whether another list was answered meanwhile: then only this list fails, not the cluster. */
+  /**
+   * @param othersGotReplies whether another list got a response in the meantime, in which case only this list is
+   * failing.
+   */
   #failed(list: PveListName, error: unknown, othersGotReplies: boolean): Exclude<Reading, { state: 'read' }> {
     if (error instanceof HttpFailure) {
       const other =
@@ -183,9 +189,9 @@ export class PveClusterReader implements ClusterReader {
   }
 
   /**
-   * One list may fail alone: a proxy's rule for its path, a defect behind it. Only an address that nobody answers at fails
-   * for all lists at once; else a second list has to fail as well, and for a refused credential one that it is reported by.
-   * When no other list is being read, the cheapest one is asked.
+   * A list can fail alone, for example because of a proxy rule or a bug behind its path. Only a connection failure
+   * affects the whole cluster immediately. Otherwise a second list must fail too, and a rejected credential must be
+   * confirmed by the status or version. The version is requested as that second list because it is the cheapest.
    */
   #noteSilence(list: PveListName, failure: FleetError): void {
     this.#silent.set(list, failure);
@@ -207,7 +213,7 @@ export class PveClusterReader implements ClusterReader {
 
   #unexpected(
     list: PveListName,
-    message = `the answer of ${paths[list]} has another form than expected`,
+    message = collectMessages.malformedResponse({ path: paths[list] }),
   ): HttpFailure {
     const [address] = this.addresses;
     const endpoint = address === undefined ? this.key : `${address.host}:${address.port}`;
@@ -215,16 +221,16 @@ export class PveClusterReader implements ClusterReader {
   }
 }
 
-/** Lists in which Proxmox reports at least a node, so that an empty one is no answer. */
+/** Lists that always include at least one node, so an empty response is invalid. */
 const neverEmpty: ReadonlySet<PveListName> = new Set(['status', 'resources', 'nodes', 'haStatus']);
 
-/** Whether other calls may fail the same way: nothing usable came back, or the credential was refused. */
+/** Whether other requests may fail the same way: there was no usable response, or the credential was rejected. */
 function mayStandForAll(error: FleetError): boolean {
   if (error.code === 'unauthorized') return true;
   return error.httpStatus === null && error.code !== 'unexpectedShape' && error.code !== 'cancelled';
 }
 
-/** Whether nobody, or nobody to be trusted, answers at the address. */
+/** Whether no server, or no trusted server, is listening at the address. */
 function isOfTheAddress({ code }: FleetError): boolean {
   switch (code) {
     case 'connectionRefused':

@@ -13,10 +13,13 @@ import { BackupResults, type BackupResultsOptions } from './backupResults.ts';
 import { SlowPoller } from './slowPoller.ts';
 import { UnaskedStops } from './unaskedStops.ts';
 
-/** How soon a change of rights shows, milliseconds. */
+/** How often the credential's privileges are read. */
 const rightsEveryMs = 3 * 60_000;
 
-/** Certificates live for two years; one that ends soon is renewed soon, and then nobody wants to hear of it any more. */
+/**
+ * Certificates last two years and are read rarely. One that is about to expire is read often, so that its alarm
+ * clears soon after renewal.
+ */
 const certificatesEveryMs = 30 * 60_000;
 const endingEveryMs = 60_000;
 const soonMs = 14 * 24 * 3_600_000;
@@ -28,13 +31,13 @@ interface Rights {
 
 export interface ClusterTraitsOptions extends BackupResultsOptions {
   readonly clock: Clock;
-  /** Node that answers; `null` while it is not known. */
+  /** Returns the responding node, or `null` if it is not known yet. */
   readonly localNode: () => string | null;
 }
 
 /**
- * What the credential of a cluster may see, and the certificates by which the cluster is told from others. Read beside the
- * rounds; the next round takes it into the picture.
+ * Tracks slowly changing cluster data: the credential's privileges, node certificates, failed backups and unexpected
+ * stops. It is read in the background, and the next round adds it to the records.
  */
 export class ClusterTraits {
   readonly stops = new UnaskedStops();
@@ -64,7 +67,8 @@ export class ClusterTraits {
       read: async () => {
         const nodes = await get('/nodes');
         const known: (NodeCertificates & { readonly node: string })[] = [];
-        // One after the other, so that rounds need not wait for them; the answering node is the surest to tell the authority.
+        // Sequential, so that rounds are not delayed. The responding node comes first because it is the most likely
+        // to return the CA.
         for (const node of new Set([localNode() ?? '', ...onlineNodes(nodes)])) {
           const info = await get(`/nodes/${encodeURIComponent(node)}/certificates/info`).catch(() => null);
           known.push({ node, ...parseNodeCertificates(info) });
@@ -95,8 +99,8 @@ export class ClusterTraits {
   }
 
   /**
-   * Takes the list of tasks that the timeline has read. One that lacks the tasks of others says neither that no backup failed nor
-   * that nobody stopped a guest.
+   * Processes the task list that the timeline has read. The list is ignored if the credential cannot see other users'
+   * tasks, because failed backups and deliberate stops would be missing.
    */
   noteTasks(tasks: readonly SeenTask[], nowMs: number): void {
     if (this.#rights.value?.missingRights.some(({ part }) => part === 'tasks') === true) return;
@@ -104,13 +108,13 @@ export class ClusterTraits {
     this.stops.judge(tasks, nowMs);
   }
 
-  /** Reads what is due. Resolves with the rights, which decide what an empty list means. */
+  /** Reads whatever is due. Resolves when the privileges are read, because they determine what an empty list means. */
   readDue(): Promise<void> {
     if (this.#localNode() !== null) void this.#certificates.readIfDue();
     return this.#rights.readIfDue();
   }
 
-  /** Reads both anew, because somebody may have changed them. */
+  /** Reads privileges and certificates now, because the user may have just changed them. */
   async readNow(): Promise<void> {
     await Promise.all([
       this.#rights.readNow(),

@@ -1,18 +1,18 @@
 import { toSeenTasks } from '../history/taskEvents.ts';
 
-/** Types of tasks (Proxmox VE, task log) at whose end a guest's configuration may be another one. */
+/** Proxmox task types that can change a guest's configuration. */
 const changesConfig =
   /^(?:qm|vz)(?:config|create|restore|clone|template|move|rollback|suspend|resume|delsnapshot)$|^(?:resize|move_volume|imgdel|importovf)$/;
 
-/** Tells from successive lists of tasks which guests' configurations may have changed. */
+/** Detects from successive task lists which guest configurations may have changed. */
 export class ConfigTasks {
   #ended: ReadonlySet<string> | null = null;
 
   /**
-   * Takes rows of `/cluster/tasks`. Of the first list nothing is reported: what it holds ended before anything was read, or so
-   * shortly after that the next reading shows it.
+   * Processes rows of `/cluster/tasks`. The first list reports nothing, because its tasks ended before or around the
+   * first configuration read.
    *
-   * @returns numbers of guests of which such a task ended since the list before.
+   * @returns the VMIDs for which such a task has finished since the previous list.
    */
   take(rows: readonly unknown[]): number[] {
     const before = this.#ended;

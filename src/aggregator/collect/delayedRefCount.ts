@@ -1,10 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Disposable, toDisposable } from '../../base/lifecycle.ts';
 
-/** How long it stays on after the last holder went, so that a reload does not stop and start everything, milliseconds. */
+/** How long it stays active after the last release, so that a page reload does not stop and restart everything. */
 const lingerMs = 10_000;
 
-/** A reference count that becomes inactive only a moment after its last release. */
+/** A reference count that becomes inactive a short time after its last release. */
 export class DelayedRefCount implements Disposable {
   readonly #clock: Clock;
   readonly #set: (on: boolean) => void;

@@ -24,31 +24,33 @@ import { ClusterIdentity } from './clusterIdentity.ts';
 import { meaningOf } from './failureMeaning.ts';
 import { TwinCheck } from './twinCheck.ts';
 
-/** One address of a cluster that is read and changed over it. */
+/** Failover between the addresses of one cluster. */
+
+/** A cluster address that is used for both reads and writes. */
 export type EndpointSlot = AddressSlot<PveEndpoint>;
 
 type Address = ClusterAddress<PveEndpoint>;
 
 interface ElectionRules {
-  /** Whether another address is still needed once it was found. */
+  /** Whether the failover is still needed by the time another address is found. */
   readonly isWanted?: () => boolean;
-  /** Leaves addresses alone that failed lately: they may well fail for the same reason. */
+  /** Skips addresses that failed recently, because they are likely to fail for the same reason. */
   readonly onlyDue?: boolean;
 }
 
-/** Calls that tell quorum and HA. While one of them is not answered, other addresses are looked at. */
+/** The requests for quorum and HA state. If one of them is slow, the other addresses are probed. */
 const vitalPaths: ReadonlySet<string> = new Set([statusPath, '/cluster/ha/status/current']);
 
 /**
- * How long a vital call is out before other addresses are looked at, milliseconds; or a multiple of what the last one took,
- * of which no more than this counts.
+ * Other addresses are probed when a critical request takes this long, or a multiple of the last duration if that is
+ * longer. The last duration is capped at this value.
  */
 const patienceMs = 500;
 const usualTimes = 4;
 
 /**
- * The addresses of one cluster. Calls go to one of them as long as it answers what it can answer by itself; another takes
- * over when it does not, and stays. A node that answers without quorum gives way to one that has it.
+ * Sends requests to the preferred address of a cluster. When it fails, another address takes over and stays
+ * preferred. A node without quorum is also replaced by one with quorum.
  */
 export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   readonly #addresses: readonly [Address, ...Address[]];
@@ -56,18 +58,19 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   readonly #identity = new ClusterIdentity<object>();
   #preferred: Address;
   #election: Promise<Address | null> | null = null;
-  /** Ends the waits for the preferred address once another one has taken over. */
+  /** Callbacks that abandon requests to the preferred address after a failover. */
   readonly #waits = new Set<() => void>();
-  /** Vital calls to the preferred address that take too long. */
+  /** The number of overdue critical requests. */
   #overdue = 0;
-  /** What a vital call took last, milliseconds; the first ones have to make connections. */
+  /** The duration of the last critical request. It starts high because the first requests must open connections. */
   #usualMs = patienceMs;
-  /** Calls that no address answers, and until when they are not tried elsewhere, on the monotonic clock. */
+  /** Paths that fail at every address, with the end of their failover backoff on the monotonic clock. */
   readonly #unanswered = new Map<string, { readonly failures: number; readonly untilMs: number }>();
   #changedAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * For whoever changes the cluster: they look on until it is done, so each look makes older answers old.
-   * Only these answers keep the secrets in notes and comments, because a change must compare with and preserve the original.
+   * The client for code that changes the cluster. That code polls until its change completes, so each read
+   * invalidates cached responses. Only these responses keep secrets in notes and comments, because a change must
+   * compare and preserve the original.
    */
   readonly forChanges: Pick<PveEndpoint, 'get' | 'write'> = {
     get: (path) => this.#getUnredacted(path).finally(() => this.#noteChange()),
@@ -78,18 +81,18 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     const identity = this.#identity;
     const twins = slots.length > 1 ? new TwinCheck(clock) : null;
     const [first, ...others] = slots.map((slot) => new ClusterAddress(slot, identity, twins, clock));
-    if (first === undefined) throw new Error('a cluster has at least one endpoint');
+    if (first === undefined) throw new Error('a cluster needs at least one endpoint');
     this.#addresses = [first, ...others];
     this.#preferred = first;
     this.#clock = clock;
   }
 
   /**
-   * GET with failover: all calls that fail together move to the same other endpoint, so a picture is not pieced together
-   * from several views. Nor is one that was given up while its answer was under way. Rejects with the preferred endpoint's
-   * failure when no other answers. Secrets in notes, comments and task results are redacted.
+   * Sends a GET request with failover. Requests that fail together move to the same endpoint, and late responses from
+   * an abandoned endpoint are discarded, so the data never mixes several views. Rejects with the preferred endpoint's
+   * error if no other responds. Secrets in notes, comments and task results are redacted.
    *
-   * @param deadlineMs of each call, instead of the usual one, milliseconds.
+   * @param deadlineMs overrides the timeout of each request.
    * @param scan see {@link PveEndpoint}.
    */
   async get(path: string, deadlineMs?: number, scan?: AnswerScanner): Promise<unknown> {
@@ -101,23 +104,21 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     return this.#read(path, (address) => address.get(path, deadlineMs, scan));
   }
 
-  /** {@link get} of the cluster's status, as it was understood. */
+  /** Reads and parses the cluster status, with failover. */
   async getStatus(deadlineMs?: number): Promise<PveList<'status'>> {
     return (await this.#getStatus(deadlineMs)).list;
   }
 
   /**
-   * GET beside the rounds, at the endpoint that reads go to. However it ends, nothing is concluded about the endpoint: what
-   * only adds to the picture takes no part in what decides where it comes from.
+   * Sends a GET request to the preferred endpoint without affecting its health. Supplementary data must not decide
+   * which endpoint is used.
    */
   getAside(path: string, deadlineMs?: number): Promise<unknown> {
     const { slot, foreign } = this.#preferred;
     return foreign === null ? slot.reader.get(path, deadlineMs).then(redactAnswer) : Promise.reject(foreign);
   }
 
-  /**
-   * A write at the endpoint that reads go to. Another endpoint takes over only when it is sure that nothing was done.
-   */
+  /** Sends a write to the preferred endpoint. It fails over only if the write certainly had no effect. */
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
     return this.#change(path, (endpoint) => endpoint.write(method, path, params));
   }
@@ -126,15 +127,14 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     return this.#change(path, (endpoint) => endpoint[sendDestroy](path));
   }
 
-  /** A console at the endpoint that reads go to: only the host that offers one knows it. */
+  /** Opens a console at the preferred endpoint. Only the host that issued a console ticket accepts it. */
   openConsole(wish: ConsoleWish): Promise<PveConsole> {
     return this.#change(wish.path, (endpoint) => endpoint.openConsole(wish));
   }
 
   /**
-   * Looks at how the other endpoints see quorum, given how the preferred one does. Those that answered last are waited
-   * for; those that fail are looked at now and then beside the rounds, so that a dead address does not slow them. When
-   * the preferred node has no quorum and another has, that one is preferred from now on.
+   * Probes the other endpoints for their view of quorum. Only healthy endpoints are awaited, so a dead address does
+   * not slow the round. If the preferred node has no quorum and another does, that one becomes preferred.
    */
   async lookAround(preferredQuorate: boolean | null, preferredNode: string | null): Promise<void> {
     const preferred = this.#preferred;
@@ -152,26 +152,26 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     if (better !== undefined) this.#prefer(better);
   }
 
-  /** When something was last changed over these addresses, or seen to end, on the monotonic clock: what was read before is old. */
+  /** When a change was last sent or polled, on the monotonic clock. Earlier responses are stale. */
   get changedAtMs(): number {
     return this.#changedAtMs;
   }
 
-  /** How each endpoint sees quorum; empty with a single endpoint, which has nothing to disagree with. */
+  /** The quorum view of each endpoint. Empty if there is only one endpoint. */
   get views(): readonly QuorumView[] {
     if (this.count < 2) return [];
     return this.#addresses.flatMap(({ view }) => (view === null ? [] : [view]));
   }
 
   /**
-   * Names where reads go: another one than before means that lists which were read meanwhile do not count. The status reports
-   * whether an endpoint has quorum and leads to this cluster, and it is asked for together with the other lists.
+   * An opaque value that identifies where reads go. If it changes during a round, the lists read in that round are
+   * invalid, because the status that verifies the endpoint is requested together with them.
    */
   get source(): string {
-    return `${this.preferredIndex}${this.#preferred.foreign === null ? '' : ' of another cluster'}`;
+    return `${this.preferredIndex}${this.#preferred.foreign === null ? '' : ':wrongCluster'}`;
   }
 
-  /** Whether a node is a member of the cluster by the latest status. */
+  /** Whether the latest status lists this node. */
   hasMember(node: string): boolean {
     return this.#identity.hasMember(node);
   }
@@ -184,7 +184,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     return this.#addresses.indexOf(this.#preferred);
   }
 
-  /** Records for the contract. */
+  /** Returns the endpoint records for API responses. */
   describe(): ClusterEndpoint[] {
     return this.#addresses.map((address) => address.describe(address === this.#preferred));
   }
@@ -218,8 +218,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   }
 
   /**
-   * What the preferred address answers; `null` as soon as another one has taken over. When a vital call takes too long the
-   * others are looked at: a node without power says nothing until the deadline is over.
+   * Awaits the response of the preferred address, or resolves with `null` as soon as another address takes over. A
+   * slow critical request triggers probes, because a powered-off node would not fail until the timeout.
    */
   #answerOf<T>(path: string, sent: Promise<T>): Promise<{ readonly data: T } | null> {
     const startedMs = this.#clock.monotonicMs();
@@ -260,7 +260,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     });
   }
 
-  /** Looks for an address that answers while the preferred one is silent. */
+  /** Looks for a responding address while the preferred one is unresponsive. */
   #relieve(): void {
     if (this.#election !== null) return;
     const silent = this.#preferred;
@@ -270,7 +270,7 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     });
   }
 
-  /** Where to ask after `failed` did not answer; `null` when its failure stands, or nobody else answers. */
+  /** Returns the address to retry at, or `null` if failover does not apply or no other address responds. */
   async #successorOf(failed: Address, path: string, error: unknown): Promise<Address | null> {
     if (this.#preferred !== failed) return this.#preferred;
     const meaning = meaningOf(error, path);
@@ -278,7 +278,8 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     if (meaning === 'elsewhere' && error instanceof HttpFailure && error.code === 'timeout')
       return this.#successorIfSilent(failed);
     const isRefused = meaning === 'refused';
-    // Each address may have a token of its own, and a node that was set up anew knows none.
+    // Each address can have its own token, and a reinstalled node has none, so a rejected token is worth trying
+    // elsewhere.
     if (isRefused ? failed.slot.locksOut : meaning !== 'address' && meaning !== 'call') return null;
     const isOfAddress = meaning === 'address' || path === statusPath || failed.foreign !== null;
     const running = this.#election;
@@ -301,7 +302,10 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
     return elected;
   }
 
-  /** Tells a node that did not answer from an address that does not either: the latter gives way when it is asked for itself. */
+  /**
+   * Distinguishes an unresponsive target node from an unresponsive address. A status request fails over only in the
+   * second case.
+   */
   async #successorIfSilent(asked: Address): Promise<Address | null> {
     await this.#getStatus().catch(() => undefined);
     return this.#preferred === asked ? null : this.#preferred;
@@ -314,9 +318,9 @@ export class EndpointSet implements Disposable, PveDestroyer, PveConsoles {
   }
 
   /**
-   * Looks at all others at once. The first with quorum is taken; else, when all are through, one that answers.
+   * Probes all other addresses concurrently. Picks the first with quorum, or otherwise any that responds.
    *
-   * @param path what it has to answer beside the status; the cluster itself may fail at it.
+   * @param path a path that must also work there. It may be failing across the whole cluster.
    */
   async #elect(
     failed: Address,

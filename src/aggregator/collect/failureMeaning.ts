@@ -2,15 +2,16 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { saysMigratedToRules, saysNotImplemented } from '../../pve/pveClient.ts';
 
 /**
- * What a failed call says about the address that it was sent to.
- * - `works`: Proxmox answered there, and be it with a no.
- * - `elsewhere`: it was about another node, for which pveproxy waits up to 30 s; nothing follows for the address.
- * - `refused`: our credential was.
- * - `call`: the address does not answer this call, though it answers it by itself; another one may.
- * - `address`: nobody there to talk to.
+ * What a failed request implies about the address it was sent to.
+ * - `works`: Proxmox responded, although with an error.
+ * - `elsewhere`: the request was proxied to a node, which can take 30s to time out. This implies nothing.
+ * - `refused`: the credential was rejected.
+ * - `call`: this request fails at this address, but may work at another.
+ * - `address`: the address is unreachable.
  */
 export type FailureMeaning = 'works' | 'elsewhere' | 'refused' | 'call' | 'address';
 
+/** Classifies the error of a request for a path. */
 export function meaningOf(error: unknown, path: string): FailureMeaning {
   if (!(error instanceof HttpFailure)) return 'address';
   switch (error.code) {
@@ -36,7 +37,7 @@ export function meaningOf(error: unknown, path: string): FailureMeaning {
   }
 }
 
-/** Whether a node is asked through the address, be it another one or the same. */
+/** Whether the request is proxied to a specific node, which may be the responding node itself. */
 function isOfNode(path: string): boolean {
   return /^\/nodes\/[^/]/.test(path);
 }

@@ -35,51 +35,54 @@ export interface FleetCollectorOptions {
   readonly logger: Logger;
   readonly random: () => number;
   readonly pollIntervalMs: number;
-  /** See {@link PollPaceOptions.busyMs}. Left out: not known. */
+  /** Returns the CPU time used by this process. If omitted, the poll interval never adapts to the load. */
   readonly busyMs?: PollPaceOptions['busyMs'];
 }
 
-/** That many clusters are read at once when reading begins; each further one begins this much later, milliseconds. */
+/** This many clusters start polling at once. Each further cluster starts one stagger interval later. */
 const atOnce = 8;
 const apartMs = 50;
 
-/** How much longer others are waited for once a cluster was read: those never read before, and the rest, milliseconds. */
+/**
+ * How much longer to wait for the other clusters once one was read. Clusters that were never read get the longer
+ * time.
+ */
 const firstGraceMs = 1_000;
 const graceMs = 400;
 
-/** How late a regular reading may be before somebody who asks has it made at once, milliseconds. */
+/** How late a scheduled round may be before a request triggers one immediately. */
 const spareMs = 1_000;
-/** How long a refresh waits for rights and certificates before it reads without them, milliseconds. */
+/** How long a refresh waits for privileges and certificates before it continues without them. */
 const traitsLimitMs = 1_000;
 
 interface Member {
   readonly collector: ClusterCollector;
-  /** For those who ask for lists. */
+  /** Serves requests for individual lists. */
   readonly lists: CachedReader;
-  /** What watchers know of it. */
+  /** The records that were last published to listeners. */
   published: FleetRecords;
   readonly loop: ClusterLoop;
   readonly lastRound: { tookMs: number };
   readonly tasks: ConfigTasks;
   readonly paths: ClusterPaths;
-  /** Changes when it has to be compared with the others again. */
+  /** Changes when the cluster must be checked for duplicates again. */
   comparison: string;
 }
 
-/** A collector whose clusters may come and go. */
+/** A collector whose clusters can be added and removed at runtime. */
 export interface ChangingFleetCollector extends FleetCollector {
-  /** Reads one more cluster from now on. Its key must be free. */
+  /** Starts collecting another cluster. Its key must not be in use. */
   add(reader: PveClusterReader): void;
-  /** Forgets a cluster, and closes its connections. */
+  /** Removes a cluster and closes its connections. */
   remove(clusterKey: string): void;
 }
 
-/** Collects all clusters, each in a loop of its own, and tells every change as a delta. */
+/** Creates a collector that polls each cluster in its own loop and emits every change as a delta. */
 export function createFleetCollector(options: FleetCollectorOptions): ChangingFleetCollector {
   const { clock, logger } = options;
   const epoch = randomBytes(8).toString('hex');
   const changed = new Emitter<FleetDelta>((error) =>
-    logger.error('a listener of fleet changes failed', { error }),
+    logger.error('a fleet change listener failed', { error }),
   );
   let seq = 0;
   let disposed = false;
@@ -99,7 +102,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     changed.fire({ schemaVersion: fleetSchemaVersion, epoch, seq, serverTimeMs: clock.now(), ...diff });
   };
 
-  /** Announces what changed of a member since this was last done. */
+  /** Emits the changes of a cluster since it was last published. */
   const publish = (member: Member): void => {
     const before = member.published;
     const { records } = member.collector;
@@ -108,7 +111,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     announce(before, records);
   };
 
-  /** Notes which members look like one cluster, and tells those where that changed, except the one given. */
+  /** Marks duplicate clusters and publishes the changes. The caller publishes the given cluster itself. */
   const noteDuplicates = (read: Member | null): void => {
     const duplicates = findDuplicates(
       members.flatMap(({ collector }) => markedCluster(collector.records) ?? []),
@@ -127,20 +130,21 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     noteDuplicates(read);
   };
 
-  /** How old an answer may get where the cluster is read regularly, milliseconds. */
+  /** The maximum age of a response while the cluster is polled on schedule. */
   const regularMs = ({ tookMs }: Member['lastRound']): number => pace.intervalMs + tookMs + spareMs;
 
   const createMember = (reader: PveClusterReader, delayMs: number): Member => {
     const lastRound = { tookMs: 0 };
-    const noteDefect = (defect: unknown): void =>
-      logger.error('a round of reading ended in a defect', { cluster: reader.key, defect });
+    const noteDefect = (error: unknown): void =>
+      logger.error('internal error in a polling round', { cluster: reader.key, error });
     const collector = new ClusterCollector(
       reader,
       clock,
-      // What lies between two readings is the pause and the reading itself, where that takes its time.
+      // The time between two updates is the poll interval plus the duration of the round.
       () => pace.intervalMs + Math.floor(lastRound.tookMs / 1_000) * 1_000,
-      { changed: () => publish(member), defect: noteDefect },
+      { changed: () => publish(member), internalError: noteDefect },
       options.random,
+      guestPace,
     );
     const loop = new ClusterLoop({
       intervalMs: () => pace.intervalMs,
@@ -157,7 +161,6 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
         return outcome;
       },
     });
-    collector.pace = guestPace;
     const { records } = collector;
     const member: Member = {
       collector,
@@ -189,18 +192,18 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
   const memberOf = (key: string): Member | undefined =>
     members.find(({ collector }) => collector.reader.key === key);
 
-  /** The member of that key, all without one. */
+  /** Returns the cluster with this key, or all clusters if no key is given. */
   const chosenMembers = (key: string | undefined): readonly Member[] =>
     members.filter(({ collector }) => key === undefined || collector.reader.key === key);
 
-  const isOn = { loops: false, ties: false };
+  const active = { loops: false, ties: false };
   const loops = new DelayedRefCount(clock, (on) => {
-    isOn.loops = on;
+    active.loops = on;
     for (const { loop } of members) loop.setOn(on);
   });
   const ties = new DelayedRefCount(clock, (on) => {
-    isOn.ties = on;
-    for (const { collector } of members) collector.readGuests(on);
+    active.ties = on;
+    for (const { collector } of members) collector.setGuestReadsEnabled(on);
   });
   const end = ({ collector, loop, lists }: Member): void => {
     loop.dispose();
@@ -229,8 +232,8 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       readers.push(member.lists);
       member.published = emptyRecords();
       publish(member);
-      if (isOn.loops) member.loop.setOn(true);
-      if (isOn.ties) member.collector.readGuests(true);
+      if (active.loops) member.loop.setOn(true);
+      if (active.ties) member.collector.setGuestReadsEnabled(true);
     },
     remove(clusterKey) {
       const member = memberOf(clusterKey);
@@ -257,26 +260,27 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       await Promise.all(
         chosen.map(async (member) => {
           const joins = member.collector.reader.isBusy;
-          // What somebody has just changed counts for what is read now.
-          await withLimit(member.collector.traits.readNow(), clock, traitsLimitMs);
+          // The user may have just changed privileges, which affect what this round reads.
+          await withLimit(member.collector.metadata.readNow(), clock, traitsLimitMs);
           await member.loop.runNow();
           if (!joins) return;
-          // A call that was sent before says nothing of now: what fails with one is asked once more.
-          await member.collector.answered;
+          // The round shared a request that was sent before the refresh. If anything failed, try once more.
+          await member.collector.settled();
           if (hasFailedPart(member)) await member.loop.runNow();
         }),
       );
       return chosen.filter(isRead).map(({ collector }) => collector.reader.key);
     },
     async ensureFresh(maxAgeMs, waitMs, clusterKey) {
-      // What is read regularly is not read once more for everybody who asks just before its next turn.
+      // A cluster that is polled on schedule does not need an extra round shortly before its next one.
       const isFresh = ({ collector, loop, lastRound }: Member): boolean =>
-        collector.ageMs <= Math.max(maxAgeMs, loop.isOn ? regularMs(lastRound) : 0);
+        collector.freshness.ageMs <= Math.max(maxAgeMs, loop.isOn ? regularMs(lastRound) : 0);
       const due = chosenMembers(clusterKey).filter((member) => !isFresh(member));
       const waits = due.flatMap((member) => {
         const { collector, loop } = member;
         const failing = collector.records.clusters[0]?.freshness.error !== null;
-        // What others have waited for in vain is not waited for again.
+        // Subtract the time that the round has already been running, so that a hanging cluster does not delay every
+        // caller.
         const leftMs = waitMs - (loop.underWayMs ?? 0);
         const run = loop.runIfDue();
         return failing || leftMs <= 0 ? [] : [{ member, run, leftMs }];
@@ -292,8 +296,8 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
     noteTasks(clusterKey, reading) {
       const member = memberOf(clusterKey);
       if (member === undefined || reading.state !== 'read') return;
-      member.collector.ties.noteChanged(member.tasks.take(reading.rows));
-      member.collector.traits.noteTasks(toSeenTasks(reading.rows), clock.now());
+      member.collector.localResources.invalidate(member.tasks.take(reading.rows));
+      member.collector.metadata.noteTasks(toSeenTasks(reading.rows), clock.now());
     },
     setAcknowledgements(clusterKey, list) {
       const member = memberOf(clusterKey);
@@ -306,6 +310,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
       return member === undefined ? null : readGuestDetail(member.collector, vmid, timeframe, clock);
     },
     paths: (clusterKey) => memberOf(clusterKey)?.paths ?? null,
+    guestConfigCache: (clusterKey) => memberOf(clusterKey)?.collector.guestConfigs ?? null,
     async addresses(clusterKey) {
       const member = memberOf(clusterKey);
       return member === undefined ? null : readClusterAddresses(member.collector.reader.endpoints, clock);
@@ -323,7 +328,7 @@ export function createFleetCollector(options: FleetCollectorOptions): ChangingFl
 interface Wait {
   readonly member: Member;
   readonly run: Promise<void>;
-  /** How long this one is waited for at most, milliseconds. */
+  /** The maximum time to wait for this cluster. */
   readonly leftMs: number;
 }
 
@@ -332,7 +337,10 @@ function hasFailedPart({ collector }: Member): boolean {
   return cluster !== undefined && Object.values(cluster.sections).some(({ state }) => state === 'failed');
 }
 
-/** Waits for rounds to end. Once one brought something, the others have only a grace: theirs is reported by its age. */
+/**
+ * Waits for rounds to finish. Once one cluster is fresh, the others get only a grace period and are then reported
+ * with their age.
+ */
 function waitTogether(
   waits: readonly Wait[],
   isFresh: (member: Member) => boolean,
@@ -354,7 +362,7 @@ function waitTogether(
         if (open.size === 0) end();
         else if (isFresh(wait.member)) {
           grace?.dispose();
-          const isFirst = [...open].some(({ member }) => member.collector.lastSuccessMs === null);
+          const isFirst = [...open].some(({ member }) => member.collector.freshness.lastSuccessMs === null);
           grace = clock.setTimeout(end, isFirst ? firstGraceMs : graceMs);
         }
       });

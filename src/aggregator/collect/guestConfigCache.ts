@@ -1,136 +1,96 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { FleetRecords } from '../../contract/model/fleet.ts';
-import type { Guest } from '../../contract/model/guest.ts';
-import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import { type ConfiguredTies, configuredTies } from '../../pve/guestTies.ts';
-import type { KnownTies } from '../model/tieRecords.ts';
-import type { GuestPace } from './guestPace.ts';
+import { collectMessages } from './collectMessages.ts';
+import { GuestPace } from './guestPace.ts';
 import type { PlacedGuest } from './guestQueue.ts';
-import { GuestReader, type ReadingTurns } from './guestReader.ts';
-import { ReplicationPoller } from './replicationPoller.ts';
-import { withLimit } from './withLimit.ts';
+import { createReadingTurns, GuestReader, type ReadingTurns } from './guestReader.ts';
 
 export interface GuestConfigCacheOptions {
-  /** `data` of a GET; its failure says nothing about the endpoint. */
+  /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string) => Promise<unknown>;
   readonly clock: Clock;
   readonly random: () => number;
-  /** Something else is known now. */
-  readonly changed: () => void;
-  /** Shared with whoever else reads guests of the cluster. */
-  readonly turns?: ReadingTurns;
+  /** Limits background reads across all clusters. */
+  readonly throttle?: GuestPace;
+  /** Whether a polling request is using the cluster's connection. */
+  readonly isBusy?: () => boolean;
 }
 
-/** A configuration is read anew after about this long, milliseconds. */
-const rereadMs = 30 * 60_000;
+/** Describes the value that a view caches for each guest. */
+export interface ViewDefinition<T> {
+  /**
+   * Derives the value from a configuration. Returns `null` if the configuration is malformed.
+   *
+   * @param path `/nodes/{node}/{qemu|lxc}/{vmid}`, for follow-up requests.
+   */
+  readonly derive: (config: unknown, guest: PlacedGuest, path: string) => T | null | Promise<T | null>;
+  /** Whether to ignore pending changes. By default they are included, because they apply when the guest next starts. */
+  readonly currentOnly?: boolean;
+  readonly refreshAfterMs: number | ((value: T) => number);
+  /** Called after a batch of values was updated. */
+  readonly changed?: () => void;
+}
 
 /**
- * Caches the local resources of guests, read from their configurations and replication jobs. It covers HA guests, and other
- * guests while a storage alarm may affect them.
+ * Fetches and caches the guest configurations of one cluster. Each consumer gets a view that selects the guests it needs and
+ * stores only a derived value, because the raw configurations of a large fleet would use too much memory. Writes never use this
+ * cache: they read the live configuration.
  */
 export class GuestConfigCache implements Disposable {
-  readonly #configs: GuestReader<ConfiguredTies>;
-  readonly #replicas: ReplicationPoller;
-  readonly #clock: Clock;
-  #picture: { readonly guests: readonly Guest[]; readonly online: ReadonlySet<string> } = {
-    guests: [],
-    online: new Set(),
-  };
+  readonly get: GuestConfigCacheOptions['get'];
+  readonly clock: Clock;
+  readonly #random: () => number;
+  readonly #throttle: GuestPace;
+  readonly #schedule: ReadingTurns;
+  readonly #backgroundViews: Pick<GuestReader<unknown>, 'setOn' | 'dispose'>[] = [];
 
-  constructor(options: GuestConfigCacheOptions) {
-    const { get, clock } = options;
-    this.#clock = clock;
-    this.#configs = new GuestReader({
-      ...options,
-      rereadMs,
-      read: async (path, { kind }) => {
-        const ties = configuredTies(kind, await get(`${path}/config`));
-        if (ties === null)
-          throw new HttpFailure('unexpectedShape', '', 'the configuration could not be understood');
-        return ties;
-      },
-    });
-    this.#replicas = new ReplicationPoller({
-      get,
-      clock,
-      changed: () => this.#configs.tellSoon(),
-      nodesOf: (vmids) => this.#nodesOf(vmids),
-    });
+  constructor({ get, clock, random, throttle = new GuestPace(), isBusy }: GuestConfigCacheOptions) {
+    this.get = get;
+    this.clock = clock;
+    this.#random = random;
+    this.#throttle = throttle;
+    this.#schedule = createReadingTurns(isBusy);
   }
 
-  /** Shared by the clusters of a fleet. */
-  set pace(pace: GuestPace) {
-    this.#configs.pace = pace;
+  /** Adds a view that is refreshed while the cache is enabled, and disposed of with the cache. */
+  backgroundView<T>(definition: ViewDefinition<T>): GuestReader<T> {
+    const view = this.#createView(definition, this.#throttle, this.#schedule);
+    this.#backgroundViews.push(view);
+    return view;
   }
 
-  get known(): KnownTies {
-    return {
-      readings: this.#configs.readings,
-      replicas: this.#replicas.replicas,
-      failed: this.#replicas.failed,
-    };
+  /** Creates a view for a waiting user, with its own throttle. The caller enables it and disposes of it. */
+  onDemandView<T>(definition: ViewDefinition<T>, throttle: GuestPace): GuestReader<T> {
+    return this.#createView(definition, throttle, createReadingTurns());
   }
 
-  /** While on, everything that is due is read. */
-  setOn(on: boolean): void {
-    this.#replicas.setOn(on);
-    this.#configs.setOn(on);
-  }
-
-  /** Takes a new picture of the cluster. */
-  note({ clusters, nodes, guests, storages }: FleetRecords): void {
-    const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
-    // While the cluster itself cannot be read, neither can this.
-    const isReadable = clusters[0]?.freshness.error === null && online.size > 0;
-    this.#picture = { guests, online };
-    this.#replicas.setReadable(isReadable);
-    const atRisk = new Set(storages.flatMap(nodesAtRisk));
-    this.#configs.note(
-      guests.filter((guest) => isOfInterest(guest, atRisk)),
-      { online, isReadable },
-    );
-  }
-
-  /** A task that may have changed the configuration has ended. */
-  noteChanged(vmids: Iterable<number>): void {
-    this.#configs.noteChanged(vmids);
-  }
-
-  /**
-   * Reads what is not known, or too old, of these guests. Resolves when all were tried, at the latest after the limit; what
-   * is late by then is taken when it comes.
-   */
-  async ensure(vmids: Iterable<number>, limitMs: number): Promise<void> {
-    await withLimit(
-      Promise.all([this.#configs.ensure(vmids, limitMs), this.#replicas.ensure()]),
-      this.#clock,
-      limitMs,
-    );
+  /** Starts or stops refreshing the background views. */
+  setEnabled(isEnabled: boolean): void {
+    for (const view of this.#backgroundViews) view.setOn(isEnabled);
   }
 
   dispose(): void {
-    this.#configs.dispose();
-    this.#replicas.dispose();
+    for (const view of this.#backgroundViews) view.dispose();
   }
 
-  #nodesOf(vmids: ReadonlySet<number>): Map<number, string> {
-    const { guests, online } = this.#picture;
-    return new Map(
-      guests.flatMap(({ vmid, node }) =>
-        vmids.has(vmid) && node !== null && online.has(node) ? [[vmid, node]] : [],
-      ),
-    );
+  #createView<T>(definition: ViewDefinition<T>, throttle: GuestPace, schedule: ReadingTurns): GuestReader<T> {
+    const { derive, currentOnly = false, refreshAfterMs, changed = () => undefined } = definition;
+    const view = new GuestReader<T>({
+      clock: this.clock,
+      random: this.#random,
+      turns: schedule,
+      rereadMs: refreshAfterMs,
+      changed,
+      read: async (path, guest) => {
+        const config = await this.get(`${path}/config${currentOnly ? '?current=1' : ''}`);
+        const value = await derive(config, guest, path);
+        if (value === null)
+          throw new HttpFailure('unexpectedShape', '', collectMessages.malformedGuestConfig());
+        return value;
+      },
+    });
+    view.pace = throttle;
+    return view;
   }
-}
-
-/** @param atRisk nodes with a storage in trouble */
-function isOfInterest(guest: Guest, atRisk: ReadonlySet<string>): guest is Guest & PlacedGuest {
-  if (guest.kind === 'unknown' || guest.node === null) return false;
-  return (
-    guest.haManaged === 'managed' ||
-    guest.status === 'io-error' ||
-    (guest.status === 'running' && atRisk.has(guest.node))
-  );
 }

@@ -15,12 +15,13 @@ import { pveTaskRow } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { pendingSettings } from '../model/pendingSettings.ts';
 import type { ClusterCollector } from './clusterCollector.ts';
+import { collectMessages } from './collectMessages.ts';
 import { toFleetError } from './toFleetError.ts';
 
-/** How many tasks of a guest are reported, the newest. */
+/** How many of a guest's newest tasks are returned. */
 const taskLimit = 25;
 
-/** Reads what the guest page shows beside the fleet records; each part fails alone. */
+/** Reads the data that the guest page shows in addition to the fleet records. Each part can fail independently. */
 export async function readGuestDetail(
   collector: ClusterCollector,
   vmid: number,
@@ -86,7 +87,7 @@ interface Part {
 
 const nothing: Part = { data: undefined, error: null };
 
-/** Calls that one node has to answer, whichever address they go to. */
+/** Sends requests that a specific node must handle. */
 class NodeCalls {
   readonly #collector: ClusterCollector;
   readonly #clock: Clock;
@@ -101,12 +102,15 @@ class NodeCalls {
     return this.#collector.records.nodes.filter(({ online }) => online !== false).map(({ name }) => name);
   }
 
-  /** Never rejects. A node that is offline is not asked: pveproxy would wait for it for half a minute. */
+  /** Never rejects. Offline nodes are skipped, because pveproxy would wait 30 seconds for them. */
   async get(node: string, path: string): Promise<Part> {
     const { records, reader } = this.#collector;
     const sinceMs = records.nodes.find(({ name, online }) => name === node && online === false)?.lostSinceMs;
     if (sinceMs !== undefined)
-      return { data: undefined, error: fleetError('nodeUnreachable', `${node} is offline.`, { sinceMs }) };
+      return {
+        data: undefined,
+        error: fleetError('nodeUnreachable', collectMessages.nodeOffline({ node }), { sinceMs }),
+      };
     try {
       return { data: await reader.endpoints.get(`/nodes/${encodeURIComponent(node)}${path}`), error: null };
     } catch (error) {
@@ -115,10 +119,10 @@ class NodeCalls {
   }
 }
 
-/** A node that does not answer by its name, which the address that was asked does not report. */
+/** Adds the node name to a timeout, because the proxying endpoint does not report it. */
 function naming(node: string, error: FleetError): FleetError {
   if (error.code !== 'timeout' && error.code !== 'nodeUnreachable') return error;
-  return fleetError('nodeUnreachable', `${node} does not answer: ${error.message}`, {
+  return fleetError('nodeUnreachable', collectMessages.nodeNotResponding({ node, reason: error.message }), {
     httpStatus: error.httpStatus,
     endpoint: error.endpoint,
     sinceMs: error.sinceMs,
@@ -126,8 +130,8 @@ function naming(node: string, error: FleetError): FleetError {
 }
 
 /**
- * Tasks of a guest stay with the node that worked on them, so after a migration most are elsewhere. What a node that is
- * offline worked on is left out, unless the guest is there.
+ * Reads a guest's tasks from all nodes, because tasks stay on the node that ran them. Offline nodes are skipped
+ * without an error, unless the guest is on one.
  */
 async function readTasks(nodes: NodeCalls, vmid: number, own: string): Promise<Part> {
   const path = `/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`;
@@ -158,7 +162,7 @@ function toTasks(data: unknown): GuestTask[] {
       user: row.user,
       startS: row.starttime,
       endS: row.endtime,
-      // While it runs Proxmox says "RUNNING" where the result will be.
+      // For a running task, Proxmox reports "RUNNING" in place of the result.
       status: row.endtime === null ? null : row.status,
     }))
     .sort((a, b) => (b.startS ?? 0) - (a.startS ?? 0))

@@ -1,34 +1,35 @@
-/** Shortest time from one reading of a configuration to the next in one cluster, milliseconds, where nobody waits for it. */
+/** Rate limits for reading guest configurations. */
+/** The minimum interval between two background reads in one cluster. */
 const usualPaceMs = 40;
 
-/** The same over all clusters, so that 50,000 guests are read in some eight minutes and nobody else feels it. */
+/** The minimum interval across all clusters. It reads 50,000 guests in about eight minutes without noticeable load. */
 const fleetPaceMs = 10;
 
-/** With more to do than this part of a core configurations are read more slowly, in proportion: the rounds come first. */
+/** Above this share of a CPU core, reads slow down proportionally so that polling rounds take priority. */
 const easyLoad = 0.15;
 
-/** Shares out among clusters how often guests' configurations are read. */
+/** Divides the rate of guest configuration reads among clusters. */
 export class GuestPace {
   readonly #reading = new Set<object>();
   readonly #load: () => number;
   readonly #clusterPaceMs: number;
 
   /**
-   * @param load how much of a core this process uses.
-   * @param clusterPaceMs shortest time from one reading to the next in one cluster, milliseconds.
+   * @param load returns the share of a CPU core that this process uses.
+   * @param clusterIntervalMs the minimum interval between two reads in one cluster.
    */
   constructor(load: () => number = () => 0, clusterPaceMs = usualPaceMs) {
     this.#load = load;
     this.#clusterPaceMs = clusterPaceMs;
   }
 
-  /** Shortest time from one start to the next for each cluster that has something to read now, milliseconds. */
+  /** The current minimum interval between two reads for each active cluster. */
   get paceMs(): number {
     const slowdown = Math.max(1, this.#load() / easyLoad);
     return Math.max(this.#clusterPaceMs, fleetPaceMs * this.#reading.size * slowdown);
   }
 
-  /** Notes whether a cluster has something to read now. */
+  /** Records whether a cluster currently has guests to read. */
   note(cluster: object, isReading: boolean): void {
     if (isReading) this.#reading.add(cluster);
     else this.#reading.delete(cluster);

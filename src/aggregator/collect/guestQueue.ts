@@ -1,27 +1,29 @@
 import type { Clock } from '../../base/clock.ts';
 
-/** A guest whose configuration is read. */
+/** The schedule for reading the guest configurations of one cluster. */
+
+/** A guest whose type and node are known. */
 export interface PlacedGuest {
   readonly vmid: number;
   readonly kind: 'qemu' | 'lxc';
   readonly node: string;
 }
 
-/** For whom a failure speaks: others of the same node or cluster need not try for a while. */
+/** What a failure applies to. Other guests in the same scope also back off. */
 export type FailureScope = 'guest' | 'node' | 'cluster';
 
-/** One guest that is taken to be read; given back with how that went. */
+/** A guest that was taken from the queue. Pass it back with the result. */
 export interface QueuedGuest {
   readonly guest: PlacedGuest;
-  /** Somebody waits for it. */
+  /** Whether a request is waiting for it. */
   readonly wasAsked: boolean;
 }
 
 interface Entry {
   guest: PlacedGuest;
-  /** Number of the last picture that it was in. */
+  /** The last generation of the guest list that included this guest. */
   picture: number;
-  /** When it is to be read next, on the monotonic clock. */
+  /** When the guest is due, on the monotonic clock. */
   dueMs: number;
   isKnown: boolean;
   isTaken: boolean;
@@ -33,18 +35,21 @@ interface Pause {
   untilMs: number;
 }
 
-/** Which configurations of a cluster are to be read when. Knows times, all on the monotonic clock, and failures; reads nothing. */
+/**
+ * Decides which guest to read next, from due times and failures. It does no I/O. All times are on the monotonic
+ * clock.
+ */
 export class GuestQueue {
   readonly #clock: Clock;
   readonly #random: () => number;
   readonly #entries = new Map<number, Entry>();
-  /** Entries whose time has come, the first first. */
+  /** Entries that are due, oldest first. */
   readonly #due = new Set<Entry>();
-  /** Before this moment no other entry is due, so that they need not be looked through. */
+  /** No other entry is due before this time, so scanning can be skipped. */
   #laterMs = Number.POSITIVE_INFINITY;
-  /** Those that somebody waits for, in the order in which they were asked for. */
+  /** Entries that requests are waiting for, in request order. */
   readonly #asked = new Set<Entry>();
-  /** Of nodes by name, and of the whole cluster under the empty name, which no node has. */
+  /** Backoffs by node name. The empty name stands for the whole cluster. */
   readonly #pauses = new Map<string, Pause>();
   #online: ReadonlySet<string> = new Set();
   #isReadable = false;
@@ -56,9 +61,9 @@ export class GuestQueue {
   }
 
   /**
-   * Takes the guests that are there now. One that is new, or on another node, is due.
+   * Replaces the list of guests. Guests that are new or have migrated become due.
    *
-   * @returns the numbers of those that are gone, or are another guest now.
+   * @returns the VMIDs that were removed or now belong to a different guest.
    */
   setGuests(
     guests: readonly PlacedGuest[],
@@ -99,27 +104,27 @@ export class GuestQueue {
     return gone;
   }
 
-  /** Its configuration may be another one now. */
+  /** Makes a guest due because its configuration may have changed. */
   makeDue(vmid: number): void {
     const entry = this.#entries.get(vmid);
     if (entry !== undefined) this.#setDue(entry, Math.min(entry.dueMs, this.#clock.monotonicMs()));
   }
 
-  /** Somebody wants to know it: it goes before others, unless what is known is recent enough. */
+  /** Prioritizes a guest for a waiting request, unless its cached value is fresh. */
   ask(vmid: number): void {
     const entry = this.#entries.get(vmid);
     if (entry !== undefined && (!entry.isKnown || entry.dueMs <= this.#clock.monotonicMs()))
       this.#asked.add(entry);
   }
 
-  /** Whether somebody waits for one that was not tried yet. */
+  /** Whether any requested guest has not been attempted yet. */
   get hasAsked(): boolean {
     return this.#asked.size > 0;
   }
 
   /**
-   * The next to read: first what was asked for, then, of `all`, what is due. What was asked for and cannot be tried now is
-   * not waited for any more.
+   * Returns the next guest to read: requested guests first, then due guests if `which` is `all`. Requests that cannot
+   * be attempted now are dropped.
    */
   take(which: 'asked' | 'all', nowMs: number, mayTakeDue: boolean): QueuedGuest | null {
     const isPossible = (entry: Entry): boolean =>
@@ -134,7 +139,7 @@ export class GuestQueue {
     return null;
   }
 
-  /** When something will be due that is not now; what waits for a node or for the cluster comes with the next picture. */
+  /** Returns when the next guest becomes due. Guests on unavailable nodes are reconsidered with the next guest list. */
   nextDueMs(nowMs: number): number | null {
     if (!this.#isReadable) return null;
     this.#gatherDue(nowMs);
@@ -147,7 +152,7 @@ export class GuestQueue {
     return next === Number.POSITIVE_INFINITY ? null : next;
   }
 
-  /** @returns whether what was read is of the guest as it is now. */
+  /** Schedules the next read. Returns `false` if the guest migrated or was removed during the request. */
   noteRead({ guest }: QueuedGuest, againMs: number): boolean {
     this.#pauses.delete(guest.node);
     this.#pauses.delete('');
@@ -157,12 +162,12 @@ export class GuestQueue {
     this.#asked.delete(entry);
     entry.isKnown = true;
     entry.failures = 0;
-    // Spread, so that guests that were read in one go are not for ever after.
+    // Add jitter, so that guests that were read together do not stay in lockstep.
     this.#setDue(entry, this.#clock.monotonicMs() + againMs * (0.9 + 0.2 * this.#random()));
     return true;
   }
 
-  /** @param pauseMs how long to leave it alone after so many failures in a row. */
+  /** @param backoffMs returns the backoff after a number of consecutive failures. */
   noteFailure(
     { guest }: QueuedGuest,
     scope: FailureScope,
@@ -172,7 +177,7 @@ export class GuestQueue {
     if (scope !== 'guest') {
       const name = scope === 'node' ? guest.node : '';
       const pause = this.#pauses.get(name) ?? { failures: 0, untilMs: 0 };
-      // Those that fail together are one failure.
+      // Requests that fail together count as one failure.
       if (pause.untilMs <= nowMs) {
         pause.failures += 1;
         pause.untilMs = nowMs + pauseMs(pause.failures, scope);
@@ -194,7 +199,7 @@ export class GuestQueue {
     else this.#laterMs = Math.min(this.#laterMs, dueMs);
   }
 
-  /** Looks through all entries only when the time of one has come. */
+  /** Scans all entries only when at least one has become due. */
   #gatherDue(nowMs: number): void {
     if (nowMs < this.#laterMs) return;
     this.#laterMs = Number.POSITIVE_INFINITY;

@@ -6,66 +6,66 @@ import { GuestPace } from './guestPace.ts';
 import { type FailureScope, GuestQueue, type PlacedGuest, type QueuedGuest } from './guestQueue.ts';
 import { withLimit } from './withLimit.ts';
 
-/** What was read of a guest last. */
+/** One view of the guest configuration cache: a cached value per guest, refreshed at a limited rate. */
+
+/** The last value read for a guest. */
 export interface GuestReading<T> {
   readonly value: T;
   readonly readAtMs: number;
 }
 
 export interface GuestReaderOptions<T> {
-  /** Reads one guest; rejects when that is not possible now. @param path `/nodes/{node}/{qemu|lxc}/{vmid}` */
+  /** Reads the value for one guest, or rejects. @param path `/nodes/{node}/{qemu|lxc}/{vmid}` */
   readonly read: (path: string, guest: PlacedGuest) => Promise<T>;
   readonly clock: Clock;
   readonly random: () => number;
-  /** Something else is known now. */
+  /** Called after a batch of values was updated. */
   readonly changed: () => void;
-  /** A guest is read anew after about this long, milliseconds. */
+  /** The approximate time after which a guest is read again. */
   readonly rereadMs: number | ((value: T) => number);
-  /** Shared by the readers of one cluster. Left out: there is no other. */
+  /** Shared by the background views of one cluster. */
   readonly turns?: ReadingTurns;
 }
 
 /**
- * When any reader of a cluster last began with a guest that nobody waits for, on the monotonic clock. They take turns: at the same time
- * each would need a connection of its own, and in between it would be closed for lack of calls.
+ * Lets the views of a cluster alternate their background reads, so that they share one connection and keep it from
+ * idling out. `lastStartMs` is on the monotonic clock.
  */
 export interface ReadingTurns {
   lastStartMs: number;
-  /** Whether a list of the cluster is being read, which has the connection then. */
+  /** Whether a polling request is using the connection. */
   readonly isBusy: () => boolean;
 }
 
+/** Creates the schedule that the views of one cluster share. */
 export function createReadingTurns(isBusy: () => boolean = () => false): ReadingTurns {
   return { lastStartMs: Number.NEGATIVE_INFINITY, isBusy };
 }
 
-/** Where guests can be read now. */
+/** Where guests can currently be read. */
 export interface GuestPlaces {
-  /** Names of the nodes that are. */
+  /** The names of the online nodes. */
   readonly online: ReadonlySet<string>;
-  /** Whether the cluster can be read at all. */
+  /** Whether the cluster is reachable. */
   readonly isReadable: boolean;
 }
 
-/** How many guests of a cluster are read at once. */
+/** The maximum number of concurrent reads per view. */
 const inFlightLimit = 4;
 
-/** Pauses after failures of one guest, of a node, and of the cluster, milliseconds. */
+/** The backoff after failures of one guest, and of a node or the cluster. */
 const guestPause = { baseMs: 30_000, maxMs: 30 * 60_000 };
 const placePause = { baseMs: 15_000, maxMs: 5 * 60_000 };
 
-/**
- * Where many clusters are read, they begin on a common beat, milliseconds: a call that has a turn of the process to itself costs
- * more than one among others.
- */
+/** In a large fleet, reads are aligned to a common tick, because a request costs more CPU alone than in a batch. */
 const beatMs = 250;
 
-/** How long readings are gathered before they are reported once no more are due, milliseconds. */
+/** How long updates are batched before listeners are notified. */
 const gatherMs = 300;
 
 /**
- * Reads something of guests beside the rounds: a few at a time while it is switched on, and those that a request asks for. What
- * cannot be read stays as it was known.
+ * Caches one value per guest. While enabled, it refreshes due guests a few at a time. Requested guests are read even
+ * while it is disabled. A failed read keeps the previous value.
  */
 export class GuestReader<T> implements Disposable {
   readonly #options: GuestReaderOptions<T>;
@@ -80,7 +80,7 @@ export class GuestReader<T> implements Disposable {
   #timer: Disposable | null = null;
   #telling: Disposable | null = null;
   #disposed = false;
-  /** Shared by the clusters of a fleet. */
+  /** Shared by all clusters. */
   pace = new GuestPace();
 
   constructor(options: GuestReaderOptions<T>) {
@@ -89,33 +89,33 @@ export class GuestReader<T> implements Disposable {
     this.#turns = options.turns ?? createReadingTurns();
   }
 
-  /** What was read, by VMID. */
+  /** The cached values by VMID. */
   get readings(): ReadonlyMap<number, GuestReading<T>> {
     return this.#readings;
   }
 
-  /** While on, everything that is due is read. */
+  /** Starts or stops refreshing due guests. */
   setOn(on: boolean): void {
     this.#on = on;
     this.#pump();
   }
 
-  /** Takes the guests that are to be known as they are now. */
+  /** Replaces the list of guests that this view covers. */
   note(guests: readonly PlacedGuest[], places: GuestPlaces): void {
     const gone = this.#queue.setGuests(guests, places);
     for (const vmid of gone) this.#readings.delete(vmid);
     this.#pump();
   }
 
-  /** A task that may have changed the configuration has ended. */
+  /** Schedules these guests to be read again. */
   noteChanged(vmids: Iterable<number>): void {
     for (const vmid of vmids) this.#queue.makeDue(vmid);
     this.#pump();
   }
 
   /**
-   * Reads what is not known, or too old, of these guests. Resolves when all were tried, at the latest after the limit; what
-   * is late by then is taken when it comes.
+   * Reads those of the guests that are missing or stale. Resolves when all were attempted or the timeout expires.
+   * Responses that arrive later are still cached.
    */
   async ensure(vmids: Iterable<number>, limitMs: number): Promise<void> {
     for (const vmid of vmids) this.#queue.ask(vmid);
@@ -127,7 +127,7 @@ export class GuestReader<T> implements Disposable {
     await withLimit(tried, this.#options.clock, limitMs);
   }
 
-  /** Resolves when everything that is due was tried, at its pace, at the latest after the limit. */
+  /** Resolves when all due guests were attempted or the timeout expires. */
   async caughtUp(limitMs: number): Promise<void> {
     const tried = new Promise<void>((resolve) => {
       if (this.#isReading) this.#catchingUp.add(resolve);
@@ -159,7 +159,7 @@ export class GuestReader<T> implements Disposable {
     this.#catchingUp.clear();
   }
 
-  /** Starts what may start now, and sets the timer for what comes later. */
+  /** Starts all reads that are allowed now, and sets a timer for the next one. */
   #pump(): void {
     this.#timer?.dispose();
     this.#timer = null;
@@ -188,12 +188,13 @@ export class GuestReader<T> implements Disposable {
     this.#timer = this.#options.clock.setTimeout(() => this.#pump(), Math.max(1, atMs - nowMs));
   }
 
-  /** When the next one may be read that nobody waits for, on the monotonic clock. */
+  /** Returns when the next background read may start, on the monotonic clock. */
   #nextStartMs(paceMs: number, nowMs: number): number {
     const atMs = Math.max(this.#lastStartMs + paceMs, this.#turns.lastStartMs + paceMs / 2);
     if (paceMs < 2 * beatMs) return atMs;
     const onBeatMs = Math.round(atMs / beatMs) * beatMs;
-    // Beside another call it would open a connection, which costs as much as ten calls. One that hangs is not waited out.
+    // A concurrent request would open a second connection, which costs as much as ten requests. Wait, but for at most
+    // one interval.
     const waits =
       nowMs >= onBeatMs && nowMs < onBeatMs + paceMs && (this.#inFlight > 0 || this.#turns.isBusy());
     return waits ? (Math.floor(nowMs / beatMs) + 1) * beatMs : onBeatMs;
@@ -206,7 +207,7 @@ export class GuestReader<T> implements Disposable {
     try {
       const path = `/nodes/${encodeURIComponent(guest.node)}/${guest.kind}/${guest.vmid}`;
       const value = await read(path, guest);
-      // A guest that was removed meanwhile is not brought back.
+      // Do not restore a guest that was removed during the request.
       if (this.#queue.noteRead(task, typeof rereadMs === 'number' ? rereadMs : rereadMs(value))) {
         this.#readings.set(guest.vmid, { value, readAtMs: clock.now() });
         this.tellSoon();
@@ -224,7 +225,10 @@ export class GuestReader<T> implements Disposable {
     }
   }
 
-  /** As long as more is read, the rounds take in what is known: a picture for every few guests would cost too much. */
+  /**
+   * Notifies listeners once reading pauses. Until then the polling rounds pick up new values, because frequent
+   * rebuilds are expensive.
+   */
   tellSoon(): void {
     if (this.#disposed) return;
     this.#telling ??= this.#options.clock.setTimeout(() => {
@@ -261,7 +265,7 @@ function scopeOf(error: unknown): FailureScope {
     case 'tlsHandshake':
     case 'secretUnavailable':
       return 'cluster';
-    // Mostly the node that has the configuration does not answer the one that was asked, or does so too late.
+    // Usually the guest's node is not responding to the proxying node.
     default:
       return 'node';
   }

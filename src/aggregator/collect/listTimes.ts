@@ -3,71 +3,73 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { PveListName } from '../../pve/clusterLists.ts';
 import type { ListPace } from '../collector.ts';
 
+/** Adaptive timeouts for the cluster-wide Proxmox lists. */
+
 /**
- * One answer that took long does not make a quick cluster a slow one, for which others would be made to wait: it counts as
- * twice the usual, and as twice this at least, milliseconds.
+ * One slow response must not make a fast cluster look slow. It raises the typical duration to at most twice the
+ * previous value, or twice this minimum.
  */
 const quickMs = 50;
 
-/** A failure that took at least this long is one that others are not made to wait for again, milliseconds. */
+/** After a failure that took this long, other callers do not wait for the retry. */
 const slowFailureMs = 400;
 
-/** A list may take this many times as long as it took last. */
+/** The timeout is this multiple of the last duration. */
 const usualTimes = 3;
 
 /**
- * The most that a list may take, in configured deadlines: one that is slow while others are answered, and one of a cluster
- * that answers nothing, for which a long wait would hide that it is back.
+ * The maximum timeout as a multiple of the configured one. The limit is lower when the whole cluster is unresponsive,
+ * because a long wait would delay noticing its recovery.
  */
 const longestOfList = 6;
 const longestOfCluster = 2;
 
-/** More than this is only given where it is configured, milliseconds. */
+/** A longer timeout applies only if it is configured. */
 const longestMs = 30_000;
 
-/** As many deadlines in a row are over before a silent cluster gets more time. */
+/** How many consecutive timeouts an unresponsive cluster has before its timeout is extended. */
 const silentBefore = 2;
 
-/** How one call for a list ended. */
+/** The outcome of one list request. */
 export interface ListOutcome {
-  /** `null` when it was answered. */
+  /** `null` on success. */
   readonly error: FleetError | null;
-  /** False for answers that tell nothing about the next one: the first, and those that another address gave. */
+  /** False if the duration does not predict the next one: for the first response, and after a failover. */
   readonly isUsual: boolean;
-  /** Whether other lists were answered meanwhile. */
+  /** Whether other lists got responses in the meantime. */
   readonly othersAnswered: boolean;
 }
 
-/** How long the lists of one cluster take, and how long they may take. */
+/** Tracks the response times and timeouts of one cluster's lists. */
 export class ListTimes {
   readonly #clock: Clock;
   readonly #callDeadlineMs: number;
   readonly #usual = new Map<PveListName, number>();
-  /** When the calls that are under way were sent, on the monotonic clock. */
+  /** When each in-flight request was sent, on the monotonic clock. */
   readonly #underWay = new Map<PveListName, number>();
   readonly #slowFailures = new Map<PveListName, FleetError>();
-  /** Deadlines longer than the configured one. */
+  /** Timeouts that exceed the configured one. */
   readonly #extended = new Map<PveListName, number>();
-  /** Deadlines in a row that were over while nothing was answered. */
+  /** Consecutive timeouts during which no list got a response. */
   readonly #silent = new Map<PveListName, number>();
 
-  /** @param callDeadlineMs as configured, milliseconds. */
+  /** @param callDeadlineMs the configured timeout. */
   constructor(clock: Clock, callDeadlineMs: number) {
     this.#clock = clock;
     this.#callDeadlineMs = callDeadlineMs;
   }
 
-  /** Whether any call is under way. */
+  /** Whether any request is in flight. */
   get isBusy(): boolean {
     return this.#underWay.size > 0;
   }
 
-  /** How long a call for this list may take now: as configured, and longer for one that usually takes longer. */
+  /** Returns the current timeout for a list: the configured one, or more if the list is typically slow. */
   deadlineMs(list: PveListName): number {
     return this.#extended.get(list) ?? this.#callDeadlineMs;
   }
 
-  /** @param standing what the whole cluster fails with: it stands for lists that nobody asked for yet. */
+  /** @param clusterFailure the failure of the whole cluster, which also applies to lists that were not requested yet. */
   pace(list: PveListName, standing: FleetError | null): ListPace {
     const sentMs = this.#underWay.get(list);
     const slow = this.#slowFailures.get(list);
@@ -94,11 +96,11 @@ export class ListTimes {
     const usualMs = this.#usual.get(list) ?? tookMs;
     this.#usual.set(list, Math.min(tookMs, 2 * Math.max(quickMs, usualMs)));
     this.#silent.delete(list);
-    // A single quick answer does not take back what the slow ones before it needed.
+    // A single fast response at most halves the timeout.
     this.#extend(list, Math.max(usualTimes * tookMs, this.deadlineMs(list) / 2), longestOfList);
   }
 
-  /** A cluster that is back is back with all its lists. */
+  /** Clears the failures of all lists after the cluster has recovered. */
   forgetFailures(): void {
     this.#slowFailures.clear();
   }
@@ -111,7 +113,7 @@ export class ListTimes {
   }
 
   #extend(list: PveListName, wantedMs: number, longest: number): void {
-    // Timers take whole milliseconds.
+    // Timers require whole milliseconds.
     const deadlineMs = Math.ceil(Math.min(wantedMs, longest * this.#callDeadlineMs, longestMs));
     if (deadlineMs > this.#callDeadlineMs) this.#extended.set(list, deadlineMs);
     else this.#extended.delete(list);

@@ -3,7 +3,7 @@ import { type BackupChoice, choiceOfJob, isChosen } from '../../pve/backupChoice
 import type { BackupLog } from '../../pve/backupLog.ts';
 import { readBackupJobs } from '../../pve/clusterRecords.ts';
 
-/** A guest as far as backup jobs choose by it. */
+/** The guest fields by which backup jobs select guests. */
 export interface PlacedGuest {
   readonly vmid: number;
   readonly node: string | null;
@@ -11,8 +11,9 @@ export interface PlacedGuest {
 }
 
 /**
- * Guests that a job which broke off has not saved. Its log says which ones it was to take. A job that cannot reach its storage ends
- * before it says so, and is then one of those that are scheduled for its node. `null` when no guest can be named; never rejects.
+ * Returns the guests that an aborted backup job did not back up, or `null` if none can be identified. The job's
+ * selection comes from its log. A job that cannot reach its storage ends before logging it, so the jobs scheduled for
+ * its node are used instead. Never rejects.
  */
 export async function missedBackups(
   { node, status }: FailedBackup,
@@ -32,7 +33,10 @@ export async function missedBackups(
   return missed.length === 0 || choices.length === 0 ? null : { guests: missed, mayBeFewer: own === null };
 }
 
-/** Of the jobs that run on a node: those for the storage that the error names, else all. */
+/**
+ * Returns the selections of a node's scheduled jobs. If the error names a storage, only jobs for that storage are
+ * used.
+ */
 async function scheduledChoices(
   node: string,
   error: string,

@@ -1,5 +1,3 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -8,95 +6,74 @@ import { HttpFailure } from '../../http/httpFailure.ts';
 import { configuredParts } from '../../pve/guestParts.ts';
 import type { SeenTask } from '../history/historyStore.ts';
 import { toSeenTasks } from '../history/taskEvents.ts';
-import type { GuestPace } from './guestPace.ts';
+import { collectMessages } from './collectMessages.ts';
+import type { GuestConfigCache } from './guestConfigCache.ts';
 import type { PlacedGuest } from './guestQueue.ts';
-import { GuestReader, type ReadingTurns } from './guestReader.ts';
+import type { GuestReader } from './guestReader.ts';
 
-export interface MissedStartsOptions {
-  /** `data` of a GET; its failure says nothing about the endpoint. */
-  readonly get: (path: string) => Promise<unknown>;
-  readonly clock: Clock;
-  readonly random: () => number;
-  readonly changed: () => void;
-  /** Shared with whoever else reads guests of the cluster. */
-  readonly turns?: ReadingTurns;
-}
-
-/** How long a node that has started may take to start its guests, which may have delays between them, seconds. */
+/** How long a node may take to start its guests after booting, including their start delays. */
 const startingS = 10 * 60;
 
 /**
- * Who is missed may have got its setting changed. Who is not stays so until it has run or its node has started, which is seen here;
- * what nobody watched is found after the longer time. Milliseconds.
+ * A missed guest is rechecked often, because its setting may have been changed. Any other guest can only become
+ * missed after it runs or its node reboots, which triggers a recheck. The longer interval covers changes that
+ * happened while polling was off.
  */
 const rereadMs = { missed: 30 * 60_000, fine: 6 * 60 * 60_000 };
 
-/** The newest tasks that are looked through; most are backups and consoles. */
+/** How many recent tasks are searched. Most of them are backups and consoles. */
 const taskLimit = 200;
 
-/** Types of tasks (Proxmox VE, task log) that start a guest. */
+/** Proxmox task types that start a guest. */
 const startsGuest = /^(?:qm|vz)(?:start|resume)$/;
 
-/** Whether somebody wanted the guest off. A backup may stop it, and starts it again. */
+/** Whether a task stops a guest on purpose. A backup may stop a guest, but starts it again. */
 const leavesOff = (type: string): boolean => stopsGuest.test(type) && type !== 'vzdump';
 
 /**
- * Finds guests that are to start with their node (`onboot`) and are off although nobody stopped them since it started. Only
- * guests that are off are looked at, a few at a time, and those that HA manages not at all.
+ * Detects guests that should start with their node (`onboot`) but are stopped, although no task has stopped them since the node
+ * booted. Only stopped guests that HA does not manage are checked.
  */
-export class MissedStarts implements Disposable {
-  readonly #options: MissedStartsOptions;
-  readonly #reader: GuestReader<boolean>;
-  /** When each node that is on started, epoch milliseconds. */
+export class MissedStarts {
+  readonly #cache: GuestConfigCache;
+  readonly #view: GuestReader<boolean>;
+  /** The boot time of each online node, in epoch milliseconds. */
   #startedMs: ReadonlyMap<string, number> = new Map();
 
-  constructor(options: MissedStartsOptions) {
-    this.#options = options;
-    this.#reader = new GuestReader({
-      ...options,
-      rereadMs: (isMissed) => (isMissed ? rereadMs.missed : rereadMs.fine),
-      read: (path, guest) => this.#isMissed(path, guest),
+  constructor(cache: GuestConfigCache) {
+    this.#cache = cache;
+    this.#view = cache.backgroundView<boolean>({
+      refreshAfterMs: (isMissed) => (isMissed ? rereadMs.missed : rereadMs.fine),
+      derive: (config, guest) => this.#isMissed(config, guest),
     });
   }
 
-  /** Numbers of the guests. */
+  /** The VMIDs of the missed guests, in ascending order. */
   get list(): readonly number[] {
-    return [...this.#reader.readings]
+    return [...this.#view.readings]
       .flatMap(([vmid, { value }]) => (value ? [vmid] : []))
       .sort((a, b) => a - b);
   }
 
-  set pace(pace: GuestPace) {
-    this.#reader.pace = pace;
-  }
-
-  setOn(on: boolean): void {
-    this.#reader.setOn(on);
-  }
-
-  /** Takes a new picture of the cluster. */
+  /** Selects the guests to check from the cluster's latest records. */
   note({ clusters, nodes, guests }: FleetRecords): void {
-    const nowMs = this.#options.clock.now();
+    const nowMs = this.#cache.clock.now();
     const before = this.#startedMs;
     this.#startedMs = new Map(nodes.flatMap((node) => startOf(node, nowMs)));
-    // Without that right nodes list the tasks of the token alone, and nobody knows who was stopped.
+    // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
     const seesTasks = clusters[0]?.missingRights?.some(({ part }) => part === 'load') !== true;
     const off = guests.filter(
       (guest): guest is Guest & PlacedGuest => seesTasks && this.#isOfInterest(guest),
     );
-    this.#reader.note(off, {
+    this.#view.note(off, {
       online: new Set(this.#startedMs.keys()),
       isReadable: clusters[0]?.freshness.error === null,
     });
-    // Uptimes are some seconds old, so a start wanders; a new one lies much later.
+    // Uptimes are a few seconds old, so the computed boot time drifts. A real reboot moves it much further.
     const hasRestarted = (node: string): boolean =>
       (this.#startedMs.get(node) ?? 0) - (before.get(node) ?? Number.POSITIVE_INFINITY) > startingS * 500;
     const again = off.filter(({ node }) => hasRestarted(node));
-    if (again.length > 0) this.#reader.noteChanged(again.map(({ vmid }) => vmid));
-  }
-
-  dispose(): void {
-    this.#reader.dispose();
+    if (again.length > 0) this.#view.noteChanged(again.map(({ vmid }) => vmid));
   }
 
   #isOfInterest({ status, template, lock, haManaged, kind, node }: Guest): boolean {
@@ -111,32 +88,32 @@ export class MissedStarts implements Disposable {
     );
   }
 
-  async #isMissed(path: string, { kind, node, vmid }: PlacedGuest): Promise<boolean> {
-    const configured = configuredParts(kind, await this.#options.get(`${path}/config`));
-    if (configured === null)
-      throw new HttpFailure('unexpectedShape', '', 'the configuration could not be understood');
+  async #isMissed(config: unknown, { kind, node, vmid }: PlacedGuest): Promise<boolean | null> {
+    const configured = configuredParts(kind, config);
+    if (configured === null) return null;
     if (!configured.startsOnBoot) return false;
     const startedMs = this.#startedMs.get(node) ?? 0;
-    // Tasks stay with the node that worked on them, and a guest that is off may have been moved.
+    // Tasks stay on the node that ran them, and a stopped guest may have been migrated.
     let newest: SeenTask | null = null;
     for (const each of new Set([node, ...this.#startedMs.keys()])) {
       const found = await this.#newestTask(each, vmid).catch((error: unknown) => {
-        // What another node does not answer says nothing of this one: this guest alone is tried again.
-        throw each === node ? error : new Error(`the tasks of ${each} could not be read`, { cause: error });
+        // Wrap errors from other nodes, so that only this guest backs off and not its whole node.
+        throw each === node ? error : new Error(`could not read the tasks of ${each}`, { cause: error });
       });
       if (found !== null && found.startMs > (newest?.startMs ?? 0)) newest = found;
       if (newest !== null && newest.startMs > startedMs && leavesOff(newest.type)) return false;
     }
-    // Without any task the log does not reach back far enough to say whether somebody stopped it.
+    // Without any start or stop task, the log is too short to show whether the guest was stopped on purpose.
     return newest !== null;
   }
 
-  /** The newest task of a node that started or stopped a guest. */
+  /** Returns the newest task on a node that started or stopped a guest. */
   async #newestTask(node: string, vmid: number): Promise<SeenTask | null> {
-    const rows = await this.#options.get(
+    const rows = await this.#cache.get(
       `/nodes/${encodeURIComponent(node)}/tasks?vmid=${vmid}&source=all&limit=${taskLimit}`,
     );
-    if (!Array.isArray(rows)) throw new HttpFailure('unexpectedShape', '', 'the answer is no list of tasks');
+    if (!Array.isArray(rows))
+      throw new HttpFailure('unexpectedShape', '', collectMessages.malformedTaskList());
     return toSeenTasks(rows)
       .filter(({ type }) => startsGuest.test(type) || leavesOff(type))
       .reduce<SeenTask | null>((last, task) => (task.startMs > (last?.startMs ?? 0) ? task : last), null);

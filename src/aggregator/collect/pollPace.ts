@@ -2,21 +2,21 @@ import type { Clock } from '../../base/clock.ts';
 
 export interface PollPaceOptions {
   readonly clock: Clock;
-  /** The configured pause between readings of a cluster, milliseconds. */
+  /** The configured poll interval. */
   readonly intervalMs: number;
-  /** How long this process was at work since some moment of the past, milliseconds; `null`: not known, and the pause stays. */
+  /** Returns the total CPU time of this process. If `null`, the interval never changes. */
   readonly busyMs: (() => number) | null;
 }
 
-/** The part of the time that may go into reading; the rest is for those who ask. */
+/** The share of time that polling may use. The rest is reserved for requests. */
 const readingShare = 0.6;
 
-/** However much there is to do, each cluster is read this often at least, milliseconds. */
+/** Each cluster is polled at least this often, regardless of load. */
 const longestMs = 60_000;
 
 /**
- * The pause between readings of a cluster: the configured one, or a longer one where the process would be at nothing but
- * reading. It is the same for all clusters, in whole seconds, and changes by one look at a time.
+ * The poll interval for all clusters. It is the configured interval, or a longer one when polling would otherwise
+ * saturate the process. It adapts gradually.
  */
 export class PollPace {
   readonly #options: PollPaceOptions;
@@ -36,12 +36,12 @@ export class PollPace {
     return this.#intervalMs;
   }
 
-  /** How much of the time this process was at work lately: 1 is one core; 0 where that is not known. */
+  /** The recent CPU load of this process, where 1 is one core. 0 if it is unknown. */
   get load(): number {
     return this.#load;
   }
 
-  /** To be called when a reading ended. Looks at what was done once in an interval, in which each cluster had its turn. */
+  /** Call this after each round. It samples the load once per interval, in which every cluster was polled. */
   note(): void {
     const { clock, intervalMs, busyMs } = this.#options;
     if (busyMs === null) return;
@@ -53,7 +53,7 @@ export class PollPace {
     this.#lookedAtMs += elapsedMs;
     this.#busyMs = nowBusyMs;
     const neededMs = Math.ceil(workMs / readingShare / 1_000) * 1_000;
-    // Half the way at most, so that one busy moment does not slow everything down.
+    // Grow by at most half, so that a brief spike does not slow everything down.
     const nextMs = neededMs > this.#intervalMs ? Math.min(neededMs, 1.5 * this.#intervalMs) : neededMs;
     this.#intervalMs = Math.min(Math.max(intervalMs, nextMs), Math.max(intervalMs, longestMs));
   }

@@ -1,100 +1,88 @@
 import { forEachBounded } from '../../base/boundedWork.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { Poller } from '../../base/poller.ts';
 import type { FailedReplication } from '../../contract/model/failedReplication.ts';
 import { type ReplicationState, readReplicationStates, readReplications } from '../../pve/clusterRecords.ts';
 
-/** How often the jobs are read, milliseconds; they change rarely. */
+/** Replication jobs rarely change. */
 const everyMs = 5 * 60_000;
 
-/** How many nodes are asked at once how the jobs go. */
+/** How many nodes are queried for job states concurrently. */
 const atOnce = 4;
 
 export interface ReplicationPollerOptions {
-  /** `data` of a GET; its failure says nothing about the endpoint. */
+  /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string) => Promise<unknown>;
   readonly clock: Clock;
   readonly changed: () => void;
-  /** Where these guests are now, as far as their nodes can be asked. */
+  /** Returns the current nodes of these guests, omitting offline nodes. */
   readonly nodesOf: (vmids: ReadonlySet<number>) => ReadonlyMap<number, string>;
 }
 
 /** Polls the replication jobs of a cluster: their target nodes and their failures. */
 export class ReplicationPoller implements Disposable {
   readonly #get: (path: string) => Promise<unknown>;
-  readonly #clock: Clock;
   readonly #changed: () => void;
   readonly #nodesOf: ReplicationPollerOptions['nodesOf'];
   #replicas: ReadonlyMap<number, readonly string[]> | null = null;
   #failed: readonly FailedReplication[] | null = null;
-  /** Jobs that were failing when their nodes last reported, and the guests of which anybody ever reported. */
+  /** The jobs that were failing at their node's last report, and the guests that have ever had a report. */
   #known: readonly FailedReplication[] = [];
   #reported: ReadonlySet<number> = new Set();
   #on = false;
   #isReadable = false;
-  #nextMs = 0;
-  #running: Promise<void> | null = null;
-  #timer: Disposable | null = null;
-  #disposed = false;
+  readonly #poller: Poller;
 
   constructor({ get, clock, changed, nodesOf }: ReplicationPollerOptions) {
     this.#get = get;
-    this.#clock = clock;
     this.#changed = changed;
     this.#nodesOf = nodesOf;
+    this.#poller = new Poller(clock, async () => {
+      const startedMs = clock.monotonicMs();
+      await this.#read();
+      return everyMs - (clock.monotonicMs() - startedMs);
+    });
   }
 
-  /** Nodes by VMID; `null` when the jobs were never read. */
+  /** The target nodes by VMID. `null` until the jobs have been read. */
   get replicas(): ReadonlyMap<number, readonly string[]> | null {
     return this.#replicas;
   }
 
-  /** Jobs whose last tries failed; `null` while none is known to and some were never reported on. */
+  /** The jobs whose last attempt failed. `null` if none is known to fail but some have no report yet. */
   get failed(): readonly FailedReplication[] | null {
     return this.#failed;
   }
 
   setOn(on: boolean): void {
     this.#on = on;
-    this.#wait();
+    this.#startOrStop();
   }
 
-  /** Whether the cluster can be read at all. */
+  /** Sets whether the cluster is reachable. */
   setReadable(isReadable: boolean): void {
     if (this.#isReadable === isReadable) return;
     this.#isReadable = isReadable;
-    this.#wait();
+    this.#startOrStop();
   }
 
-  /** Reads them unless that was done lately; resolves when it ended, however it did. */
+  /** Reads the jobs unless they are fresh. Never rejects. */
   ensure(): Promise<void> {
-    if (this.#running !== null) return this.#running;
-    if (this.#disposed || !this.#isReadable || this.#clock.monotonicMs() < this.#nextMs)
-      return Promise.resolve();
-    this.#running = this.#read().finally(() => {
-      this.#running = null;
-      this.#wait();
-    });
-    return this.#running;
+    return this.#isReadable ? this.#poller.pollIfDue() : (this.#poller.inFlight ?? Promise.resolve());
   }
 
   dispose(): void {
-    this.#disposed = true;
-    this.#timer?.dispose();
+    this.#poller.dispose();
   }
 
-  #wait(): void {
-    this.#timer?.dispose();
-    this.#timer = null;
-    if (!this.#on || !this.#isReadable || this.#disposed || this.#running !== null) return;
-    const leftMs = this.#nextMs - this.#clock.monotonicMs();
-    if (leftMs <= 0) void this.ensure();
-    else this.#timer = this.#clock.setTimeout(() => void this.ensure(), leftMs);
+  #startOrStop(): void {
+    if (this.#on && this.#isReadable) this.#poller.start();
+    else this.#poller.stop();
   }
 
-  /** Never rejects: what was read before stands. */
+  /** Never rejects. On failure, the previous values are kept. */
   async #read(): Promise<void> {
-    this.#nextMs = this.#clock.monotonicMs() + everyMs;
     try {
       const jobs = readReplications(await this.#get('/cluster/replication'));
       if (jobs === null) return;
@@ -105,14 +93,17 @@ export class ReplicationPoller implements Disposable {
       }
       this.#replicas = replicas;
       this.#changed();
-      // Whoever waits for the jobs does not wait for how they go, which nodes report that may be slow.
+      // Callers do not wait for the job states, because some nodes may be slow.
       void this.#readStates(replicas);
     } catch {
-      // Without the jobs nothing is called replicated, which is what "not read" means to whoever looks.
+      // If the jobs were never read, `replicas` stays `null`, which consumers treat as unknown.
     }
   }
 
-  /** Asks the nodes of replicated guests how the jobs go. What a node does not report stays as it was known. Never rejects. */
+  /**
+   * Reads the job states from the nodes of replicated guests. An unresponsive node keeps its previous states. Never
+   * rejects.
+   */
   async #readStates(replicas: ReadonlyMap<number, readonly string[]>): Promise<void> {
     const places = this.#nodesOf(new Set(replicas.keys()));
     const answers = new Map<string, readonly ReplicationState[]>();
@@ -121,8 +112,8 @@ export class ReplicationPoller implements Disposable {
       const states = await this.#get(path).then(readReplicationStates, () => null);
       if (states !== null) answers.set(node, states);
     });
-    // A later reading may have been quicker.
-    if (this.#disposed || this.#replicas !== replicas) return;
+    // A later read may have finished first.
+    if (this.#poller.isDisposed || this.#replicas !== replicas) return;
     const isAnswered = (vmid: number): boolean => answers.has(places.get(vmid) ?? '');
     const reported = [...replicas.keys()].filter((vmid) => isAnswered(vmid) || this.#reported.has(vmid));
     this.#reported = new Set(reported);
@@ -130,7 +121,7 @@ export class ReplicationPoller implements Disposable {
       ...this.#known.filter(({ vmid }) => replicas.has(vmid) && !isAnswered(vmid)),
       ...[...answers.values()].flat().filter(isFailing).map(toFailed),
     ];
-    // That some fail is worth telling at any time; that none does only when each was reported.
+    // Failures are reported at once. "No failures" is reported only when every job has a state.
     this.#failed = this.#known.length > 0 || reported.length === replicas.size ? this.#known : null;
     this.#changed();
   }
@@ -141,6 +132,6 @@ function isFailing({ fail_count, disable }: ReplicationState): boolean {
 }
 
 function toFailed({ id, guest, target, error, last_sync }: ReplicationState): FailedReplication {
-  // Proxmox says zero for "never".
+  // Proxmox uses zero for "never".
   return { id, vmid: guest, target, error, lastSyncMs: last_sync ? last_sync * 1000 : null };
 }

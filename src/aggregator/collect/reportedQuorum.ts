@@ -1,12 +1,12 @@
 import type { RoundAnswers } from '../model/clusterParts.ts';
 
-/** How the node that answered sees quorum. */
+/** The quorum state as the responding node reports it. */
 export interface QuorumReport {
   readonly quorate: boolean | null;
   readonly node: string | null;
 }
 
-/** Of two flags read moments apart the bad news counts. */
+/** Combines the quorum flags of the two status lists. If they differ, "not quorate" wins. */
 export function reportedQuorum({ haStatus, status }: RoundAnswers): QuorumReport {
   const haRows = haStatus?.state === 'read' ? haStatus.parsed.rows : [];
   const statusRows = status?.state === 'read' ? status.parsed.rows : [];

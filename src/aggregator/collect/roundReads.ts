@@ -1,14 +1,14 @@
 import type { SectionName } from '../../contract/model/cluster.ts';
 import type { RoundAnswer, RoundAnswers } from '../model/clusterParts.ts';
 
-/** Lists that tell quorum. A round waits for them and for nothing else without limit. */
+/** The lists that report quorum. They are the only lists that a round always waits for. */
 export const headSections = ['status', 'haStatus'] as const satisfies SectionName[];
 
-/** The calls of one round, whose answers are taken as they come. */
+/** The requests of one polling round. Results are collected as they arrive. */
 export class RoundReads {
-  /** Resolves when everything that tells quorum was answered. */
+  /** Resolves when the quorum lists have completed. */
   readonly head: Promise<unknown>;
-  /** Resolves when everything was answered. */
+  /** Resolves when all lists have completed. */
   readonly all: Promise<unknown>;
   readonly #open: Set<SectionName>;
   #answers: RoundAnswers = {};
@@ -31,24 +31,24 @@ export class RoundReads {
     this.all = Promise.all(reads);
   }
 
-  /** Lists that were not answered yet. */
+  /** The lists that are still in flight. */
   get open(): ReadonlySet<SectionName> {
     return this.#open;
   }
 
-  /** Answers that came so far. */
+  /** The results that have not been drained yet. */
   get answers(): RoundAnswers {
     return this.#answers;
   }
 
-  /** Answers that came since they were last taken. */
+  /** Returns and clears the results that have arrived so far. */
   take(): RoundAnswers {
     const answers = this.#answers;
     this.#answers = {};
     return answers;
   }
 
-  /** Calls back for every answer from now on. */
+  /** Registers a callback for every later result. */
   onLate(callback: (name: SectionName) => void): void {
     this.#onLate = callback;
   }

@@ -1,35 +1,38 @@
 import type { Clock } from '../../base/clock.ts';
 import { withLimit } from './withLimit.ts';
 
-/** A call may be out for this many times as long as it usually is before the next one goes out, up to a limit, milliseconds. */
+/** The next request waits for this multiple of the previous request's typical duration, up to a cap. */
 const usualTimes = 2;
 const longestMs = 600;
 
-/** A call as the next one sees it. */
+/** The request that the next one waits for. */
 interface CallBefore {
-  /** Resolves when it goes out. */
+  /** Resolves when the request is sent. */
   readonly sent: Promise<unknown>;
-  /** Resolves when it was answered or has failed. */
+  /** Resolves when the request succeeds or fails. */
   readonly ended: Promise<unknown>;
   readonly patienceMs: number;
 }
 
-/** Sends calls one at a time so that they share a connection. A call that hangs delays the next one only briefly. */
+/**
+ * Sends requests one at a time so that they share a connection. A request that hangs delays the next one only
+ * briefly.
+ */
 export class SerialQueue {
   readonly #patienceMs: number;
   readonly #clock: Clock;
   #before: CallBefore = { sent: Promise.resolve(), ended: Promise.resolve(), patienceMs: 0 };
 
-  /** @param patienceMs how long a call may be out at least before the next one goes out, milliseconds. */
+  /** @param maxWaitMs how long to wait for the previous request, unless it typically takes longer. */
   constructor(patienceMs: number, clock: Clock) {
     this.#patienceMs = patienceMs;
     this.#clock = clock;
   }
 
   /**
-   * Runs a call when it may go out.
+   * Runs a request when it is next in line.
    *
-   * @param usualMs how long it takes, as far as that is known, milliseconds.
+   * @param typicalMs the typical duration of the request, if known.
    */
   run<T>(call: () => Promise<T>, usualMs: number | null = null): Promise<T> {
     const { sent, ended, patienceMs } = this.#before;

@@ -1,56 +1,52 @@
 import type { Clock } from '../../base/clock.ts';
+import { Poller } from '../../base/poller.ts';
 
 export interface SlowPollerOptions<T> {
-  /** Reads it; `null` when the answer could not be understood. */
+  /** Reads the value. Returns `null` if the response is malformed. */
   readonly read: () => Promise<T | null>;
-  /** Pause after a reading, milliseconds, by what was read. */
+  /** Returns the interval until the next read, given the value. */
   readonly everyMs: (value: T) => number;
   readonly clock: Clock;
 }
 
-/** Pause after a failure, milliseconds. */
+/** The delay after a failure. */
 const retryMs = 60_000;
 
 /** Polls cluster data that rarely changes, at long intervals and only while the cluster is being polled. */
 export class SlowPoller<T> {
   readonly #options: SlowPollerOptions<T>;
   #value: T | null = null;
-  #nextMs = Number.NEGATIVE_INFINITY;
-  #running: Promise<void> | null = null;
+  readonly #poller: Poller;
 
   constructor(options: SlowPollerOptions<T>) {
     this.#options = options;
+    this.#poller = new Poller(options.clock, () => this.#read());
   }
 
-  /** As it was last read; `null` before that. */
+  /** The last value, or `null` before the first successful read. */
   get value(): T | null {
     return this.#value;
   }
 
-  /** Reads it if that is due. Resolves when it was read or failed; what was known then stands. */
+  /** Reads the value if it is due. Never rejects. On failure, the previous value is kept. */
   readIfDue(): Promise<void> {
-    if (this.#running !== null) return this.#running;
-    if (this.#options.clock.monotonicMs() < this.#nextMs) return Promise.resolve();
-    this.#running = this.#read().finally(() => {
-      this.#running = null;
-    });
-    return this.#running;
+    return this.#poller.pollIfDue();
   }
 
   readNow(): Promise<void> {
-    this.#nextMs = Number.NEGATIVE_INFINITY;
-    return this.readIfDue();
+    return this.#poller.inFlight ?? this.#poller.pollNow();
   }
 
-  async #read(): Promise<void> {
-    const { read, everyMs, clock } = this.#options;
+  async #read(): Promise<number> {
+    const { read, everyMs } = this.#options;
     let value: T | null = null;
     try {
       value = await read();
     } catch {
-      // It only adds to the picture; a cluster that cannot be read says so itself.
+      // This data is supplementary. The polling rounds report an unreachable cluster.
     }
-    this.#nextMs = clock.monotonicMs() + (value === null ? retryMs : everyMs(value));
-    if (value !== null) this.#value = value;
+    if (value === null) return retryMs;
+    this.#value = value;
+    return everyMs(value);
   }
 }

@@ -1,20 +1,21 @@
 import { isStandalone, type PveClusterStatusRow } from '../../pve/clusterStatus.ts';
+import { collectMessages } from './collectMessages.ts';
 
-/** As many replies in a row make a cluster a node that stands alone; it may have left its cluster. */
+/** How many consecutive responses confirm that a node has left its cluster. */
 const believedAfter = 3;
 
 /**
- * Distrusts a status that lists only one node of a known cluster. A standalone node counts as quorate, so a single odd or
- * incomplete reply must not turn a cluster into one.
+ * Rejects a status that lists only one node of a known cluster. A standalone node counts as quorate, so a single
+ * incomplete response must not turn a cluster into one.
  */
 export class StandaloneNodeGuard {
   #hasSeenCluster = false;
   #inARow = 0;
 
   /**
-   * Why a reply is not believed; `null` when it is.
+   * Returns an error message if the status is implausible, otherwise `null`.
    *
-   * @param dropped rows of the reply that could not be understood.
+   * @param dropped the number of malformed rows in the response.
    */
   judge(rows: readonly PveClusterStatusRow[], dropped: number): string | null {
     const namesCluster = rows.some((row) => row.type === 'cluster');
@@ -23,9 +24,9 @@ export class StandaloneNodeGuard {
       this.#inARow = 0;
       return null;
     }
-    if (!isStandalone(rows, dropped)) return 'the answer lacks the cluster and all members but one';
+    if (!isStandalone(rows, dropped)) return collectMessages.incompleteStatus();
     this.#inARow += 1;
-    if (this.#inARow < believedAfter) return 'the node says it stands alone, although it was in a cluster';
+    if (this.#inARow < believedAfter) return collectMessages.unexpectedlyStandalone();
     this.#hasSeenCluster = false;
     return null;
   }

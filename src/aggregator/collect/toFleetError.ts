@@ -2,8 +2,9 @@ import { redactText } from '../../base/redact.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
+import { collectMessages } from './collectMessages.ts';
 
-/** A failure in the contract's form. */
+/** Converts any error to the `FleetError` that API responses carry. */
 export function toFleetError(error: unknown, nowMs: number, endpoint: string | null): FleetError {
   if (error instanceof HttpFailure) {
     return {
@@ -19,7 +20,9 @@ export function toFleetError(error: unknown, nowMs: number, endpoint: string | n
   }
   return {
     code: 'internal',
-    message: plainText(redactText(error instanceof Error ? error.message : 'unexpected failure')),
+    message: plainText(
+      redactText(error instanceof Error ? error.message : collectMessages.unexpectedError()),
+    ),
     httpStatus: null,
     endpoint,
     sinceMs: nowMs,

@@ -4,13 +4,15 @@ import type { PveReader } from '../../pve/pveClient.ts';
 import { SlowPoller } from './slowPoller.ts';
 import { withLimit } from './withLimit.ts';
 
-/** How long the authorities are waited for; an address that does not tell its own is believed without it, milliseconds. */
+/** Distinguishes identically configured clusters by their certificate authority. */
+
+/** How long to wait for the CA fingerprints. An address that does not report one in time is trusted without it. */
 const toldWithinMs = 1_000;
 
-/** Fingerprint of the authority that signs the certificates of a cluster's nodes, as one address reports it. */
+/** The fingerprint of the cluster's CA, as one address reports it. */
 export type ReportedAuthority = SlowPoller<string>;
 
-/** @param node name of the node that answers at the address. */
+/** Creates the poller for one address. @param node returns the name of the node at that address. */
 export function reportedAuthority(
   reader: PveReader,
   node: () => string | null,
@@ -18,7 +20,7 @@ export function reportedAuthority(
 ): ReportedAuthority {
   return new SlowPoller({
     clock,
-    // It lives for ten years; a difference has it read anew.
+    // A CA lasts ten years. It is read again only after a mismatch.
     everyMs: () => Number.POSITIVE_INFINITY,
     read: async () => {
       const info = await reader.get(`/nodes/${encodeURIComponent(node() ?? 'localhost')}/certificates/info`);
@@ -28,8 +30,8 @@ export function reportedAuthority(
 }
 
 /**
- * Tells apart clusters that were set up alike, such as two sites behind gateways with the same names and addresses: each
- * cluster has made an authority of its own. That of the address which answered first counts.
+ * Compares the CA of each address with that of the first address that responded. Two sites behind gateways can have
+ * the same node names and addresses, but each cluster generates its own CA.
  */
 export class TwinCheck {
   readonly #clock: Clock;
@@ -39,7 +41,7 @@ export class TwinCheck {
     this.#clock = clock;
   }
 
-  /** Whether an address that reports the same names and addresses leads to another cluster. Never rejects. */
+  /** Whether an address leads to a cluster with another CA. Never rejects. */
   async isTwin(own: ReportedAuthority): Promise<boolean> {
     this.#first ??= own;
     const first = this.#first;
@@ -48,7 +50,7 @@ export class TwinCheck {
     await withLimit(told, this.#clock, toldWithinMs);
     const differ = (): boolean => own.value !== null && first.value !== null && own.value !== first.value;
     if (!differ()) return false;
-    // The cluster may have a new one by now.
+    // The cluster's CA may have been replaced since it was read.
     await withLimit(Promise.all([own.readNow(), first.readNow()]), this.#clock, toldWithinMs);
     return differ();
   }

@@ -3,36 +3,41 @@ import { asksForStop, listedWithinMs, type UnaskedStop } from '../../contract/mo
 import type { SeenTask } from '../history/historyStore.ts';
 import { moveBy } from '../model/movedMoments.ts';
 
-/** Where guests were not looked at for longer than this, the task may have left its list, milliseconds. */
+/** Detects guests that stopped without a Proxmox task requesting it. */
+
+/** After a longer gap in polling, the stop task may have dropped out of the task list. */
 const longMs = 10 * 60_000;
 
-/** How many tasks of a node the list of its cluster holds, the newest. */
+/** The cluster's task list holds this many of each node's newest tasks. */
 const listedPerNode = 25;
 
-/** How long after a backup its guest may still be reported off, and how far clocks may differ, milliseconds. */
+/** Allows for a guest that is still reported as stopped after a backup, and for clock skew. */
 const backupMarginMs = 60_000;
 
 interface Stop extends UnaskedStop {
   readonly node: string | null;
   readonly afterMs: number | null;
-  /** When it was first seen running. */
+  /** When the guest was first seen running. */
   readonly ranSinceMs: number;
-  /** Since when it is off without the lock of a backup; `null` while it has that. */
+  /** Since when the guest has been stopped without a backup lock. `null` while it has the lock. */
   freeSinceMs: number | null;
   isJudged: boolean;
 }
 
 /**
- * Guests that ran and are off although no task of Proxmox asked for it: they crashed, were shut down from inside, or did not
- * come back with their node.
+ * Tracks guests that stopped without a matching task. They crashed, were shut down from inside, or did not start
+ * again with their node.
  */
 export class UnaskedStops {
-  /** Guests that ran when their node last reported them, by VMID: when that was if it is silent since, else `null`. */
+  /**
+   * Guests that were last reported as running, by VMID. The value is the time of that report if the node has stopped
+   * responding, otherwise `null`.
+   */
   readonly #running = new Map<number, number | null>();
   readonly #runningSince = new Map<number, number>();
   readonly #stops = new Map<number, Stop>();
   #seen: readonly Guest[] = [];
-  /** When the list of guests was last read, and the time before that. */
+  /** The times of the last two reads of the guest list. */
   #readAtMs: number | null = null;
   #readBeforeMs: number | null = null;
 
@@ -43,9 +48,9 @@ export class UnaskedStops {
   }
 
   /**
-   * Takes the guests as they are now; those that did not change are the same objects as before.
+   * Processes the current guests. Unchanged guests must be the same objects as before.
    *
-   * @param readAtMs when Proxmox reported them; `null` before it ever did.
+   * @param readAtMs when Proxmox reported them, or `null` if it never has.
    */
   look(guests: readonly Guest[], nowMs: number, readAtMs: number | null): void {
     const seen = this.#seen;
@@ -60,12 +65,12 @@ export class UnaskedStops {
     for (const vmid of this.#stops.keys()) if (!present.has(vmid)) this.#stops.delete(vmid);
   }
 
-  /** Drops what somebody asked for: a task that stops the guest around that time, or one that stops a whole node. */
+  /** Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others. */
   judge(tasks: readonly SeenTask[], nowMs: number): void {
     for (const stop of this.#stops.values()) {
       const seen = { ...stop, atMs: stop.sinceMs };
       const asking = tasks.filter((task) => asksForStop(task, seen, nowMs));
-      // A backup leaves a guest as it found it. It runs a machine that was off for as long as it reads its disks.
+      // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
       const isAsked = asking.some(
         ({ type, startMs }) =>
           type !== 'vzdump' || (stop.ranSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs),
@@ -77,7 +82,7 @@ export class UnaskedStops {
     }
   }
 
-  /** Moves what is remembered by a number of milliseconds, because the machine's time was set. */
+  /** Shifts the stored timestamps after the system clock was changed. */
   move(byMs: number): void {
     const move = moveBy(byMs);
     for (const [vmid, lastMs] of this.#running) this.#running.set(vmid, move(lastMs));
@@ -94,7 +99,7 @@ export class UnaskedStops {
     this.#readBeforeMs = move(this.#readBeforeMs);
   }
 
-  /** A silent node's guests keep what they were known as. */
+  /** Guests on an unresponsive node keep their last known state. */
   #lookAt({ vmid, status, node, lock }: Guest, nowMs: number): void {
     const lastMs = this.#running.get(vmid);
     if (status === 'stopped') {
@@ -123,7 +128,7 @@ export class UnaskedStops {
   }
 }
 
-/** Whether a task from the time in which the guest went off may no longer be listed. */
+/** Whether a task from the time of the stop may have dropped out of the task list. */
 function mayBeForgotten(tasks: readonly SeenTask[], { node, sinceMs, afterMs }: Stop): boolean {
   if (afterMs === null || sinceMs - afterMs < longMs) return false;
   const listed = tasks.filter((task) => task.node === node);

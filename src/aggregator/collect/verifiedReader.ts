@@ -4,21 +4,23 @@ import type { ListAnswer, PveClusterReader } from './clusterReader.ts';
 import { type QuorumReport, reportedQuorum } from './reportedQuorum.ts';
 import { withLimit } from './withLimit.ts';
 
-/** How long a list that was read waits for what judges it, milliseconds; less than others wait for a quick cluster. */
+/** Uncached list reads that verify the responding node's cluster and quorum. */
+
+/** How long a list waits for its verification. This is shorter than the grace period for a fast cluster. */
 const judgedWithinMs = 300;
 
-/** How long a good answer speaks for what is read after it, milliseconds, so that requests in a row cost it once. */
+/** How long a verification stays valid, so that consecutive requests share it. */
 const goodForMs = 2_000;
 
 /**
- * How long the HA status may judge in place of the cluster's status, milliseconds. It knows the members by name, but not
- * whether the cluster has a new one.
+ * How long the HA status can be used for verification instead of the cluster status. It includes node names, but not
+ * a change of the cluster name.
  */
 const statusEveryMs = 5 * 60_000;
 
 /**
- * How long a cluster that has no HA groups any more, or no HA rules yet, is taken to stay so, milliseconds: that changes with
- * an upgrade of Proxmox and its migration only. Longer while the other model's list is read beside it and answered.
+ * How long to assume that a cluster still lacks HA groups or HA rules, which changes only with a Proxmox upgrade. The
+ * longer time applies while the other model's list is read successfully.
  */
 const otherModelForMs = 10_000;
 export const otherModelBesideMs = 5 * 60_000;
@@ -38,17 +40,17 @@ export const counterparts: Partial<Record<ClusterList, ClusterList>> = {
 };
 
 /**
- * Reads a cluster on demand without caching, because the caller may have just changed it. Each reply is verified: an
- * address that now leads to another cluster is rejected, and a node with quorum is preferred to one without.
+ * Reads a cluster on demand without caching, because the caller may have just changed it. Each response is verified:
+ * an address that now leads to another cluster is rejected, and a node with quorum is preferred to one without.
  */
 export class VerifiedReader {
   readonly #reader: PveClusterReader;
   readonly #clock: Clock;
   #judging: Promise<void> | null = null;
-  /** When the cluster was last judged good, and when that was by its status, on the monotonic clock. */
+  /** When the cluster was last verified, and when that was done with its status, on the monotonic clock. */
   #goodAtMs = Number.NEGATIVE_INFINITY;
   #statusAtMs = Number.NEGATIVE_INFINITY;
-  /** Lists of the other model, with the moment they were last said not to be there. */
+  /** Lists that the cluster does not have, with the time this was last confirmed. */
   readonly #absent = new Map<ClusterList, Absence>();
 
   constructor(reader: PveClusterReader, clock: Clock) {
@@ -57,7 +59,7 @@ export class VerifiedReader {
     reader.onDidRead((answer) => this.#note(answer));
   }
 
-  /** Whether the cluster was judged good when a list was asked for, or since; that moment is on the monotonic clock. */
+  /** Whether a verification covers a request sent at this time on the monotonic clock. */
   vouchesFor(sentAtMs: number): boolean {
     return sentAtMs - this.#goodAtMs < goodForMs;
   }
@@ -83,7 +85,7 @@ export class VerifiedReader {
     return (await this.#reader.read(other)).state === 'read';
   }
 
-  /** Whether somebody reads a list right now; the lists of one request are asked for one after the other, at once. */
+  /** Whether a list is being read. It waits one microtask, because a request starts all of its reads synchronously. */
   async #isAskedFor(list: ClusterList): Promise<boolean> {
     await Promise.resolve();
     return this.#reader.pace(list).underWayMs !== null;
@@ -94,13 +96,13 @@ export class VerifiedReader {
     const { source } = endpoints;
     const judged = this.#judge();
     const reading = await this.#reader.read(list);
-    // A status that is known to come late or not at all is not waited for.
+    // Do not wait for a status that is known to be slow or failing.
     if (this.#reader.pace('status').slowFailure === null)
       await withLimit(judged, this.#clock, judgedWithinMs);
     return endpoints.source === source ? reading : this.#reader.read(list);
   }
 
-  /** Shared by all lists of a request. Never rejects. */
+  /** Verifies the cluster once for all lists of a request. Never rejects. */
   #judge(): Promise<void> {
     if (this.#clock.monotonicMs() - this.#goodAtMs < goodForMs) return Promise.resolve();
     this.#judging ??= this.#readVerdict().finally(() => {
@@ -116,7 +118,7 @@ export class VerifiedReader {
     if (quorate === false && endpoints.source === source) await endpoints.lookAround(quorate, node);
   }
 
-  /** How the answering node sees quorum, by the HA status where that is read anyway; `null` when it cannot judge. */
+  /** Returns the quorum view from the HA status if that is being read anyway and is conclusive, otherwise `null`. */
   async #readHaView(): Promise<QuorumReport | null> {
     if (!this.#mayHaJudge() || !(await this.#isAskedFor('haStatus'))) return null;
     return this.#haView(await this.#reader.read('haStatus'));
@@ -136,7 +138,7 @@ export class VerifiedReader {
     return reportedQuorum({ status: await this.#reader.read('status') });
   }
 
-  /** Whoever reads what tells quorum, it judges the cluster. */
+  /** Every read of a quorum list counts as a verification, regardless of the caller. */
   #note({ list, reading }: ListAnswer): void {
     if (reading.state !== 'read') return;
     const nowMs = this.#clock.monotonicMs();

@@ -1,7 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
-/** Waits for work that goes on by itself, but not longer than the limit, milliseconds. Rejects when the work does. */
+/**
+ * Waits for a promise, but resolves after the timeout at the latest. The work is not canceled. Rejects if the promise
+ * rejects in time.
+ */
 export async function withLimit(work: Promise<unknown>, clock: Clock, limitMs: number): Promise<void> {
   let timer: Disposable | null = null;
   const limit = new Promise<void>((resolve) => {

@@ -3,17 +3,17 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { PveConsole } from '../../pve/pveConsole.ts';
 
-/** One side is not read while the other has more than this unsent, bytes. */
+/** One side is paused while the other has more than this many bytes buffered. */
 const mostUnsent = 1_048_576;
 
-/** How often a visitor has to show that it is still there, milliseconds. */
+/** The client must respond to a ping within this interval. */
 const heartbeatMs = 30_000;
 
 /**
- * Passes bytes between a console of Proxmox and its visitor, in both directions and only as fast as the other side takes them.
- * Nothing of it is kept or looked at.
+ * Relays bytes between a Proxmox console and its client in both directions, with backpressure. The data is never
+ * stored or inspected.
  *
- * @param onEnd is called once, with who ended it.
+ * @param onEnd called once, with the side that closed the connection.
  */
 export function relay(
   { socket, receive }: PveConsole,

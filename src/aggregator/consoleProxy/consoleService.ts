@@ -14,33 +14,34 @@ import type { IntentCluster } from '../changes/intentCluster.ts';
 import { IntentRefusal } from '../changes/intentRefusal.ts';
 import type { IntentService } from '../changes/intentService.ts';
 import { requireWrites, writeBlocker } from '../changes/intentSettings.ts';
+import { consoleProxyMessages } from './consoleProxyMessages.ts';
 import { consoleRefusal } from './consoleRefusal.ts';
 import { relay } from './consoleRelay.ts';
 import { type ConsoleTarget, findTarget } from './consoleTarget.ts';
 
 export interface ConsoleServiceOptions {
   readonly intent: Pick<IntentService, 'chooseCluster' | 'settings'>;
-  /** Opens the consoles of a cluster; `undefined` for one that was removed. */
+  /** Returns the console API of a cluster, or `undefined` if the cluster was removed. */
   readonly consolesOf: (clusterKey: string) => PveConsoles | undefined;
   readonly journal: Pick<AuditJournal, 'begin' | 'complete' | 'event'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Whose key a console was opened with. */
+/** The actor and API key that opened a console. */
 export type ConsoleActor = Pick<IntentActor, 'actor' | 'keyId'>;
 
-/** Consoles that may be open at a time, in all and with one key. */
+/** The maximum number of open consoles, in total and per API key. */
 export const mostConsoles = 100;
 export const mostConsolesOfKey = 20;
 
-/** How long an open console waits for its visitor, milliseconds. */
+/** How long an open console waits for its client. */
 const joinWithinMs = 10_000;
 
-/** How soon consoles end of which writing was switched off, milliseconds. */
+/** How often open consoles are checked against the write settings. */
 const lookEveryMs = 5_000;
 
-/** How often and for how long it is tried to write down that a console was closed, milliseconds. */
+/** How often and for how long to retry journaling that a console was closed. */
 const journalEveryMs = 10_000;
 const journalForMs = 30 * 60_000;
 
@@ -53,12 +54,12 @@ interface Session {
   target: string;
   console: PveConsole | null;
   visitor: WebSocket | null;
-  /** Ends waiting for the visitor, then the relay. */
+  /** The join timeout, and later the relay. */
   under: Disposable | null;
   isOver: boolean;
 }
 
-/** Opens consoles of guests and nodes, and passes their bytes between Proxmox and one visitor each. */
+/** Opens guest and node consoles, and relays each one between Proxmox and a single client. */
 export class ConsoleService {
   readonly #options: ConsoleServiceOptions;
   readonly #sessions = new Map<string, Session>();
@@ -70,11 +71,7 @@ export class ConsoleService {
     this.#options = options;
   }
 
-  /**
-   * Opens a console, which then waits for {@link join}.
-   *
-   * @throws IntentRefusal
-   */
+  /** Opens a console, which then waits for {@link join}. Throws a rejection if it cannot be opened. */
   async open(request: z.output<typeof consoleRequestSchema>, actor: ConsoleActor): Promise<OpenedConsole> {
     const { intent, clock } = this.#options;
     const cluster = intent.chooseCluster(request);
@@ -91,7 +88,7 @@ export class ConsoleService {
       under: null,
       isOver: false,
     };
-    // It counts from here on, and a key that is revoked meanwhile ends it.
+    // Register the session now, so that it counts toward the limits and revoking the key closes it.
     this.#sessions.set(session.id, session);
     this.#lookLater();
     try {
@@ -111,13 +108,13 @@ export class ConsoleService {
     }
   }
 
-  /** Whether a console waits for this key. */
+  /** Whether a console is waiting for a client with this key. */
   awaits(id: string, keyId: string): boolean {
     const session = this.#sessions.get(id);
     return session?.console != null && session.visitor === null && session.actor.keyId === keyId;
   }
 
-  /** Gives an open console its visitor; only where {@link awaits} says so. */
+  /** Connects a client to an open console. Check `isJoinableBy` first. */
   join(id: string, visitor: WebSocket): void {
     const session = this.#sessions.get(id);
     if (session?.console == null || session.visitor !== null) {
@@ -127,26 +124,29 @@ export class ConsoleService {
     session.under?.dispose();
     session.visitor = visitor;
     session.under = relay(session.console, visitor, this.#options.clock, (who) =>
-      this.#end(session, who === 'console' ? 'Proxmox closed it.' : 'It was closed by who had opened it.'),
+      this.#end(
+        session,
+        who === 'console' ? consoleProxyMessages.closedByProxmox() : consoleProxyMessages.closedByUser(),
+      ),
     );
   }
 
   endConsolesOfKey(keyId: string): void {
     for (const session of [...this.#sessions.values()])
       if (session.actor.keyId === keyId)
-        this.#end(session, 'The key was revoked.', consoleCloseCodes.keyRevoked);
+        this.#end(session, consoleProxyMessages.keyRevoked(), consoleCloseCodes.keyRevoked);
   }
 
-  /** Closes every console; resolves once that is written down, or cannot be. */
+  /** Closes all consoles. Resolves when that has been journaled or journaling has failed. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
     this.#nextLook?.dispose();
     for (const session of [...this.#sessions.values()])
-      this.#end(session, 'The server stopped.', consoleCloseCodes.goingAway);
+      this.#end(session, consoleProxyMessages.aggregatorStopped(), consoleCloseCodes.goingAway);
     await Promise.all(this.#notes);
   }
 
-  /** A switch that is turned off counts for what is open as well, whichever process it was turned off in. */
+  /** Disabling writes also closes open consoles, even if another process changed the setting. */
   #lookLater(): void {
     const { intent, clock, logger } = this.#options;
     if (this.#nextLook !== null || this.#isDisposed || this.#sessions.size === 0) return;
@@ -156,9 +156,9 @@ export class ConsoleService {
         .then((settings) => {
           for (const session of [...this.#sessions.values()])
             if (writeBlocker(settings, session.cluster) !== null)
-              this.#end(session, 'Writes were turned off.', consoleCloseCodes.writesOff);
+              this.#end(session, consoleProxyMessages.writesDisabled(), consoleCloseCodes.writesOff);
         })
-        .catch((error: unknown) => logger.debug('the switches of writes cannot be read', { error }))
+        .catch((error: unknown) => logger.debug('could not read the write settings', { error }))
         .finally(() => {
           this.#nextLook = null;
           this.#lookLater();
@@ -169,16 +169,16 @@ export class ConsoleService {
   #requireRoom(actor: ConsoleActor): void {
     const own = [...this.#sessions.values()].filter((session) => session.actor.keyId === actor.keyId).length;
     if (own < mostConsolesOfKey && this.#sessions.size < mostConsoles) return;
-    const whose = own < mostConsolesOfKey ? 'on this server' : 'with your key';
-    const count = own < mostConsolesOfKey ? this.#sessions.size : own;
     throw new IntentRefusal(
       503,
       'too_many_consoles',
-      `${count} consoles are open ${whose}, which is the most there may be. Close one first.`,
+      own < mostConsolesOfKey
+        ? consoleProxyMessages.tooManyInTotal({ count: this.#sessions.size })
+        : consoleProxyMessages.tooManyForKey({ count: own }),
     );
   }
 
-  /** The journal comes first: what cannot be written down is not done. */
+  /** Writes the journal entry first. If that fails, the console is not opened. */
   async #openAnnounced(cluster: IntentCluster, target: ConsoleTarget, session: Session): Promise<PveConsole> {
     const { journal, consolesOf, clock } = this.#options;
     const { actor, keyId } = session.actor;
@@ -194,12 +194,16 @@ export class ConsoleService {
     try {
       const consoles = consolesOf(cluster.key);
       if (consoles === undefined)
-        throw new IntentRefusal(404, 'endpoint_not_found', `${cluster.key} was removed from this server.`);
+        throw new IntentRefusal(
+          404,
+          'endpoint_not_found',
+          consoleProxyMessages.clusterRemoved({ cluster: cluster.key }),
+        );
       console = await consoles.openConsole(target.wish).catch((error: unknown) => {
         throw error instanceof HttpFailure ? consoleRefusal(cluster.key, target, error) : error;
       });
     } catch (error) {
-      const message = error instanceof IntentRefusal ? error.detail : 'It could not be opened.';
+      const message = error instanceof IntentRefusal ? error.detail : consoleProxyMessages.openFailed();
       await journal.complete(entry, { result: 'failed', message });
       throw error;
     }
@@ -217,15 +221,14 @@ export class ConsoleService {
     }
     if (session.isOver || this.#isDisposed) {
       session.isOver = false;
-      this.#end(
-        session,
-        'Meanwhile its key was revoked, writes were turned off, or the server stopped.',
-        consoleCloseCodes.keyRevoked,
-      );
-      throw new IntentRefusal(409, 'console_closed', 'The console was closed before anybody saw it.');
+      this.#end(session, consoleProxyMessages.canceledWhileOpening(), consoleCloseCodes.keyRevoked);
+      throw new IntentRefusal(409, 'console_closed', consoleProxyMessages.closedBeforeConnect());
     }
-    session.under = clock.setTimeout(() => this.#end(session, 'Nobody came to see it.'), joinWithinMs);
-    console.socket.on('close', () => this.#end(session, 'Proxmox closed it.'));
+    session.under = clock.setTimeout(
+      () => this.#end(session, consoleProxyMessages.neverConnected()),
+      joinWithinMs,
+    );
+    console.socket.on('close', () => this.#end(session, consoleProxyMessages.closedByProxmox()));
     return console;
   }
 
@@ -233,7 +236,7 @@ export class ConsoleService {
     if (session.isOver) return;
     session.isOver = true;
     const { console, visitor } = session;
-    // One that is being opened ends when it is open.
+    // A console that is still opening is closed as soon as it is open.
     if (console === null) return;
     this.#sessions.delete(session.id);
     session.under?.dispose();
@@ -243,12 +246,12 @@ export class ConsoleService {
     this.#notes.add(noted);
   }
 
-  /** The store may be away for a while, and how long a console was open is worth the wait. */
+  /** Journals the end of a session, and retries while the store is unavailable. */
   async #noteEnd({ id, actor, cluster, target, openedMs }: Session, why: string): Promise<void> {
     const { journal, clock, logger } = this.#options;
     const endedMs = clock.monotonicMs();
     const openMs = endedMs - openedMs;
-    // It may have been written although the store's answer was lost.
+    // A fixed ID makes retries safe if a write succeeded but its response was lost.
     const entryId = randomUUID();
     for (;;) {
       try {
@@ -260,13 +263,13 @@ export class ConsoleService {
           cluster: cluster.key,
           target,
           result: 'succeeded',
-          message: `${why} It was open for ${formatAge(openMs)}.`,
+          message: consoleProxyMessages.sessionEnded({ reason: why, duration: formatAge(openMs) }),
           outcome: { console: id, seconds: Math.round(openMs / 1000) },
         });
         return;
       } catch (error) {
         if (this.#isDisposed || clock.monotonicMs() - endedMs > journalForMs) {
-          logger.error('the end of a console is missing in the journal', {
+          logger.error('could not journal the end of a console session', {
             cluster: cluster.key,
             target,
             why,
@@ -288,7 +291,7 @@ async function readable<T>(cluster: IntentCluster, reading: Promise<T>): Promise
     throw new IntentRefusal(
       502,
       'cluster_unreachable',
-      `${cluster.key} cannot be read: ${error.message}. No console was opened. Try again when it answers.`,
+      consoleProxyMessages.clusterUnreachable({ cluster: cluster.key, reason: error.message }),
     );
   }
 }

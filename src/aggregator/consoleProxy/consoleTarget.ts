@@ -7,15 +7,16 @@ import { parsePveRows } from '../../pve/values.ts';
 import { guestPath, type IntentCluster } from '../changes/intentCluster.ts';
 import { IntentRefusal } from '../changes/intentRefusal.ts';
 import { findGuest as findRow, readGuestStatus } from '../changes/probe/guestState.ts';
+import { consoleProxyMessages } from './consoleProxyMessages.ts';
 
-/** What a console is opened of, as the cluster has it now. */
+/** The guest or node that a console is opened for, resolved against the live cluster. */
 export interface ConsoleTarget {
   readonly wish: ConsoleWish;
   readonly display: ConsoleDisplay;
   readonly node: string;
-  /** As the journal names it: `qemu/105`, `node/pve1`. */
+  /** The target's name in the journal, such as `qemu/105` or `node/pve1`. */
   readonly target: string;
-  /** Whether it has a terminal beside its screen. */
+  /** Whether the target has a terminal. */
   readonly hasTerminal: boolean;
 }
 
@@ -24,9 +25,8 @@ type Request = z.output<typeof consoleRequestSchema>;
 const serialPort = /^serial[0-3]$/;
 
 /**
- * Looks at the live cluster for what is meant. Rejects with `HttpFailure` when it cannot be read.
- *
- * @throws IntentRefusal when there can be no such console now
+ * Resolves a console request against the live cluster. Throws a rejection if the console is not available, or the
+ * HTTP error if the cluster cannot be read.
  */
 export async function findTarget(cluster: IntentCluster, request: Request): Promise<ConsoleTarget> {
   return request.vmid === undefined
@@ -38,13 +38,10 @@ async function findNode({ key, api }: IntentCluster, node: string): Promise<Cons
   const data = await api.get('/nodes');
   const { rows } = parsePveRows(pveNodeRow, Array.isArray(data) ? data : []);
   const found = rows.find((row) => row.node === node);
-  if (found === undefined) throw new IntentRefusal(404, 'node_unknown', `${key} has no node ${node}.`);
+  if (found === undefined)
+    throw new IntentRefusal(404, 'node_unknown', consoleProxyMessages.nodeUnknown({ cluster: key, node }));
   if (found.status === 'offline')
-    throw new IntentRefusal(
-      409,
-      'node_offline',
-      `${node} of ${key} is offline, so it has no shell. Look at it where it stands, or over its remote management.`,
-    );
+    throw new IntentRefusal(409, 'node_offline', consoleProxyMessages.nodeOffline({ cluster: key, node }));
   return {
     wish: { path: `/nodes/${encodeURIComponent(node)}`, proxy: 'termproxy' },
     display: 'terminal',
@@ -60,32 +57,20 @@ async function findGuest(
 ): Promise<ConsoleTarget> {
   const guest = await findRow(api, vmid);
   if (guest === null || guest.node === null)
-    throw new IntentRefusal(
-      404,
-      'guest_unknown',
-      `${key} shows no guest ${vmid}. It was removed, or the cluster's token lacks VM.Audit on it.`,
-    );
+    throw new IntentRefusal(404, 'guest_unknown', consoleProxyMessages.guestUnknown({ cluster: key, vmid }));
   const who = wordsOf(key, guest);
   if (name != null && name !== guest.name)
-    throw new IntentRefusal(
-      409,
-      'guest_replaced',
-      `${who} was called ${name} when you chose it. Refresh, and look whether it is the one that you mean.`,
-    );
+    throw new IntentRefusal(409, 'guest_replaced', consoleProxyMessages.guestReplaced({ guest: who, name }));
   if (guest.template === true)
-    throw new IntentRefusal(409, 'guest_template', `${who} is a template, which never runs.`);
+    throw new IntentRefusal(409, 'guest_template', consoleProxyMessages.guestTemplate({ guest: who }));
   const { node } = guest;
-  const { status } = await ofNode(key, node, who, readGuestStatus(api, node, guest.type, vmid));
+  const { status } = await ofNode(node, who, readGuestStatus(api, node, guest.type, vmid));
   if (status !== 'running')
-    throw new IntentRefusal(
-      409,
-      'guest_stopped',
-      `${who} does not run, so it has no console. Start it first.`,
-    );
+    throw new IntentRefusal(409, 'guest_stopped', consoleProxyMessages.guestStopped({ guest: who }));
   const shown =
     guest.type === 'lxc'
       ? { display: 'terminal' as const, serial: undefined, hasTerminal: true }
-      : await ofNode(key, node, who, displayOf({ key, api }, guest, node, display));
+      : await ofNode(node, who, displayOf({ key, api }, guest, node, display));
   return {
     wish: {
       path: guestPath(node, guest.type, vmid),
@@ -99,27 +84,23 @@ async function findGuest(
   };
 }
 
-/** Passes on what the guest's node answers; what it fails with is about that node, not about the cluster. */
-async function ofNode<T>(key: string, node: string, who: string, reading: Promise<T>): Promise<T> {
+/** Awaits a request to the guest's node, and attributes its errors to that node rather than the cluster. */
+async function ofNode<T>(node: string, who: string, reading: Promise<T>): Promise<T> {
   try {
     return await reading;
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     if (/does not exist/i.test(error.message))
-      throw new IntentRefusal(
-        409,
-        'guest_moved',
-        `${who} is no longer on ${node}: it was moved or removed a moment ago. Try again.`,
-      );
+      throw new IntentRefusal(409, 'guest_moved', consoleProxyMessages.guestMoved({ guest: who, node }));
     throw new IntentRefusal(
       502,
       'node_unreachable',
-      `${who} is on ${node} of ${key}, which does not answer for it: ${error.message}. Look at that node first.`,
+      consoleProxyMessages.nodeUnreachable({ guest: who, node, reason: error.message }),
     );
   }
 }
 
-/** A virtual machine shows a screen unless its display is one of its serial ports, or none. */
+/** Chooses the console type of a VM. It has a graphical console unless its display is a serial port or `none`. */
 async function displayOf(
   { key, api }: Pick<IntentCluster, 'key' | 'api'>,
   guest: PveGuestRow,
@@ -141,20 +122,19 @@ async function displayOf(
   const display = wanted ?? (hasScreen ? 'screen' : 'terminal');
   const who = wordsOf(key, guest);
   if (display === 'screen' && !hasScreen)
-    throw new IntentRefusal(
-      409,
-      'no_screen',
-      `${who} has no screen: its display is ${vga}. Open its terminal, or change the display and restart it.`,
-    );
+    throw new IntentRefusal(409, 'no_screen', consoleProxyMessages.noScreen({ guest: who, display: vga }));
   if (display === 'terminal' && serial === undefined)
     throw new IntentRefusal(
       409,
       'no_serial_port',
-      `${who} has no serial port, so it has no terminal. Add one (serial0: socket) and restart it${hasScreen ? ', or open its screen' : ''}.`,
+      (hasScreen ? consoleProxyMessages.noSerialPortButScreen : consoleProxyMessages.noSerialPort)({
+        guest: who,
+      }),
     );
   return { display, serial: display === 'terminal' ? serial : undefined, hasTerminal: serial !== undefined };
 }
 
 function wordsOf(key: string, { type, vmid, name }: PveGuestRow): string {
-  return `${key}/${type === 'lxc' ? 'ct' : 'vm'} ${vmid}${name === null ? '' : ` ${name}`}`;
+  const guest = `${type === 'lxc' ? 'CT' : 'VM'} ${vmid}${name === null ? '' : ` (${name})`}`;
+  return consoleProxyMessages.guestInCluster({ guest, cluster: key });
 }

@@ -1,2 +1,2 @@
-/** The kind of database that holds the store. */
+/** The database engine of the store. */
 export type Dialect = 'sqlite' | 'postgres';

@@ -1,4 +1,5 @@
-/** The columns of a row that stand on the wire as they are. */
+/** Helpers for mapping database rows to API responses. */
+/** Returns the columns of a row that appear unchanged in a response. */
 export function pick<Row extends object, const Name extends keyof Row>(
   row: Row,
   ...names: readonly Name[]
@@ -6,7 +7,7 @@ export function pick<Row extends object, const Name extends keyof Row>(
   return Object.fromEntries(names.map((name) => [name, row[name]])) as Pick<Row, Name>;
 }
 
-/** A column of milliseconds as the wire has times: in seconds. */
+/** Converts a timestamp from the store's milliseconds to the API's seconds. */
 export function seconds(ms: number | null): number | null {
   return ms === null ? null : ms / 1000;
 }

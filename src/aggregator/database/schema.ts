@@ -8,14 +8,14 @@ import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { VerbName } from '../../contract/operate/verbs.ts';
 
 /*
- * Tables of the aggregator's store, the same on SQLite and PostgreSQL. Times are whole milliseconds since the epoch in
- * columns ending in `_ms`; flags are 0 or 1; columns ending in `_json` hold JSON text that went through the scrubber.
+ * The tables of the aggregator's store, identical on SQLite and PostgreSQL. Columns that end in `_ms` hold epoch
+ * milliseconds, flags are 0 or 1, and columns that end in `_json` hold JSON with secrets removed.
  */
 
-/** 0 or 1: SQLite has no truth values, and both engines shall look alike. */
+/** A boolean stored as 0 or 1 on both engines, because SQLite has no boolean type. */
 export type Flag = 0 | 1;
 
-/** A column that is written once, with its row. */
+/** A column that cannot be updated after insertion. */
 type Fixed<T> = ColumnType<T, T, never>;
 
 export interface KeysTable {
@@ -23,9 +23,9 @@ export interface KeysTable {
   id: string;
   actor: string;
   label: string | null;
-  /** JSON list of permissions. */
+  /** A JSON array of permissions. */
   permissions_json: string;
-  /** SHA-256 of the whole key, hex. The key itself is stored nowhere. */
+  /** The SHA-256 of the whole key, in hex. The key itself is never stored. */
   digest: string;
   created_at_ms: number;
   created_by: string;
@@ -33,7 +33,7 @@ export interface KeysTable {
   rotated_at_ms: number | null;
   rotated_by: string | null;
   earlier_rotations_json: string | null;
-  /** Coarse: written at most every few minutes. */
+  /** Approximate, because it is written only every few minutes. */
   last_used_at_ms: number | null;
   expires_at_ms: number | null;
   revoked_at_ms: number | null;
@@ -48,21 +48,21 @@ export interface SettingsTable {
 }
 
 export interface EndpointSettingsTable {
-  /** Key of the cluster; its number in the configuration may change, its key may not. */
+  /** The cluster's key. Unlike its endpoint ID, it does not change when the configuration is reordered. */
   cluster: string;
   allow_writes: Flag;
   updated_at_ms: number;
   updated_by: string;
 }
 
-/** What an audit row is: an announcement, its completion, or an event that needed no announcement. */
+/** Whether an audit row starts an entry, completes it, or is a single-row event. */
 export type AuditPhase = 'begin' | 'end' | 'event';
 
-/** Append-only: triggers of the database refuse to change or remove a row. */
+/** Append-only. Database triggers reject updates and deletions. */
 export interface AuditTable {
-  /** 1, 2, 3 … without a gap. */
+  /** Consecutive, starting at 1. */
   seq: number;
-  /** Shared by an announcement and its completion. */
+  /** Shared by the begin and end rows of an entry. */
   entry_id: string;
   phase: AuditPhase;
   at_ms: number;
@@ -71,16 +71,16 @@ export interface AuditTable {
   action: string;
   target: string | null;
   cluster: string | null;
-  /** `null` on an announcement. */
+  /** `null` on a begin row. */
   result: string | null;
   message: string | null;
   details_json: string;
-  /** Hash of the row before; 64 zeros on the first. */
+  /** The hash of the previous row, or 64 zeros on the first row. */
   prev_hash: string;
   hash: string;
 }
 
-/** Announcements without a completion; follows from {@link AuditTable}. */
+/** The audit entries that have not been completed. Derived from {@link AuditTable}. */
 export interface AuditOpenTable {
   entry_id: string;
   at_ms: number;
@@ -88,57 +88,57 @@ export interface AuditOpenTable {
 
 export interface IntentPlansTable {
   plan_hash: string;
-  /** Hash of the changes alone, to tell "other changes" from "the live state moved". */
+  /** The hash of the changes alone, which distinguishes edited changes from a changed live state. */
   diffs_hash: string;
   cluster: string;
   actor: string;
-  /** What was seen for each change: JSON list of hashes. */
+  /** A JSON array with a hash of the live state for each change. */
   seen_json: string;
   created_at_ms: number;
   expires_at_ms: number;
 }
 
-/** A lease: who works on a row and until when others must leave it alone. Both `null` while nobody does. */
+/** A lease: which process is working on a row, and until when. Both columns are `null` if there is no lease. */
 interface LeaseColumns {
-  /** {@link Store.processId} of the aggregator that works on it. */
+  /** The {@link Store.processId} of the aggregator that holds the lease. */
   lease_owner: string | null;
   lease_expires_at_ms: number | null;
 }
 
 export interface IntentRunsTable extends LeaseColumns {
-  /** The piece of work under way, new with every take-over; a run begins with one. */
+  /** Identifies the current worker, and changes with every takeover. A run always has one. */
   lease_owner: string;
-  /** Chosen by the client; unique, so that the same run cannot be made twice. */
+  /** Chosen by the client. Unique, so that a retried request cannot create a second run. */
   run_uuid: string;
-  /** Order of creation, for paging. */
+  /** The creation order, for paging. */
   id: Generated<number>;
   cluster: string;
   actor: string;
   plan_hash: string | null;
-  /** Tells a repeated request from another one under the same run_uuid. */
+  /** Distinguishes a retried request from a different request with the same `run_uuid`. */
   request_hash: string;
   state: (typeof runStates)[number];
   overall: (typeof overallResults)[number] | null;
   cancel_requested: Generated<Flag>;
-  /** Whether it begins nothing for now. */
+  /** Whether the run is currently starting no new items. */
   is_paused: Generated<Flag>;
   created_at_ms: number;
   ended_at_ms: number | null;
-  /** Grows by one with every write of its items, which is what makes writers wait for each other. */
+  /** Incremented with every write of the run's items, which serializes writers. */
   version: Generated<number>;
-  /** Announcement of the run in the journal. */
+  /** The run's entry in the audit journal. */
   audit_entry_id: string | null;
-  /** The key under which the run continues after an interruption; `null` for a run that ends there. */
+  /** The key under which the run continues after an interruption. `null` if it does not continue. */
   key_id: string | null;
   /** How many items run concurrently. */
   at_once: number | null;
   /** When a process last worked on the run, or a user resumed it. */
   active_at_ms: number | null;
-  /** Why the aggregator paused the run; `null` when a user did. */
+  /** Why the aggregator paused the run. `null` if a user paused it. */
   pause_reason: string | null;
   /** The node that the run drains. */
   drain_node: string | null;
-  /** JSON of the guests that still ran on that node at the end; `null` when they could not be read. */
+  /** The guests that were still running on that node at the end, as JSON. `null` if they could not be read. */
   remaining_json: string | null;
 }
 
@@ -168,17 +168,17 @@ export interface IntentRunItemsTable {
   progress: number | null;
   started_at_ms: number | null;
   ended_at_ms: number | null;
-  /** Announcement of the change in the journal. */
+  /** The item's entry in the audit journal. */
   audit_entry_id: string | null;
-  /** JSON of what a verb was given besides its guest, or of what a change was about to do. Without secrets. */
+  /** The options of an operation or the details of a change, as JSON without secrets. */
   options_json: string | null;
-  /** JSON of what is needed to verify an operation after a restart; see `operate/sentRecord.ts`. */
+  /** The data needed to verify an operation after a restart, as JSON. */
   sent_json: string | null;
 }
 
 export interface IntentRunEventsTable {
   run_uuid: string;
-  /** 1, 2, 3 … per run: the `id` of the server-sent event. */
+  /** Consecutive per run. Used as the `id` of the server-sent event. */
   seq: number;
   name: 'plan_summary' | 'apply_progress' | 'done';
   data_json: string;
@@ -187,7 +187,7 @@ export interface IntentRunEventsTable {
 export interface DeletionRequestsTable extends LeaseColumns {
   id: Generated<number>;
   action: Fixed<RequestAction>;
-  /** What the action needs to know beside the guest, such as the snapshot to go back to. */
+  /** The parameters of the action, such as the snapshot to roll back to. */
   target_json: Fixed<string | null>;
   cluster: Fixed<string>;
   endpoint_id: number | null;
@@ -208,59 +208,59 @@ export interface DeletionRequestsTable extends LeaseColumns {
   reject_reason: string | null;
   executed_by: string | null;
   executed_at_ms: number | null;
-  /** The run whose delete change filed this request. */
+  /** The run that created this request. */
   run_uuid: string | null;
-  /** The execution; unique, so that an execution belongs to one request. */
+  /** Identifies the execution. Unique, so that an execution belongs to one request. */
   executor_run_uuid: string | null;
-  /** Written before Proxmox is asked to destroy; from then on it may have been. */
+  /** Written before the request is sent to Proxmox. From then on, the guest may have been destroyed. */
   destroy_sent_at_ms: number | null;
-  /** Whether the guest ran right before that; `null` until then. */
+  /** Whether the guest was running just before that. `null` until then. */
   was_running: Flag | null;
   upid: string | null;
   error: string | null;
   outcome: Outcome | null;
   warning: string | null;
   tagged: Flag | null;
-  /** The guest as it was when its deletion was asked for. */
+  /** The state of the guest when the request was created. */
   snapshot_json: Fixed<string>;
-  /** What the authorizer saw of the guest; it must still be that when it is destroyed. */
+  /** The state of the guest that the approver saw. It must be unchanged at execution. */
   approved_material: string | null;
-  /** Announcement of the execution in the journal. */
+  /** The execution's entry in the audit journal. */
   audit_entry_id: string | null;
 }
 
 export interface DeletionHistoryTable {
   request_id: number;
-  /** 1, 2, 3 … per request. */
+  /** Consecutive per request. */
   seq: number;
   at_ms: number;
-  /** `null` when nobody did it, such as the end of the request's time. */
+  /** `null` for automatic steps, such as expiration. */
   actor: string | null;
   from_state: Exclude<DeletionState, 'unknown'> | null;
   to_state: Exclude<DeletionState, 'unknown'>;
   note: string | null;
-  /** Announcement of the step in the journal. */
+  /** The step's entry in the audit journal. */
   audit_entry_id: string | null;
-  /** Who made the key of who took the step. */
+  /** Who issued the API key that was used for this step. */
   key_made_by: string | null;
 }
 
-/** What each subject of a cluster was seen as last; see `Lane`. */
+/** The last known state of each timeline subject. The `lane` column holds the subject. */
 export interface TimelineLanesTable {
   cluster: string;
   lane: string;
-  /** Grows by one with every change; a change is made by compare-and-set on it. */
+  /** Incremented with every change, and used for compare-and-set. */
   seq: number;
   state: string;
   node: string | null;
   at_ms: number;
-  /** On the lane `reading`: when any aggregator last read the cluster well. */
+  /** For the subject `reading`: when any aggregator last read the cluster successfully. */
   seen_at_ms: number | null;
 }
 
-/** What happened; see `FleetEvent`. Cluster, lane and seq name an event, once for all aggregators. */
+/** Timeline events. Cluster, lane and seq identify an event across all aggregators. */
 export interface TimelineEventsTable {
-  /** Order of writing, for paging. */
+  /** The insertion order, for paging. */
   id: Generated<number>;
   cluster: string;
   lane: string;
@@ -276,34 +276,34 @@ export interface TimelineEventsTable {
   to_state: string | null;
   to_node: string | null;
   detail: string | null;
-  /** Who started a task. */
+  /** The user who started a task. */
   actor: string | null;
 }
 
-/** What NetBox's plugin registered. */
+/** The endpoints that the NetBox plugin has registered. */
 export interface PluginEndpointsTable {
   kind: 'proxmox' | 'netbox';
-  /** What NetBox knows it by from then on; never changes. */
+  /** The ID by which NetBox refers to the endpoint. It never changes. */
   id: number;
-  /** Key of the cluster that it leads to. */
+  /** The key of the endpoint's cluster. */
   cluster: string | null;
-  /** 1: the cluster is not in the configuration and is read for this registration alone. */
+  /** 1 if the cluster is not in the configuration and exists only through this registration. */
   is_added: Flag;
-  /** Everything that was sent but the secrets. */
+  /** All submitted fields except the secrets. */
   fields_json: string;
-  /** The secrets, encrypted with a key that is in the configuration alone. */
+  /** The secrets, encrypted with a key that is stored only in the configuration. */
   sealed: string | null;
   updated_at_ms: number;
   updated_by: string;
 }
 
-/** Who has taken notice of which alarm; see `SharedAcknowledgement`. */
+/** Alarm acknowledgements. */
 export interface AcknowledgementsTable {
   cluster: string;
   alarm: string;
   actor: string;
   at_ms: number;
-  /** JSON list of VMIDs. */
+  /** A JSON array of VMIDs. */
   guests_json: string;
 }
 

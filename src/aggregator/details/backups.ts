@@ -4,15 +4,15 @@ import type { ClusterExtras, GuestBackup } from '../../netbox/source.ts';
 import { readBackups, type StorageRecord } from '../../pve/clusterRecords.ts';
 import { type PvePermissions, parsePermissions } from '../../pve/permissions.ts';
 
-/** How many storages are asked at once. */
+/** How many storages are queried concurrently. */
 const inFlightLimit = 4;
 
 /**
- * Backups on the storages that are for them. Of shared ones one node is asked, of others each; some are missing when one of them is
- * off or does not answer.
+ * Lists the backups on all backup storages. A shared storage is queried on one node, and a local storage on each
+ * node. The result is incomplete if a node is offline or does not respond.
  *
- * @param read never rejects; `null` for what could not be read.
- * @param vmid the one guest whose backups are wanted.
+ * @param read returns `null` on failure and never rejects.
+ * @param vmid limits the result to one guest.
  */
 export async function readBackupsOn(
   storages: readonly StorageRecord[],
@@ -52,7 +52,7 @@ export async function readBackupsOn(
   return { backups: [...backups.values()], hasAllBackups };
 }
 
-/** Proxmox leaves out of its lists, without a word, the backups that a token may not restore. */
+/** Proxmox silently omits backups that the token is not allowed to restore. */
 function showsAllBackups(permissions: PvePermissions): boolean {
   const may = (path: string, privilege: string): boolean => permissions.get(path)?.get(privilege) === true;
   return (

@@ -6,22 +6,24 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
 import { withLimit } from '../collect/withLimit.ts';
 import { toSeenTasks } from '../history/taskEvents.ts';
+import { detailReadMessages } from './detailReadMessages.ts';
 
-/** How many tasks of a node are reported, the newest, and how many nodes of a cluster are asked at once. */
+/** How many of a node's newest tasks are returned, and how many nodes are queried concurrently. */
 const tasksPerNode = 100;
 const inFlightLimit = 4;
 
-/** What is not answered by then is reported as such, milliseconds. */
+/** Nodes that take longer are reported as timed out. */
 const limitMs = 8_000;
 
 type NodeAnswer = { readonly tasks: readonly FailedTask[] } | { readonly error: FleetError };
 
 /**
- * Tasks of a cluster that did not end well. The nodes themselves are asked, who remember tasks for weeks, whether or not this
- * server ran at that time. Never rejects; a node that does not answer is named.
+ * Reads the failed tasks of a cluster. It queries each node, because nodes keep weeks of tasks, including those from
+ * before the aggregator started. Never rejects. Nodes that do not respond are listed in `unread`.
  */
 export async function readFailedTasks(
   { key, get }: ClusterPaths,
@@ -31,17 +33,22 @@ export async function readFailedTasks(
 ): Promise<Omit<FailedTasks, 'serverTimeMs'>> {
   const asked = nodes.filter(({ name }) => only === undefined || name === only);
   if (asked.length === 0) {
-    const error = clusters[0]?.freshness.error ?? fleetError('nodeUnreachable', 'Its nodes are not known.');
+    const error =
+      clusters[0]?.freshness.error ?? fleetError('nodeUnreachable', detailReadMessages.nodesUnknown());
     return { tasks: [], unread: [{ cluster: key, node: only ?? null, error }], cut: [] };
   }
   const answers = new Map<string, NodeAnswer>();
   const ask = async ({ name, online, lostSinceMs }: ClusterNode): Promise<NodeAnswer> => {
     if (online === false)
-      return { error: fleetError('nodeUnreachable', `${name} is offline.`, { sinceMs: lostSinceMs }) };
+      return {
+        error: fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: name }), {
+          sinceMs: lostSinceMs,
+        }),
+      };
     const query = `errors=1&since=${sinceS}&limit=${tasksPerNode}`;
     try {
       const rows = await get(`/nodes/${encodeURIComponent(name)}/tasks?${query}`);
-      // Anything else would read as "none failed".
+      // A malformed response must not look like "no failed tasks".
       return Array.isArray(rows) ? { tasks: toFailedTasks(key, rows) } : { error: notUnderstood };
     } catch (error) {
       return { error: toFleetError(error, clock.now(), null) };
@@ -51,7 +58,9 @@ export async function readFailedTasks(
     answers.set(node.name, await ask(node));
   });
   await withLimit(work, clock, limitMs);
-  const late: NodeAnswer = { error: fleetError('timeout', `no answer within ${limitMs / 1000} s`) };
+  const late: NodeAnswer = {
+    error: fleetError('timeout', detailReadMessages.timedOut({ seconds: limitMs / 1000 })),
+  };
   const reported = asked.map(({ name }) => ({ cluster: key, node: name, answer: answers.get(name) ?? late }));
   return {
     tasks: reported.flatMap(({ answer }) => ('tasks' in answer ? answer.tasks : [])),
@@ -64,7 +73,7 @@ export async function readFailedTasks(
   };
 }
 
-const notUnderstood = fleetError('unexpectedShape', 'the answer is no list of tasks');
+const notUnderstood = fleetError('unexpectedShape', collectMessages.malformedTaskList());
 
 function toFailedTasks(cluster: string, rows: Parameters<typeof toSeenTasks>[0]): FailedTask[] {
   return toSeenTasks(rows).map(({ startMs, endMs, ...task }) => ({

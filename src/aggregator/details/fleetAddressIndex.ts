@@ -1,52 +1,42 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { GuestSearch } from '../../contract/model/guestSearch.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
 import { GuestPace } from '../collect/guestPace.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestAddressIndex, usualForm } from './guestAddressIndex.ts';
 
-/** Somebody waits, so guests are read up to a hundred a second, over all clusters together. */
+/** A user is waiting, so up to 100 guests per second are read across all clusters. */
 const clusterPaceMs = 10;
 
 const hitLimit = 200;
 
 /** The address and disk indexes of all clusters. */
 export class FleetAddressIndex implements Disposable {
-  readonly #collector: Pick<FleetCollector, 'records' | 'paths' | 'snapshot'>;
-  readonly #clock: Clock;
-  readonly #random: () => number;
+  readonly #collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>;
   readonly #pace = new GuestPace(() => 0, clusterPaceMs);
-  readonly #books = new Map<string, { readonly paths: ClusterPaths; readonly book: GuestAddressIndex }>();
+  readonly #books = new Map<string, { readonly cache: GuestConfigCache; readonly book: GuestAddressIndex }>();
 
-  constructor(
-    collector: Pick<FleetCollector, 'records' | 'paths' | 'snapshot'>,
-    clock: Clock,
-    random: () => number = Math.random,
-  ) {
+  constructor(collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>) {
     this.#collector = collector;
-    this.#clock = clock;
-    this.#random = random;
   }
 
-  /** The book of a cluster, which is read on because somebody asks; `null` when no cluster has that key. */
+  /** Returns the index of a cluster and keeps it updating. Returns `null` for an unknown key. */
   open(cluster: string): GuestAddressIndex | null {
     const records = this.#collector.records(cluster);
-    const paths = this.#collector.paths(cluster);
+    const cache = this.#collector.guestConfigCache(cluster);
     const known = this.#books.get(cluster);
-    // A cluster that was added again has other connections, and may be another one.
-    if (known !== undefined && known.paths !== paths) this.#forget(cluster);
-    if (records === null || paths === null) return null;
+    // A cluster that was removed and added again has new connections, and may be a different cluster.
+    if (known !== undefined && known.cache !== cache) this.#forget(cluster);
+    if (records === null || cache === null) return null;
     const book =
-      this.#books.get(cluster)?.book ??
-      new GuestAddressIndex(paths, this.#clock, this.#random, this.#pace, () => this.#forget(cluster));
-    this.#books.set(cluster, { paths, book });
+      this.#books.get(cluster)?.book ?? new GuestAddressIndex(cache, this.#pace, () => this.#forget(cluster));
+    this.#books.set(cluster, { cache, book });
     book.ask(records);
     return book;
   }
 
-  /** Guests with an address that begins so, in these clusters. Others have a turn between two of them. */
+  /** Finds guests with an address that starts with this text. Yields to the event loop between clusters. */
   async search(address: string, clusters: readonly string[]): Promise<GuestSearch> {
     const wanted = usualForm(address);
     const hits: GuestSearch['hits'] = [];

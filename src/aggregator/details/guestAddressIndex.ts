@@ -1,79 +1,77 @@
 import { isIP } from 'node:net';
-import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guest.ts';
-import { HttpFailure } from '../../http/httpFailure.ts';
 import { configuredParts, sizesByStorage } from '../../pve/guestParts.ts';
-import type { ClusterPaths } from '../clusterPaths.ts';
+import type { GuestConfigCache } from '../collect/guestConfigCache.ts';
 import type { GuestPace } from '../collect/guestPace.ts';
 import type { PlacedGuest } from '../collect/guestQueue.ts';
-import { GuestReader } from '../collect/guestReader.ts';
+import type { GuestReader } from '../collect/guestReader.ts';
 import { readGuestInside } from './guestInside.ts';
 
-/** What is looked up of guests. */
+/** The indexed data of one guest. */
 interface BookEntry {
-  /** IP addresses without prefix length, and MAC addresses; lower case, in their usual form. */
+  /** IP addresses without prefix length and MAC addresses, normalized and in lowercase. */
   readonly addresses: readonly string[];
-  /** Sizes of its disks by storage, bytes; `null` where the size of one could not be read. */
+  /** Total disk size in bytes per storage. `null` if the size of a disk is unknown. */
   readonly disks: ReadonlyMap<string, number | null>;
 }
 
-/** How long guests go on being read after somebody asked last, and how long is remembered what was read, milliseconds. */
+/** How long the index keeps updating after the last search, and how long it is retained afterward. */
 const readingMs = 60_000;
 const rememberedMs = 60 * 60_000;
 
-/** Addresses change; milliseconds. */
 const rereadMs = 30 * 60_000;
 
 /** Indexes the addresses and disks of a cluster's guests. It reads guests only while searches keep arriving. */
 export class GuestAddressIndex implements Disposable {
-  readonly #clock: Clock;
-  readonly #reader: GuestReader<BookEntry>;
+  readonly #cache: GuestConfigCache;
+  readonly #view: GuestReader<BookEntry>;
   readonly #ended: () => void;
-  /** Run state of each guest as it was last looked at. */
+  /** The last seen status of each guest. */
   readonly #statuses = new Map<number, string | null>();
   #seen: readonly Guest[] | null = null;
   #rest: Disposable | null = null;
 
-  /** @param ended called once what was read is forgotten; the book is disposed of then. */
-  constructor({ get }: ClusterPaths, clock: Clock, random: () => number, pace: GuestPace, ended: () => void) {
-    this.#clock = clock;
+  /** @param onExpired called when the retention time is over. The owner then disposes of the index. */
+  constructor(cache: GuestConfigCache, pace: GuestPace, ended: () => void) {
+    this.#cache = cache;
     this.#ended = ended;
-    this.#reader = new GuestReader({
-      clock,
-      random,
-      rereadMs,
-      changed: () => undefined,
-      read: (path, guest) => this.#read(path, guest, get),
-    });
-    this.#reader.pace = pace;
+    this.#view = cache.onDemandView(
+      {
+        currentOnly: true,
+        refreshAfterMs: rereadMs,
+        derive: (config, guest, path) => this.#toEntry(config, guest, path),
+      },
+      pace,
+    );
   }
 
-  /** What was read, by VMID. */
+  /** The guests indexed so far, by VMID. */
   get entries(): ReadonlyMap<number, { readonly value: BookEntry }> {
-    return this.#reader.readings;
+    return this.#view.readings;
   }
 
-  /** Somebody asks: reads on, beginning with guests that are new or were started or stopped since. */
+  /** Keeps the index updating, starting with guests that are new or have started or stopped. */
   ask(records: FleetRecords): void {
     if (records.guests !== this.#seen) this.#take(records);
-    this.#reader.setOn(true);
+    this.#view.setOn(true);
     this.#rest?.dispose();
-    this.#rest = this.#clock.setTimeout(() => {
-      this.#reader.setOn(false);
-      this.#rest = this.#clock.setTimeout(() => this.#ended(), rememberedMs);
+    const { clock } = this.#cache;
+    this.#rest = clock.setTimeout(() => {
+      this.#view.setOn(false);
+      this.#rest = clock.setTimeout(() => this.#ended(), rememberedMs);
     }, readingMs);
   }
 
-  /** Waits until every guest was tried, at the pace of the fleet, but not longer than the limit. */
+  /** Resolves when every guest was attempted or the timeout expires. */
   caughtUp(limitMs: number): Promise<void> {
-    return this.#reader.caughtUp(limitMs);
+    return this.#view.caughtUp(limitMs);
   }
 
   dispose(): void {
     this.#rest?.dispose();
-    this.#reader.dispose();
+    this.#view.dispose();
   }
 
   #take({ clusters, nodes, guests }: FleetRecords): void {
@@ -87,20 +85,18 @@ export class GuestAddressIndex implements Disposable {
       this.#statuses.set(vmid, status);
       if (this.entries.has(vmid)) moved.push(vmid);
     }
-    this.#reader.note(placed, {
+    this.#view.note(placed, {
       online: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
       isReadable: clusters[0]?.freshness.error === null,
     });
-    this.#reader.noteChanged(moved);
+    this.#view.noteChanged(moved);
   }
 
-  async #read(path: string, { kind, vmid }: PlacedGuest, get: ClusterPaths['get']): Promise<BookEntry> {
-    const status = this.#statuses.get(vmid) ?? null;
-    const config = await get(`${path}/config?current=1`);
+  async #toEntry(config: unknown, { kind, vmid }: PlacedGuest, path: string): Promise<BookEntry | null> {
     const configured = configuredParts(kind, config);
-    if (configured === null)
-      throw new HttpFailure('unexpectedShape', '', 'the configuration could not be understood');
-    const { nics } = await readGuestInside(kind, path, configured, status === 'running', get);
+    if (configured === null) return null;
+    const isRunning = this.#statuses.get(vmid) === 'running';
+    const { nics } = await readGuestInside(kind, path, configured, isRunning, this.#cache.get);
     return {
       disks: sizesByStorage(kind, config),
       addresses: nics.flatMap(({ mac, addresses }) => [
@@ -111,7 +107,7 @@ export class GuestAddressIndex implements Disposable {
   }
 }
 
-/** IPv6 addresses can be written in many ways; a beginning of one, and any other address, stays as it is. */
+/** Returns the canonical form of a complete IPv6 address. Any other text is only converted to lowercase. */
 export function usualForm(address: string): string {
   return isIP(address) === 6 ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address.toLowerCase();
 }

@@ -5,13 +5,16 @@ import { readStorages } from '../../pve/clusterRecords.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 import { readBackupsOn } from './backups.ts';
 
-/** How many backups of a guest are reported, the newest. */
+/** How many of a guest's newest backups are returned. */
 const backupLimit = 5;
 
-/** A backup server looks through all it has for one guest, milliseconds. */
+/** A backup server scans all its backups to list those of one guest, which is slow. */
 const deadlineMs = 12_000;
 
-/** Reads the newest backups of a guest. Never rejects: what could not be read may hold others, and that is reported. */
+/**
+ * Reads the newest backups of a guest. Never rejects. If a storage cannot be read, the result is marked as
+ * incomplete.
+ */
 export async function readGuestBackups(
   { get }: ClusterPaths,
   { nodes }: Pick<FleetRecords, 'nodes'>,

@@ -6,13 +6,15 @@ import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { type ReplicationState, readReplicationStates } from '../../pve/clusterRecords.ts';
 import { agentOsName, configuredParts } from '../../pve/guestParts.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
+import { detailReadMessages } from './detailReadMessages.ts';
 import { readGuestInside, readHostName } from './guestInside.ts';
 
 type Inside = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'insideError'>;
 type Replications = Pick<GuestFacts, 'replications' | 'replicationError'>;
 
-/** Reads addresses, agent and replication of one guest; each part fails alone. */
+/** Reads the IP addresses, guest agent data and replication state of one guest. Each part can fail independently. */
 export async function readGuestFacts(
   { key, get }: ClusterPaths,
   records: FleetRecords,
@@ -23,9 +25,11 @@ export async function readGuestFacts(
   const node = records.nodes.find(({ name }) => name === guest?.node);
   const unaskable =
     node?.online === false
-      ? fleetError('nodeUnreachable', `${node.name} is offline.`, { sinceMs: node.lostSinceMs })
+      ? fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: node.name }), {
+          sinceMs: node.lostSinceMs,
+        })
       : (guest?.node ?? null) === null
-        ? fleetError('nodeUnreachable', 'The node that the guest is on is not known.')
+        ? fleetError('nodeUnreachable', detailReadMessages.guestNodeUnknown())
         : null;
   const path = `/nodes/${encodeURIComponent(guest?.node ?? '')}`;
   const kind = guest?.kind === 'lxc' ? 'lxc' : 'qemu';
@@ -70,7 +74,7 @@ async function readInside(
   }
 }
 
-const notUnderstood: FleetError = fleetError('unexpectedShape', 'the answer has another form than expected');
+const notUnderstood: FleetError = fleetError('unexpectedShape', detailReadMessages.malformedResponse());
 
 async function readReplication(
   path: string,
@@ -95,7 +99,7 @@ function toReplication(state: ReplicationState): GuestReplication {
     target,
     schedule,
     isOff: disable === true,
-    // Proxmox says zero for "never".
+    // Proxmox uses zero for "never".
     lastSyncS: last_sync === 0 ? null : last_sync,
     nextSyncS: next_sync === 0 ? null : next_sync,
     failures: fail_count,

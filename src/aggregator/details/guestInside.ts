@@ -10,17 +10,17 @@ import {
 } from '../../pve/guestParts.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 
-/** What a guest reports of itself, put to what its configuration says. */
+/** The network state that a running guest reports, merged with its configuration. */
 export interface GuestInside {
   readonly nics: readonly (GuestNic & Omit<ConfiguredNic, 'fixedAddresses'>)[];
   readonly agent: GuestFacts['agent'];
-  /** All interfaces that the guest has, under its own names; `null` when nobody reported. */
+  /** All interfaces under the guest's own names. `null` if they were not reported. */
   readonly reported: readonly ReportedInterface[] | null;
 }
 
 /**
- * Asks the agent of a machine, or the host of a container, for addresses. Never rejects: an agent that does not run and a path
- * that this release has not are no reason to leave a guest out.
+ * Reads IP addresses from a VM's guest agent or a container's host. Never rejects, because a stopped agent or an
+ * older Proxmox version is no reason to omit the guest.
  *
  * @param path `/nodes/{node}/{qemu|lxc}/{vmid}`
  */
@@ -49,14 +49,14 @@ export async function readGuestInside(
   }
 }
 
-/** Proxmox answers with a plain error when the agent does not; anything else is between us and the node, and says nothing of it. */
+/** Proxmox returns a plain 500 when the agent does not respond. Other errors occur before the agent is reached. */
 function agentThatFails(error: unknown): GuestInside['agent'] {
   if (!(error instanceof HttpFailure)) return 'unknown';
   if (error.code === 'forbidden') return 'forbidden';
   return error.code === 'httpError' && error.httpStatus === 500 ? 'silent' : 'unknown';
 }
 
-/** Name that a guest gives itself; of a container its configuration has it. `null` when nobody reports. */
+/** Returns the host name from the guest agent, or from a container's configuration. `null` if it is unknown. */
 export async function readHostName(
   path: string,
   configured: ConfiguredParts,
@@ -68,8 +68,8 @@ export async function readHostName(
 }
 
 /**
- * Interfaces in the guest are known by their MAC address, which bridges and VLANs on a card share with it; those that have none of
- * ours (tunnels, containers) count for nothing.
+ * Matches the guest's interfaces by MAC address, which bridges and VLANs share with their network device. Interfaces
+ * without a configured MAC address, such as tunnels, are ignored.
  */
 function withAddresses(
   { fixedAddresses, ...nic }: ConfiguredNic,

@@ -5,9 +5,11 @@ import type { GuestSnapshot } from '../../contract/model/guestSnapshot.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { readableConfig } from '../../pve/guestDetail.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
+import { collectMessages } from '../collect/collectMessages.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
+import { detailReadMessages } from './detailReadMessages.ts';
 
-/** Reads the configuration that a snapshot of a guest keeps. Never rejects for what Proxmox answers. */
+/** Reads the guest configuration stored in a Proxmox snapshot. Proxmox errors are returned in the result. */
 export async function readGuestSnapshot(
   { key, get }: ClusterPaths,
   records: FleetRecords,
@@ -20,12 +22,17 @@ export async function readGuestSnapshot(
   });
   const guest = records.guests.find((candidate) => candidate.vmid === vmid);
   if (guest === undefined || guest.node === null)
-    return reply(null, fleetError('httpError', `${key} lists no guest ${vmid}.`, { httpStatus: 404 }));
+    return reply(
+      null,
+      fleetError('httpError', detailReadMessages.guestNotFound({ cluster: key, vmid }), { httpStatus: 404 }),
+    );
   const node = records.nodes.find(({ name }) => name === guest.node);
   if (node?.online === false)
     return reply(
       null,
-      fleetError('nodeUnreachable', `${node.name} is offline.`, { sinceMs: node.lostSinceMs }),
+      fleetError('nodeUnreachable', collectMessages.nodeOffline({ node: node.name }), {
+        sinceMs: node.lostSinceMs,
+      }),
     );
   const kind = guest.kind === 'lxc' ? 'lxc' : 'qemu';
   const path = `/nodes/${encodeURIComponent(guest.node)}/${kind}/${vmid}/snapshot/${encodeURIComponent(snapshot)}/config`;
@@ -33,9 +40,7 @@ export async function readGuestSnapshot(
     const config = readableConfig(await get(path));
     return reply(
       config,
-      config === null
-        ? fleetError('unexpectedShape', 'the configuration of the snapshot has another form than expected')
-        : null,
+      config === null ? fleetError('unexpectedShape', detailReadMessages.malformedSnapshotConfig()) : null,
     );
   } catch (error) {
     return reply(null, toFleetError(error, clock.now(), null));

@@ -8,9 +8,10 @@ import type { StorageDetail, ThinPool } from '../../contract/model/storageDetail
 import { readStorageFills, readThinPlaces, readThinPools } from '../../pve/clusterRecords.ts';
 import type { ClusterPaths } from '../clusterPaths.ts';
 import { toFleetError } from '../collect/toFleetError.ts';
+import { detailReadMessages } from './detailReadMessages.ts';
 import type { GuestAddressIndex } from './guestAddressIndex.ts';
 
-/** How long the configurations of guests are waited for; those that are late come with the next reading, milliseconds. */
+/** How long to wait for guest configurations. Late ones appear in the next response. */
 const guestsWaitMs = 2_000;
 
 interface Part<T> {
@@ -18,7 +19,10 @@ interface Part<T> {
   readonly error: FleetError | null;
 }
 
-/** Reads how full a storage is and was, its thin pool, and which guests have disks there; each part fails alone. */
+/**
+ * Reads a storage's usage and history, its thin pool, and the guests with disks on it. Each part can fail
+ * independently.
+ */
 export async function readStorageDetail(
   { get }: ClusterPaths,
   records: FleetRecords,
@@ -28,13 +32,13 @@ export async function readStorageDetail(
 ): Promise<StorageDetail> {
   const { storage, timeframe } = wanted;
   const able = records.nodes.filter(({ name, online }) => storage.nodes.includes(name) && online === true);
-  // One that reports nothing of the storage would wait for it.
+  // Prefer a node that reports the storage, because other nodes would block on it.
   const node = able.find(({ name }) => !storage.silentNodes.includes(name)) ?? able[0];
   const read = async <T>(path: string, parse: (data: unknown) => T | null): Promise<Part<T>> => {
     if (node === undefined)
       return {
         value: null,
-        error: fleetError('nodeUnreachable', 'No node that has this storage is online.'),
+        error: fleetError('nodeUnreachable', detailReadMessages.storageNodesOffline()),
       };
     try {
       const value = parse(await get(path));
@@ -77,7 +81,7 @@ export async function readStorageDetail(
   };
 }
 
-const notUnderstood = fleetError('unexpectedShape', 'the answer has another form than expected');
+const notUnderstood = fleetError('unexpectedShape', detailReadMessages.malformedResponse());
 
 async function readThinPool(
   name: string,

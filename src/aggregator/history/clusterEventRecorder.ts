@@ -12,11 +12,14 @@ export interface ChronicleOptions extends ClusterTasksOptions {
   readonly store: HistoryStore;
 }
 
-/** How often a good reading is noted in the store at least, milliseconds. */
+/** How often a successful poll is recorded in the store when nothing changes. */
 const seeEveryMs = 15_000;
-/** Pause before a store that failed is tried again, milliseconds. */
+/** The delay before retrying a failed store. */
 const retryMs = 5_000;
-/** Moves that wait for a store that fails. With more, waiting is given up and the next picture is compared afresh. */
+/**
+ * How many changes are queued while the store is failing. Beyond that, they are dropped and the next snapshot is
+ * compared in full.
+ */
 const maxPending = 20_000;
 const batchSize = 500;
 
@@ -38,7 +41,7 @@ export class ClusterEventRecorder implements Disposable {
   #cluster: Cluster | null = null;
   #lanes: Map<string, Lane> | null = null;
   #loading: Promise<void> | null = null;
-  /** True when the next comparison must look at every record. */
+  /** Whether the next comparison must cover every record. */
   #isDirty = true;
   #sightKey = '';
   readonly #lastReported: LastReported = new Map();
@@ -54,7 +57,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#tasks = new ClusterTasks(options);
   }
 
-  /** Takes up changed records of this cluster, as the collector reports them. */
+  /** Applies the changed and removed records that the collector reports for this cluster. */
   note(changed: FleetRecords, removed: readonly string[]): void {
     const { guests, resources } = this.#records;
     const goneNames = new Map<number, string>();
@@ -77,7 +80,7 @@ export class ClusterEventRecorder implements Disposable {
     this.#compare(this.#cluster, this.#lanes, changed, removed, goneNames);
   }
 
-  /** Resolves when the changes noted so far are written, or could not be. */
+  /** Resolves when all queued changes were written or the write has failed. */
   async settle(): Promise<void> {
     await this.#loading;
     await this.#writing;
@@ -98,7 +101,7 @@ export class ClusterEventRecorder implements Disposable {
   async #load(): Promise<void> {
     try {
       const lanes = await this.#options.store.lanes(this.#options.key);
-      this.#lanes = new Map(lanes.map((lane) => [lane.lane, lane]));
+      this.#lanes = new Map(lanes.map((last) => [last.lane, last]));
       this.#lastGoodMs = this.#lanes.get('reading')?.seenAtMs ?? this.#lastGoodMs;
     } catch (error) {
       this.#noteFailure(error);
@@ -115,7 +118,7 @@ export class ClusterEventRecorder implements Disposable {
     goneNames: ReadonlyMap<number, string> = new Map(),
   ): void {
     const { freshness } = cluster;
-    // The moment of the round, not of the comparison, which may come late.
+    // Use the time of the round, because the comparison may run later.
     const atMs = freshness.lastAttemptMs;
     if (atMs === null) return;
     const lostNodes = this.#lostNodes();
@@ -148,7 +151,7 @@ export class ClusterEventRecorder implements Disposable {
     });
   }
 
-  /** What came while the last write was under way waits for nothing but its own turn. */
+  /** Writes the changes that arrived during the last write. */
   #compareAgain(): void {
     if (this.#cluster !== null && this.#lanes !== null)
       this.#compare(this.#cluster, this.#lanes, emptyRecords(), []);
@@ -194,19 +197,19 @@ export class ClusterEventRecorder implements Disposable {
     if (isGood) this.#tasks.readIfDue(hasMoved);
   }
 
-  /** Another aggregator may know better; then all of the next picture is compared with what it knew. */
+  /** Adopts the stored states. If another aggregator has changed one, the next comparison covers every record. */
   #adopt(lanes: readonly Lane[]): void {
     const waiting = new Set(this.#pending.map(({ lane }) => lane));
-    for (const lane of lanes) {
-      const own = this.#lanes?.get(lane.lane);
-      if (waiting.has(lane.lane)) continue;
-      if (own === undefined || !isSame(own, lane)) this.#isDirty = true;
-      this.#lanes?.set(lane.lane, lane);
+    for (const stored of lanes) {
+      const own = this.#lanes?.get(stored.lane);
+      if (waiting.has(stored.lane)) continue;
+      if (own === undefined || !isSame(own, stored)) this.#isDirty = true;
+      this.#lanes?.set(stored.lane, stored);
     }
   }
 
   #noteFailure(error: unknown): void {
-    this.#options.logger.warn('the timeline cannot be written; it is tried again', {
+    this.#options.logger.warn('could not write the timeline; retrying', {
       cluster: this.#options.key,
       error,
     });
@@ -219,7 +222,7 @@ export class ClusterEventRecorder implements Disposable {
   }
 
   #giveUpWaiting(): void {
-    this.#options.logger.error('too much waits for the timeline, so that what waits is left out', {
+    this.#options.logger.error('too many timeline changes are queued; dropping them', {
       cluster: this.#options.key,
       moves: this.#pending.length,
     });

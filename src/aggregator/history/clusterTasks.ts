@@ -6,7 +6,7 @@ import type { HistoryStore } from './historyStore.ts';
 import { toSeenTasks } from './taskEvents.ts';
 
 export interface ClusterTasksOptions {
-  /** Of the cluster. */
+  /** The cluster's key. */
   readonly key: string;
   readonly store: Pick<HistoryStore, 'saveTasks'>;
   readonly readTasks: () => Promise<Reading>;
@@ -14,24 +14,24 @@ export interface ClusterTasksOptions {
   readonly logger: Logger;
 }
 
-/** How often tasks are read: right after something moved, and otherwise, milliseconds. */
+/** How often tasks are read shortly after a change, and at other times. */
 const soonMs = 5_000;
 const everyMs = 30_000;
 
-/** Adds a cluster's tasks to its timeline, beside its other events: a list that is slow holds nothing up. */
+/** Adds a cluster's tasks to its timeline. It runs in the background, so a slow task list does not delay other events. */
 export class ClusterTasks {
   readonly #options: ClusterTasksOptions;
   #lastMs = Number.NEGATIVE_INFINITY;
   #movedMs = Number.NEGATIVE_INFINITY;
   #isReading = false;
-  /** Tasks that were saved with their end. */
+  /** The UPIDs of finished tasks that are already stored. */
   #ended = new Set<string>();
 
   constructor(options: ClusterTasksOptions) {
     this.#options = options;
   }
 
-  /** @param hasMoved whether something changed, which tasks may explain. */
+  /** @param hasChanged whether the cluster's state changed, which a task may explain. */
   readIfDue(hasMoved: boolean): void {
     const nowMs = this.#options.clock.monotonicMs();
     if (hasMoved) this.#movedMs = nowMs;
@@ -40,15 +40,13 @@ export class ClusterTasks {
     this.#isReading = true;
     const { key, logger } = this.#options;
     this.#read()
-      .catch((error: unknown) =>
-        logger.debug('tasks could not be added to the timeline', { cluster: key, error }),
-      )
+      .catch((error: unknown) => logger.debug('could not add tasks to the timeline', { cluster: key, error }))
       .finally(() => {
         this.#isReading = false;
       });
   }
 
-  /** Whether tasks were read since the last change, and once more when all that led to it are listed. */
+  /** Whether tasks were read after the last change, and again after Proxmox had time to list all related tasks. */
   #isExplained(nowMs: number): boolean {
     const listedMs = this.#movedMs + listedWithinMs;
     return this.#lastMs >= (nowMs < listedMs ? this.#movedMs : listedMs);
@@ -57,7 +55,7 @@ export class ClusterTasks {
   async #read(): Promise<void> {
     const { store, key, readTasks } = this.#options;
     const reading = await readTasks();
-    // Without the right to see tasks there are none in the timeline, and the rest is as good as before.
+    // Without the privilege to see tasks, the timeline simply has none.
     if (reading.state !== 'read') return;
     const tasks = toSeenTasks(reading.rows);
     const fresh = tasks.filter(({ upid }) => !this.#ended.has(upid));

@@ -16,30 +16,32 @@ import {
 } from './observe.ts';
 import { type Sight, sightOf, type WatchedList } from './sight.ts';
 
-/** What is known of one cluster's subjects, by lane. */
+/** Derives timeline changes by comparing a cluster's records with the last known states. */
+
+/** The last known states of a cluster, by subject. */
 export type KnownLanes = ReadonlyMap<string, Lane>;
 
 /**
- * When a lane or list that is not reported now was reported last, by its name; kept from one comparison to the next, so that a
- * change seen afterwards is not taken for a recent one.
+ * When each currently unreported subject or list was last reported. It is kept between comparisons, so that a change
+ * that is seen later is not dated as recent.
  */
 export type LastReported = Map<string, number | null>;
 
 export interface Comparison {
   readonly cluster: Cluster;
-  /** Names of nodes that are lost: Proxmox repeats the last run state of their guests for minutes. */
+  /** The names of offline nodes. Proxmox keeps reporting their guests' last status for minutes. */
   readonly lostNodes: ReadonlySet<string>;
   readonly lastReported: LastReported;
-  /** Records to look at: the changed ones, or all of the cluster when {@link isWhole}. */
+  /** The records to compare: the changed ones, or all of them if `isFull` is set. */
   readonly records: Omit<FleetRecords, 'clusters'>;
-  /** True when what is absent from the records is gone. */
+  /** Whether a subject that is absent from the records has been removed. */
   readonly isWhole: boolean;
-  /** Ids of records that are gone. */
+  /** The IDs of removed records. */
   readonly removed: readonly string[];
-  /** Names that the guests among them had, by VMID. */
+  /** The names of removed guests, by VMID. */
   readonly goneNames: ReadonlyMap<number, string>;
   readonly atMs: number;
-  /** When the cluster was read well before; `null`: never. */
+  /** The previous successful poll, or `null` if there was none. */
   readonly afterMs: number | null;
 }
 
@@ -64,7 +66,7 @@ const kinds: Readonly<Record<WatchedList, FleetEventKind>> = {
   groups: 'rule',
 };
 
-/** Compares a picture with what was known, and gives what moved, in no order that means something. */
+/** Returns the state changes in a snapshot, in no particular order. */
 export function compareCluster(known: KnownLanes, comparison: Comparison): LaneMove[] {
   const { cluster, atMs, afterMs, lastReported } = comparison;
   const sight = sightOf(cluster);
@@ -88,9 +90,9 @@ export function compareCluster(known: KnownLanes, comparison: Comparison): LaneM
     });
   };
 
-  // Of these there is one each, so that the first sight of one never means that it is new.
+  // These subjects always exist, so their first observation is not an event.
   for (const seen of observeCluster(cluster, sight)) note(seen, true, afterMs);
-  // Nor of these: that a node or a resource is new is an event of its own.
+  // The same applies here, because a new node or resource has its own event.
   for (const node of comparison.records.nodes) note(observeLrm(node, sight), true, afterMs);
   for (const resource of comparison.records.resources) note(observeWanted(resource, sight), true, afterMs);
   for (const { list, observations } of listsOf(known, comparison, sight)) {
@@ -100,7 +102,7 @@ export function compareCluster(known: KnownLanes, comparison: Comparison): LaneM
       continue;
     }
     const isFirst = !known.has(all);
-    // Part of a cluster cannot begin the record of the whole.
+    // A partial list cannot serve as the baseline.
     if (isFirst && (!comparison.isWhole || sight[list] !== 'whole')) continue;
     const listReportedMs = lastReported.get(all) ?? afterMs;
     for (const seen of observations) note(seen, isFirst, listReportedMs);
@@ -130,7 +132,7 @@ function listsOf(known: KnownLanes, { records, lostNodes }: Comparison, sight: S
   ];
 }
 
-/** What left a list that was read as a whole by somebody whom a majority stands behind. */
+/** Returns the subjects that were removed from a list. This requires a complete list from a quorate node. */
 function departures(known: KnownLanes, comparison: Comparison, sight: Sight, list: WatchedList): LaneMove[] {
   const { records, isWhole, removed, goneNames, atMs, afterMs } = comparison;
   if (sight.isQuorate !== true || sight[list] !== 'whole') return [];
@@ -162,14 +164,14 @@ function departures(known: KnownLanes, comparison: Comparison, sight: Sight, lis
   });
 }
 
-/** The list a lane's subject is a member of; `null` for single subjects. */
+/** Returns the list that a subject belongs to, or `null` for cluster-wide subjects. */
 function listOf(lane: string): WatchedList | null {
   for (const list of ['nodes', 'guests', 'rules', 'groups'] as const)
     if (lane.startsWith(prefixes[list])) return list;
   return /^(vm|ct):/.test(lane) ? 'services' : null;
 }
 
-/** Record ids are `kind:cluster/name`. */
+/** Record IDs have the format `kind:cluster/name`. */
 function laneOfRecord(id: string): string | null {
   const match = /^(node|guest|rule|group|ha):[^/]+\/(.+)$/.exec(id);
   if (match?.[1] === undefined || match[2] === undefined) return null;

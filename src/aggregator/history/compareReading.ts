@@ -1,10 +1,12 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Lane, LaneMove } from './historyStore.ts';
 
-/** A pause shorter than this is none: a restart, or a cluster that is read seldom. */
+/** Timeline events about the aggregator's own polling of a cluster. */
+
+/** Shorter gaps are not reported. They result from a restart or a long poll interval. */
 const shortestPauseMs = 60_000;
 
-/** How many rounds must fail before reading counts as lost. */
+/** How many rounds must fail before the connection counts as lost. */
 const failuresForLost = 2;
 
 const readingMove = {
@@ -17,10 +19,10 @@ const readingMove = {
 } as const;
 
 /**
- * Our own sight of a cluster as events: lost when rounds fail, paused when nobody asked for longer than a short while. They
- * bound the time in which nothing is known, and say nothing about the cluster.
+ * Returns events that mark gaps in the timeline: `lost` when rounds fail, and `paused` when the cluster was not
+ * polled for a while. They do not describe the cluster itself.
  *
- * @param lastGoodMs when the cluster was last read well before this round, by any aggregator.
+ * @param lastGoodMs the last successful poll by any aggregator before this round.
  */
 export function compareReading(
   known: Lane | undefined,

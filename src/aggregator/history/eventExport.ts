@@ -23,7 +23,7 @@ const columns = [
   'id',
 ] as const;
 
-/** Events as a file, newest first: JSON as the contract has them, or CSV (RFC 4180) with a header and ISO times in UTC. */
+/** Exports timeline events, newest first, as JSON or as CSV (RFC 4180) with a header and ISO times in UTC. */
 export async function* exportEvents(
   store: HistoryStore,
   filter: HistoryFilter,
@@ -31,7 +31,7 @@ export async function* exportEvents(
 ): AsyncGenerator<string> {
   const isCsv = format === 'csv';
   let isFirst = true;
-  // Header and first page leave together, so that a store that fails is noticed before anything is sent.
+  // The header is sent with the first page, so that a store failure is detected before anything is sent.
   let text = isCsv ? `${columns.join(',')}\r\n` : '[';
   for (let before: HistoryPosition | null = null; ; ) {
     const { events, next }: Awaited<ReturnType<HistoryStore['page']>> = await store.page(
@@ -47,7 +47,7 @@ export async function* exportEvents(
     text = '';
     if (next === null) break;
     before = next;
-    // SQLite answers at once: without this a long timeline would keep every other request waiting.
+    // SQLite is synchronous, so a long timeline would otherwise block all other requests.
     await nextTurn();
   }
   if (!isCsv) yield '\n]\n';

@@ -10,12 +10,12 @@ import type { HistoryStore } from './historyStore.ts';
 
 export interface HistoryRecorderOptions {
   readonly collector: Pick<FleetCollector, 'snapshot' | 'onDidChange' | 'watch'>;
-  /** Those that are read now. */
+  /** The current clusters. */
   readonly clusters: readonly { readonly key: string; readonly readTasks: () => Promise<Reading> }[];
   readonly store: HistoryStore;
   readonly config: HistoryConfig;
   readonly clock: Clock;
-  /** What time the clusters have, milliseconds since the epoch; `null` when none reports. */
+  /** Returns the current time according to a cluster, in epoch milliseconds, or `null` if none responds. */
   readonly askTime: () => Promise<number | null>;
   readonly logger: Logger;
 }
@@ -23,16 +23,16 @@ export interface HistoryRecorderOptions {
 export interface HistoryRecorder {
   readonly store: HistoryStore;
   readonly config: HistoryConfig;
-  /** Resolves when what was seen so far is written. */
+  /** Resolves when all changes observed so far are written. */
   settle(): Promise<void>;
   dispose(): Promise<void>;
 }
 
 const pruneEveryMs = 3_600_000;
-/** Pause before the clusters are asked for the time again when none reported it, milliseconds. */
+/** The delay before retrying when no cluster reported its time. */
 const askAgainMs = 300_000;
 
-/** Writes the timeline of every cluster from the changes that the collector reports, and removes what is too old. */
+/** Records the timeline of every cluster from the collector's deltas, and prunes old events. */
 export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder {
   const { collector, store, config, clock, logger } = options;
   const chronicles = new Map<string, ClusterEventRecorder>();
@@ -47,7 +47,7 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
     return chronicle;
   };
   let closing: Promise<unknown> = Promise.resolve();
-  /** That a cluster is no longer read says nothing of what it consists of. */
+  /** Removing a cluster from the aggregator must not be recorded as the removal of its nodes and guests. */
   const close = (key: string): void => {
     const chronicle = chronicles.get(key);
     if (chronicle === undefined) return;
@@ -74,8 +74,8 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
   let isDisposed = false;
   const retentionMs = config.retentionDays * 86_400_000;
   /**
-   * Removes by age only what is old by the time of a cluster as well: this machine may have started with a wrong clock. No
-   * cluster is asked while nothing is that old.
+   * Prunes by age only if a cluster's clock agrees, because this machine may have started with a wrong clock. No
+   * cluster is queried unless some events look old enough.
    */
   const removeOld = async (): Promise<void> => {
     const recorded = await store.recorded().catch(() => []);
@@ -86,7 +86,7 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
     pruning = clock.setTimeout(prune, hasOld && timeMs === null ? askAgainMs : pruneEveryMs);
     running = store
       .prune(beforeMs, config.maxRows)
-      .catch((error) => logger.warn('old events of the timeline could not be removed', { error }));
+      .catch((error) => logger.warn('could not prune the timeline', { error }));
   };
   const prune = (): void => {
     void removeOld();

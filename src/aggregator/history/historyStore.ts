@@ -1,40 +1,42 @@
 import type { FleetEvent, FleetEventKind } from '../../contract/model/fleetEvent.ts';
 
+/** The storage interface of the timeline, and the rules that its implementations share. */
+
 /**
- * What a subject (a node, a service, the quorum, …) was seen as last. Lanes are what successive pictures are compared
- * with, so they outlive the process where events do: a restart repeats nothing.
+ * The last known state of a subject, such as a node, an HA resource or quorum. Snapshots are compared with these
+ * states. They are stored with the events, so a restart does not repeat events.
  */
 export interface Lane {
-  /** The event's `subject`; `all:…` says that a whole list was seen once, so that what comes later is new. */
+  /** The event's `subject`. An `all:…` subject marks that a list has a baseline, so later members are new. */
   readonly lane: string;
-  /** Empty: it exists, but its state was never reported. */
+  /** Empty if the subject exists but its state was never reported. */
   readonly state: string;
   readonly node: string | null;
-  /** When it came to be so, epoch milliseconds. */
+  /** When the subject entered this state, in epoch milliseconds. */
   readonly atMs: number;
-  /** On the lane `reading`: when any aggregator last read the cluster well. */
+  /** For the subject `reading`: when any aggregator last read the cluster successfully. */
   readonly seenAtMs: number | null;
 }
 
-/** A subject seen in another state than before. */
+/** An observed change in the state of a subject. */
 export interface LaneMove {
   readonly lane: string;
   readonly kind: FleetEventKind;
   readonly state: string;
   readonly node: string | null;
   readonly atMs: number;
-  /** When the state before was last seen; `null`: not known. */
+  /** When the previous state was last observed, or `null` if unknown. */
   readonly afterMs: number | null;
   readonly vmid: number | null;
   readonly name: string | null;
   readonly detail: string | null;
-  /** True where there is nothing to compare with: the lane begins without an event. */
+  /** True if there is no previous state, so the state is stored without an event. */
   readonly isSilent: boolean;
-  /** Not to be reported when somebody read the cluster well after this moment, epoch milliseconds. */
+  /** Skip this change if any aggregator read the cluster successfully after this time, in epoch milliseconds. */
   readonly unlessSeenAfterMs?: number;
 }
 
-/** A task as Proxmox lists it. Identified by its UPID, so that it is kept once whoever saw it. */
+/** A Proxmox task. Its UPID identifies it, so it is stored once across all aggregators. */
 export interface SeenTask {
   readonly upid: string;
   readonly type: string;
@@ -50,13 +52,13 @@ export interface HistoryFilter {
   readonly cluster?: string | undefined;
   readonly vmid?: number | undefined;
   readonly node?: string | undefined;
-  /** Empty: every kind. */
+  /** Empty matches every kind. */
   readonly kinds?: readonly FleetEventKind[] | undefined;
   readonly sinceMs?: number | undefined;
   readonly untilMs?: number | undefined;
 }
 
-/** Place of an event in the list, newest first. */
+/** The position of an event in the list, which is sorted newest first. */
 export interface HistoryPosition {
   readonly atMs: number;
   readonly row: number;
@@ -64,39 +66,39 @@ export interface HistoryPosition {
 
 export interface HistoryPage {
   readonly events: FleetEvent[];
-  /** Where to go on; `null` at the end. */
+  /** The cursor for the next page, or `null` on the last page. */
   readonly next: HistoryPosition | null;
 }
 
-/** Where events are kept. */
+/** Stores timeline events and last known states. */
 export interface HistoryStore {
   readonly kept: 'store' | 'memory';
   lanes(cluster: string): Promise<Lane[]>;
   /**
-   * Writes moves in their order and their events, each once however many aggregators saw it: a lane that is already there
-   * makes no event, and an older sight than the lane's gives way.
+   * Applies changes in order and writes their events. Each event is written once across all aggregators: a change
+   * that is already stored, or older than the stored state, is skipped.
    *
-   * @returns the lanes of the moves as they are now.
+   * @returns the resulting states of the affected subjects.
    */
   apply(cluster: string, moves: readonly LaneMove[]): Promise<Lane[]>;
-  /** Notes that the cluster was read well, and gives the lane `reading` as it is now. */
+  /** Records a successful poll, and returns the current state of the subject `reading`. */
   see(cluster: string, atMs: number): Promise<Lane | null>;
   saveTasks(cluster: string, tasks: readonly SeenTask[]): Promise<void>;
-  /** Newest first; events of one moment in the opposite order of their writing. */
+  /** Returns events newest first. Events with the same time are in reverse insertion order. */
   page(filter: HistoryFilter, before: HistoryPosition | null, limit: number): Promise<HistoryPage>;
-  /** From when on each cluster's events are complete but for the holes that `reading` events tell. */
+  /** Returns since when each cluster's events are complete, apart from the gaps that `reading` events mark. */
   recorded(): Promise<{ readonly cluster: string; readonly sinceMs: number }[]>;
-  /** Removes events before a moment, and the oldest ones beyond a number of rows. */
+  /** Deletes events before a time, and the oldest events beyond a row limit. */
   prune(beforeMs: number, maxRows: number): Promise<void>;
 }
 
-/** What becomes of a lane that a move meets. */
+/** Whether a change is stored with an event, stored without one, or skipped. */
 export type MoveVerdict = 'event' | 'silent' | 'skip';
 
-/** By how much the clocks of aggregators over one store may differ, milliseconds. */
+/** The tolerated clock difference between aggregators that share a store. */
 export const clockSlackMs = 5 * 60_000;
 
-/** The one rule by which both kinds of store accept a move. */
+/** Decides how to store a change. Both store implementations use this rule. */
 export function judgeMove(move: LaneMove, known: Lane | undefined, nowMs: number): MoveVerdict {
   if (known === undefined) return move.isSilent ? 'silent' : 'event';
   if (known.state === '') return 'silent';
@@ -109,7 +111,7 @@ export function judgeMove(move: LaneMove, known: Lane | undefined, nowMs: number
   return 'event';
 }
 
-/** Whether nothing changed; a node nobody reported is no other node. */
+/** Whether two states are equal. An unknown node matches any node. */
 export function isSame(
   a: { readonly state: string; readonly node: string | null },
   b: { readonly state: string; readonly node: string | null },
@@ -117,7 +119,7 @@ export function isSame(
   return a.state === b.state && (a.node === null || b.node === null || a.node === b.node);
 }
 
-/** Name of a lane's event, the same on every aggregator. */
+/** Returns the ID of an event, which is the same on every aggregator. */
 export function eventId(cluster: string, lane: string, seq: number): string {
   return `${cluster}/${lane}#${seq}`;
 }

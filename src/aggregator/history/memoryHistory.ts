@@ -20,16 +20,17 @@ interface Row {
 }
 
 /**
- * The timeline of an aggregator without a store: the newest events, until the process ends.
+ * Creates the in-memory timeline of an aggregator without a store. It keeps the newest events until the process
+ * exits.
  *
- * @param maxRows events kept at most.
+ * @param maxRows the maximum number of events.
  */
 export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = systemClock): HistoryStore {
   const clusters = new Map<string, Map<string, Lane & { readonly seq: number }>>();
   const rows: Row[] = [];
   const taskRows = new Map<string, Row>();
   let written = 0;
-  /** Events before this moment were dropped, or may have been. */
+  /** Events before this time may have been dropped. */
   let droppedBeforeMs = 0;
 
   const lanesOf = (cluster: string) => {
@@ -37,7 +38,7 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
     clusters.set(cluster, lanes);
     return lanes;
   };
-  /** Keeps the list in the order in which it is read. */
+  /** Inserts an event in chronological order. */
   const insert = (event: FleetEvent): Row => {
     written += 1;
     const row = { row: written, event };
@@ -121,7 +122,7 @@ export function memoryHistory(maxRows: number, clock: Pick<Clock, 'now'> = syste
   }
 }
 
-/** The later of two sights; one that lies far ahead of now was written by a clock that was wrong. */
+/** Returns the later timestamp. A stored one that is far in the future came from a wrong clock and is replaced. */
 function laterSight(knownMs: number | null, atMs: number): number {
   return knownMs === null || knownMs > atMs + clockSlackMs ? atMs : Math.max(atMs, knownMs);
 }

@@ -4,13 +4,16 @@ import type { FleetEventKind } from '../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
+import { historyEventMessages } from './historyEventMessages.ts';
 import type { Sight } from './sight.ts';
 
-/** What a record says of a subject. */
+/** Extracts the state of each timeline subject from the fleet records. */
+
+/** The observed state of a subject. */
 export interface Observation {
   readonly lane: string;
   readonly kind: FleetEventKind;
-  /** Empty when nobody reported. */
+  /** Empty if the state was not reported. */
   readonly state: string;
   readonly node: string | null;
   readonly vmid: number | null;
@@ -20,7 +23,7 @@ export interface Observation {
 
 const plain = { node: null, vmid: null, name: null, detail: null };
 
-/** Quorum, quorum device, master and arming, as far as they were reported. */
+/** Observes quorum, the quorum device, the HA master and the arm state. */
 export function observeCluster(cluster: Cluster, sight: Sight): Observation[] {
   const { quorum, master, fencing, sections } = cluster;
   const statusRead = sight.isQuorate !== null;
@@ -36,7 +39,7 @@ export function observeCluster(cluster: Cluster, sight: Sight): Observation[] {
       detail:
         quorum.votes === null || quorum.expectedVotes === null
           ? null
-          : `${quorum.votes} of ${quorum.expectedVotes} votes`,
+          : historyEventMessages.votes({ votes: quorum.votes, expected: quorum.expectedVotes }),
     },
     {
       ...plain,
@@ -62,6 +65,7 @@ export function observeCluster(cluster: Cluster, sight: Sight): Observation[] {
   ];
 }
 
+/** Observes a node's membership and HA state. */
 export function observeNode(node: ClusterNode, sight: Sight): Observation {
   return {
     ...plain,
@@ -80,13 +84,13 @@ function nodeState(node: ClusterNode, sight: Sight): string {
   return node.online ? 'online' : 'offline';
 }
 
-/** What a node's local manager is up to, as far as a majority reports it. */
+/** Observes the state of a node's LRM. It counts only if a quorate node reports it. */
 export function observeLrm({ name, lrm }: ClusterNode, sight: Sight): Observation {
   const isReported = sight.services !== 'none' && lrm !== null && lrm.state !== 'unknown';
   return { ...plain, lane: `lrm:${name}`, kind: 'node', state: isReported ? lrm.state : '', node: name };
 }
 
-/** What somebody wants of a resource. Where it runs is no part of that, so that a move is no change of the wish. */
+/** Observes the requested state of an HA resource. The node is omitted, so a migration does not count as a change. */
 export function observeWanted(resource: HaResource, sight: Sight): Observation {
   const { sid, requestState, vmid, name } = resource;
   const wanted = requestState === 'enabled' ? 'started' : requestState;
@@ -94,6 +98,7 @@ export function observeWanted(resource: HaResource, sight: Sight): Observation {
   return { ...plain, lane: `wanted:${sid}`, kind: 'service', state, vmid, name };
 }
 
+/** Observes the actual state and node of an HA resource. */
 export function observeService(resource: HaResource): Observation {
   return {
     ...plain,
@@ -107,10 +112,10 @@ export function observeService(resource: HaResource): Observation {
 }
 
 /**
- * Run state of a guest. Of one on a lost node Proxmox repeats the last state for minutes and then says `unknown`, so it is
- * `nodeLost` from the moment its node is, unless it was off before.
+ * Observes the status of a guest. For a guest on an offline node, Proxmox repeats the last status for minutes and
+ * then reports `unknown`. Such a guest is `nodeLost` as soon as its node is offline, unless it was already stopped.
  *
- * @param before its state as it was seen last.
+ * @param before the guest's last known state.
  */
 export function observeGuest(guest: Guest, lostNodes: ReadonlySet<string>, before: string): Observation {
   const isOnLostNode = guest.node !== null && lostNodes.has(guest.node);
@@ -126,11 +131,15 @@ export function observeGuest(guest: Guest, lostNodes: ReadonlySet<string>, befor
   };
 }
 
-/** Whether a guest has nothing to lose with its node. */
+/** Whether a guest is unaffected by the failure of its node. */
 function isOff(state: string): boolean {
   return state === '' || state === 'stopped' || state === 'removed';
 }
 
+/**
+ * Observes the definition of an HA rule. The text is stored and compared with later observations, so rewording it would record a
+ * change of every rule after an upgrade.
+ */
 export function observeRule(rule: HaRule): Observation {
   const verb =
     rule.kind === 'resourceAffinity'
@@ -149,6 +158,7 @@ export function observeRule(rule: HaRule): Observation {
   return { ...plain, lane: `rule:${rule.name}`, kind: 'rule', state: definition(parts) };
 }
 
+/** Observes the definition of an HA group. As with rules, the text must stay stable. */
 export function observeGroup(group: HaGroup): Observation {
   const parts = [
     `nodes ${nodeList(group.nodes)}`,
@@ -172,7 +182,10 @@ function nodeList(nodes: readonly PrioritizedNode[]): string {
 
 const maxDefinition = 400;
 
-/** A definition as one line. What is cut off still counts, by its hash. */
+/**
+ * Joins a definition into one line. A truncated definition gets a hash, so that changes beyond the limit are still
+ * detected.
+ */
 function definition(parts: readonly (string | null)[]): string {
   const text = parts.filter((part) => part !== null).join('; ');
   if (text.length <= maxDefinition) return text;

@@ -1,14 +1,16 @@
 import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 
-/** How much of a list can be believed: all rows, some (others could not be read), or none at present. */
+/** Determines which lists in a snapshot are current and complete enough for the timeline. */
+
+/** Whether all rows of a list are current, only some (others were malformed), or none. */
 export type ListSight = 'whole' | 'partial' | 'none';
 
 /**
- * What a picture may be believed about. A list that could not be read now shows rows of before, and a node without quorum
- * shows HA as it remembers it: neither reports of an event.
+ * The completeness of each list. A failed list shows its previous rows, and a node without quorum shows stale HA
+ * state. Neither may produce events.
  */
 export interface Sight {
-  /** Whether a majority stands behind the picture; `null` when nobody reported. */
+  /** Whether the responding node has quorum. `null` if it is unknown. */
   readonly isQuorate: boolean | null;
   readonly nodes: ListSight;
   readonly guests: ListSight;
@@ -17,9 +19,10 @@ export interface Sight {
   readonly groups: ListSight;
 }
 
-/** Lists whose members come and go. */
+/** The lists whose members can be added and removed. */
 export type WatchedList = Exclude<keyof Sight, 'isQuorate'>;
 
+/** Returns the completeness of a cluster's lists. */
 export function sightOf(cluster: Cluster): Sight {
   const isQuorate = quorateOf(cluster);
   const of = (...names: readonly SectionName[]): ListSight => {
@@ -27,7 +30,7 @@ export function sightOf(cluster: Cluster): Sight {
     return sights.includes('none') ? 'none' : sights.includes('partial') ? 'partial' : 'whole';
   };
   const ifQuorate = (sight: ListSight): ListSight => (isQuorate === true ? sight : 'none');
-  // Before 8.3 a node's HA state comes from the manager status alone.
+  // Before 8.3, only the manager status has the HA state of nodes.
   const { managerStatus, resources } = cluster.sections;
   const managerFails = managerStatus.state === 'failed';
   const nodeStates =
@@ -36,7 +39,7 @@ export function sightOf(cluster: Cluster): Sight {
     isQuorate,
     nodes: isQuorate === null || managerFails ? 'none' : of('status', nodeStates),
     guests: ifQuorate(of('resources')),
-    // States come from the status rows; only with the configuration does an absent one mean that it is gone.
+    // States come from the status rows, but only the configuration proves that a missing resource was removed.
     services: ifQuorate(withConfiguration(of('haStatus'), of('haResources'))),
     rules: ifQuorate(of('haRules')),
     groups: ifQuorate(of('haGroups')),
@@ -52,7 +55,7 @@ function quorateOf(cluster: Cluster): boolean | null {
   switch (cluster.quorum.state) {
     case 'quorate':
     case 'standalone':
-    // Of contradicting nodes the quorate one is shown.
+    // In a split cluster, the data comes from the quorate side.
     case 'split':
       return true;
     case 'notQuorate':

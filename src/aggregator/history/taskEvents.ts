@@ -3,7 +3,7 @@ import { pveTaskRow } from '../../pve/tasks.ts';
 import { parsePveRows } from '../../pve/values.ts';
 import { eventId, type SeenTask } from './historyStore.ts';
 
-/** Rows of `/cluster/tasks`; one without a start is left out, because it has no place in time. */
+/** Parses rows of `/cluster/tasks`. Tasks without a start time are omitted. */
 export function toSeenTasks(rows: readonly unknown[]): SeenTask[] {
   return parsePveRows(pveTaskRow, rows).rows.flatMap((row): SeenTask[] => {
     if (row.starttime === null) return [];
@@ -24,11 +24,12 @@ export function toSeenTasks(rows: readonly unknown[]): SeenTask[] {
   });
 }
 
-/** A UPID is `UPID:node:pid:pstart:starttime:type:id:user:`; the id is the guest's number for tasks about guests. */
+/** A UPID is `UPID:node:pid:pstart:starttime:type:id:user:`. For guest tasks, the ID is the VMID. */
 function aboutOf(upid: string): string {
   return upid.split(':')[6] ?? '';
 }
 
+/** Converts a task to a timeline event. */
 export function taskEvent(cluster: string, task: SeenTask): FleetEvent {
   const subject = `task:${task.upid}`;
   return {

@@ -2,34 +2,40 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 
-/** Whose key a request came with. Never the key itself. */
+/** API key verification, and the keys from the configuration file. */
+
+/** The identity behind an API key. It never includes the key itself. */
 export interface KeyIdentity {
   readonly id: string;
   readonly label: string | null;
-  /** Name of the person or service that acts with it. */
+  /** The person or service that uses the key. */
   readonly actor: string;
   readonly permissions: readonly Permission[];
-  /** Who made the key or rotated it last, and was shown it then; `null` for a key of the configuration. */
+  /** Who created or last rotated the key, and therefore saw it. `null` for a configured key. */
   readonly madeBy: string | null;
-  /** Everybody who could have this key: who made it, who made the key that they made it with, and so on. */
+  /** Everyone who could have obtained this key: its issuer, the issuer of that person's key, and so on. */
   readonly makers: readonly string[];
 }
 
-/** Whether a key is that of NetBox's plugin, for which some answers have a form of their own. People's keys manage others. */
+/**
+ * Whether a key belongs to the NetBox plugin, which gets some responses in its own format. Admin keys never count as
+ * plugin keys.
+ */
 export function isPluginKey({ permissions }: Pick<KeyIdentity, 'permissions'>): boolean {
   return permissions.includes('netbox_plugin') && !permissions.includes('admin');
 }
 
-/** Answers whether a presented key is valid. Where keys come from and how they are stored is the implementation's. */
+/** Verifies API keys from one source. */
 export interface ApiKeyVerifier {
-  /** False while no key exists at all: every protected request is refused then. */
+  /** False while no key exists. All protected requests are rejected then. */
   readonly isConfigured: boolean;
   /**
-   * @param isFresh whether a key that was revoked elsewhere a moment ago must not pass: for requests that change something.
-   * @throws when that cannot be found out.
+   * Returns the identity of a valid key, or `null`. Throws if the key cannot be checked.
+   *
+   * @param bypassCache also reject a key that another process has just revoked. Use it for writes.
    */
   verify(presented: string, isFresh: boolean): Promise<KeyIdentity | null>;
-  /** Id of a key that became invalid; open streams of that key end. */
+  /** Fires with the ID of a key that became invalid, so that its streams can be closed. */
   readonly onDidRevoke: Event<string>;
 }
 
@@ -41,9 +47,9 @@ export interface ConfiguredKey {
 }
 
 /**
- * Keys from a configuration. They are random and at least 32 characters long, so one SHA-256 protects them as well as a
- * slow hash would, without costing a quarter second per request. Every stored digest is compared, in constant time each,
- * so that the time tells neither which key matched nor how much of it.
+ * Creates a verifier for the keys in the configuration. They are random and at least 32 characters long, so a single
+ * SHA-256 is as safe as a slow hash and does not cost 250ms per request. All digests are compared in constant time,
+ * so timing reveals neither which key matched nor how closely.
  */
 export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVerifier {
   const stored = keys.map(({ key, ...rest }, index) => ({
@@ -65,12 +71,12 @@ export function createConfiguredKeys(keys: readonly ConfiguredKey[]): ApiKeyVeri
   };
 }
 
-/** Returns the id of a key from its position in the configuration. */
+/** Returns the ID of a key from its position in the configuration. */
 export function configuredKeyId(index: number): string {
   return `key-${index + 1}`;
 }
 
-/** Keys of several sources; the first that knows a key answers. */
+/** Combines two verifiers. The first one that recognizes a key wins. */
 export function joinKeys(first: ApiKeyVerifier, second: ApiKeyVerifier): ApiKeyVerifier {
   return {
     get isConfigured() {

@@ -6,17 +6,17 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { digestOf, matchesDigest } from './keyFormat.ts';
 
 /**
- * What somebody has to know to store the very first key over HTTP: a secret in a file that only the owner of this process
- * can read. Being on the same machine is not enough, since every program of every user there is.
+ * The secret that is required to register the first API key over HTTP. It is written to a file that only the owner of
+ * this process can read, because any local program can connect to the loopback address.
  */
 export class FirstKeyOffer implements Disposable {
-  /** Where the secret stands. */
+  /** The path of the file with the secret. */
   readonly file: string;
   readonly #digest: string;
 
   /**
-   * @param folder by default the one systemd gives a service: its `/tmp` may be hidden from everybody else.
-   * @throws when the file cannot be written.
+   * @param folder defaults to systemd's runtime directory, because a service's `/tmp` may be private.
+   * @throws if the file cannot be written.
    */
   constructor(folder: string = process.env.RUNTIME_DIRECTORY || tmpdir()) {
     const secret = randomBytes(32).toString('base64url');

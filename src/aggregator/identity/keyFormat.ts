@@ -1,30 +1,32 @@
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 
+/** Generates and hashes API keys. */
+
 const form = /^pbx_([0-9a-f]{12})_[\w-]{43}$/;
 
-/** A new key, and its public part. */
+/** A new key and its public ID. */
 export interface MintedKey {
   readonly id: string;
-  /** Shown once to whoever asked for it, and never stored. */
+  /** Shown to the requester once, and never stored. */
   readonly key: string;
 }
 
-/** Makes a key `pbx_<id>_<secret>` with 256 random bits. A rotated key keeps its id. */
+/** Generates a key `pbx_<id>_<secret>` with 256 random bits. A rotated key keeps its ID. */
 export function mintKey(id: string = randomBytes(6).toString('hex')): MintedKey {
   return { id, key: `pbx_${id}_${randomBytes(32).toString('base64url')}` };
 }
 
 /**
- * Id under which a presented key is stored: its middle part, or for a key of another form (one that a client chose itself
- * at registration) the start of its digest.
+ * Returns the ID under which a key is stored: its middle part, or the start of its digest if the client chose the key
+ * at registration.
  */
 export function keyIdOf(presented: string): string {
   return form.exec(presented)?.[1] ?? sha256(presented).toString('hex', 0, 6);
 }
 
 /**
- * What is stored of a key. Keys are random and long, so that one SHA-256 cannot be turned back; a slow hash would protect
- * them no better and cost a quarter second per request.
+ * Returns the digest that is stored in place of a key. Keys are long and random, so a single SHA-256 cannot be
+ * reversed. A slow hash would add 250ms per request without any benefit.
  */
 export function digestOf(key: string): string {
   return sha256(key).toString('hex');

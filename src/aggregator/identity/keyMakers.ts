@@ -1,14 +1,16 @@
 import { personOf } from '../actorNames.ts';
 import { type Handover, rotationsOf, type StoredKey } from './keyRepository.ts';
 
-/** Who was shown the present secret of a key. */
+/** Traces who could have obtained an API key, so that one person cannot approve their own request with a second key. */
+
+/** Returns who created or last rotated a key, and therefore saw its current secret. */
 export function makerOf({ rotatedBy, createdBy }: StoredKey): string {
   return rotatedBy ?? createdBy;
 }
 
 /**
- * Everybody who can have had a key in hand, however long the chain: its maker, who made a key that this maker could make keys
- * with at that time, and so on.
+ * Returns everyone who could have obtained a key: its issuer, the issuers of the admin keys that this person held at
+ * the time, and so on.
  */
 export function makersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
   const managers = new Map<string, StoredKey[]>();
@@ -18,14 +20,14 @@ export function makersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
     managers.set(name, [...(managers.get(name) ?? []), other]);
   }
   const makers = new Map<string, string>();
-  /** People to look behind, with the time until which they can have made what is in question. */
+  /** The people left to trace, each with the time at which they issued the key in question. */
   const left = [{ name: makerOf(key), untilMs: key.rotatedAtMs ?? key.createdAtMs }];
   const seen = new Set<string>();
   for (let next = left.pop(); next !== undefined; next = left.pop()) {
     const { name, untilMs } = next;
     const person = personOf(name);
     if (!makers.has(person)) makers.set(person, name);
-    // At another moment others had the keys of the same person.
+    // The time is part of the key, because a person's keys can have other issuers at other times.
     if (seen.has(`${untilMs} ${person}`)) continue;
     seen.add(`${untilMs} ${person}`);
     for (const used of managers.get(person) ?? [])
@@ -34,7 +36,10 @@ export function makersOf(key: StoredKey, all: Iterable<StoredKey>): string[] {
   return [...makers.values()];
 }
 
-/** Who had the secret of a key at a moment. In the moment of a rotation both count: the key may have rotated itself. */
+/**
+ * Returns who had seen a key's secret at a given time. At the time of a rotation both count, because the key may have
+ * rotated itself.
+ */
 function holdersAt(key: StoredKey, momentMs: number): Handover[] {
   const handovers = [{ to: key.createdBy, atMs: key.createdAtMs }, ...rotationsOf(key)];
   return handovers.filter(

@@ -7,14 +7,17 @@ import type { AuditJournal } from '../audit/auditJournal.ts';
 import { RefusedChange } from '../audit/refusedChange.ts';
 import type { Dialect } from '../database/dialect.ts';
 import type { KeyRow, StoreSchema } from '../database/schema.ts';
+import { apiKeyMessages } from './apiKeyMessages.ts';
 import { digestOf, keyIdOf, mintKey } from './keyFormat.ts';
+
+/** Creates, rotates and revokes the API keys in the store. */
 
 const handoverSchema = z.object({ to: z.string(), atMs: z.number() });
 
-/** Somebody was shown a secret of a key. */
+/** Records that a key's secret was shown to a person. */
 export type Handover = z.infer<typeof handoverSchema>;
 
-/** A stored key without what could be used as one. */
+/** A stored API key, without its secret. */
 export interface StoredKey {
   readonly id: string;
   readonly actor: string;
@@ -39,13 +42,13 @@ export interface NewKey {
   readonly expiresAtMs: number | null;
 }
 
-/** Who changes a key: stands in the journal. */
+/** The actor that the journal records for a change. */
 export interface KeyChanger {
   readonly actor: string;
   readonly keyId: string | null;
 }
 
-/** A change of keys that is refused; `code` is stable, the text is for a person. */
+/** A rejected key change. `code` is stable, and the message is for the user. */
 export class KeyRefusal extends RefusedChange {
   readonly code: 'unknown_key' | 'already_revoked' | 'last_active_api_key_required' | 'bootstrap_consumed';
 
@@ -62,7 +65,7 @@ export interface KeyRepositoryOptions {
   readonly audit: AuditJournal;
 }
 
-/** Keys in the store. Every change is journaled in the transaction that makes it. */
+/** The API keys in the store. Every change is journaled in the same transaction. */
 export class KeyRepository {
   readonly #options: KeyRepositoryOptions;
 
@@ -70,7 +73,7 @@ export class KeyRepository {
     this.#options = options;
   }
 
-  /** Every key that ever was, newest first. */
+  /** Returns all keys, including revoked ones, newest first. */
   async list(): Promise<StoredKey[]> {
     const rows = await this.#options.db
       .selectFrom('keys')
@@ -81,13 +84,13 @@ export class KeyRepository {
     return rows.map(toStoredKey);
   }
 
-  /** One key, as it is stored now. */
+  /** Returns the current state of one key. */
   async find(id: string): Promise<StoredKey | null> {
     const row = await find(this.#options.db, id);
     return row === undefined ? null : toStoredKey(row);
   }
 
-  /** Makes a key. The result holds the only copy there will ever be. */
+  /** Creates a key. The result holds the only copy of its secret. */
   async create(
     wanted: NewKey,
     by: KeyChanger,
@@ -101,10 +104,10 @@ export class KeyRepository {
   }
 
   /**
-   * Stores the first key of all, which may then make others. Only one caller ever succeeds, over all processes.
+   * Stores the very first key, which can then create others. Only one caller succeeds, across all processes.
    *
-   * @param key as chosen by the caller, or `null` to make one.
-   * @throws KeyRefusal `bootstrap_consumed` once there ever was a key.
+   * @param key the key that the caller chose, or `null` to generate one.
+   * @throws KeyChangeError `bootstrap_consumed` if a key has ever existed.
    */
   async bootstrap(
     key: string | null,
@@ -121,21 +124,18 @@ export class KeyRepository {
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
       if (await hasAny(db)) {
-        throw new KeyRefusal(
-          'bootstrap_consumed',
-          'There is or was a key already; the first one makes others.',
-        );
+        throw new KeyRefusal('bootstrap_consumed', apiKeyMessages.alreadyBootstrapped());
       }
       return { key: minted.key, stored: await this.#insert(db, minted.id, minted.key, wanted, by) };
     });
   }
 
-  /** Whether the store ever had a key. */
+  /** Whether the store has ever had a key. */
   hasAny(): Promise<boolean> {
     return hasAny(this.#options.db);
   }
 
-  /** Gives a key a new secret; the old one is void at once. @throws KeyRefusal for unknown and revoked keys. */
+  /** Replaces a key's secret, effective immediately. @throws KeyChangeError for unknown and revoked keys. */
   async rotate(id: string, by: KeyChanger): Promise<{ readonly key: string; readonly stored: StoredKey }> {
     const action = { ...by, action: 'key_rotate', target: `key:${id}` };
     return this.#options.audit.change(action, async (db) => {
@@ -159,10 +159,10 @@ export class KeyRepository {
   }
 
   /**
-   * Voids a key for good.
+   * Revokes a key permanently.
    *
-   * @param keepAdmin refuse when no other key could manage keys any more.
-   * @throws KeyRefusal for unknown and revoked keys, and for the last one that manages keys.
+   * @param keepAdmin reject the change if no other admin key would remain.
+   * @throws KeyChangeError for unknown and revoked keys, and for the last admin key.
    */
   async revoke(id: string, by: KeyChanger, keepAdmin: boolean): Promise<StoredKey> {
     const action = { ...by, action: 'key_revoke', target: `key:${id}` };
@@ -170,10 +170,7 @@ export class KeyRepository {
       await this.#lockKeys(db);
       const row = requireActive(await find(db, id));
       if (keepAdmin && isAdmin(toStoredKey(row)) && !(await this.#hasOtherAdmin(db, id))) {
-        throw new KeyRefusal(
-          'last_active_api_key_required',
-          'This is the last active key with the permission admin. Create another one first.',
-        );
+        throw new KeyRefusal('last_active_api_key_required', apiKeyMessages.lastAdminKey());
       }
       const changed = await db
         .updateTable('keys')
@@ -185,7 +182,7 @@ export class KeyRepository {
     });
   }
 
-  /** Notes that keys were used. Not journaled: it is a remark, not an action. */
+  /** Updates the last-used time of keys. This is not journaled. */
   async noteUse(ids: readonly string[], atMs: number): Promise<void> {
     if (ids.length === 0) return;
     await this.#options.db
@@ -220,7 +217,10 @@ export class KeyRepository {
     return toStoredKey(row);
   }
 
-  /** Never before the last one, whatever the clock says: who made which key with which follows from their order. */
+  /**
+   * Returns a timestamp that is never before the previous change, even if the clock was set back. Tracing issuers
+   * depends on this order.
+   */
   async #momentOfChange(db: Transaction<StoreSchema>): Promise<number> {
     const last = await db
       .selectFrom('keys')
@@ -234,19 +234,19 @@ export class KeyRepository {
     return rows.map(toStoredKey).some((key) => isAdmin(key) && isUsable(key, this.#options.clock.now()));
   }
 
-  /** Transactions on SQLite hold the only write lock already. */
+  /** SQLite transactions already hold the only write lock. */
   async #lockKeys(db: Transaction<StoreSchema>): Promise<void> {
     if (this.#options.dialect !== 'postgres') return;
     await sql`lock table keys in share row exclusive mode`.execute(db);
   }
 }
 
-/** Whether a key opens anything at that time. */
+/** Whether a key is neither revoked nor expired at the given time. */
 export function isUsable(key: StoredKey, nowMs: number): boolean {
   return key.revokedAtMs === null && (key.expiresAtMs === null || key.expiresAtMs > nowMs);
 }
 
-/** Every rotation of a key, oldest first. */
+/** Returns all rotations of a key, oldest first. */
 export function rotationsOf({ earlierRotations, rotatedAtMs, rotatedBy, createdBy }: StoredKey): Handover[] {
   return rotatedAtMs === null ? [] : [...earlierRotations, { to: rotatedBy ?? createdBy, atMs: rotatedAtMs }];
 }
@@ -264,8 +264,8 @@ function find(db: Kysely<StoreSchema>, id: string): Promise<KeyRow | undefined> 
 }
 
 function requireActive(row: KeyRow | undefined): KeyRow {
-  if (row === undefined) throw new KeyRefusal('unknown_key', 'There is no key with that id.');
-  if (row.revoked_at_ms !== null) throw new KeyRefusal('already_revoked', 'That key is revoked.');
+  if (row === undefined) throw new KeyRefusal('unknown_key', apiKeyMessages.unknownKey());
+  if (row.revoked_at_ms !== null) throw new KeyRefusal('already_revoked', apiKeyMessages.alreadyRevoked());
   return row;
 }
 
@@ -278,7 +278,7 @@ function describe(wanted: NewKey): Readonly<Record<string, unknown>> {
   };
 }
 
-/** A permission this version does not know gives nothing. */
+/** Permissions that this version does not know are ignored. */
 function toStoredKey(row: KeyRow): StoredKey {
   return {
     id: row.id,

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Poller } from '../../base/poller.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
 import { keyIdOf, matchesDigest } from './keyFormat.ts';
 import { makerOf, makersOf } from './keyMakers.ts';
@@ -13,13 +14,13 @@ export interface KeyRingOptions {
   readonly logger: Logger;
 }
 
-/** How often changes by other processes are looked for, and how often uses are noted, milliseconds. */
+/** How often keys are reloaded from the store, and how often their usage is written back. */
 const lookEveryMs = 2_000;
 const noteEveryMs = 60_000;
 
 /**
- * The keys of the store at hand. Reading requests are answered from memory, which follows the store within two seconds;
- * requests that change something look into the store itself, so that a revoked key is void there at once.
+ * An in-memory cache of the stored API keys. Read requests use the cache, which lags the store by up to two seconds.
+ * Write requests check the store, so a revoked key is rejected immediately.
  */
 export class KeyRing implements ApiKeyVerifier, Disposable {
   readonly #options: KeyRingOptions;
@@ -29,15 +30,15 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   readonly #revoked = new Emitter<string>();
   readonly #added = new Emitter<string>();
   #notedAtMs: number;
-  /** The read of the store that is under way, and the one that begins after it for those who came meanwhile. */
+  /** The reload in progress, and the one queued after it for callers that arrived in the meantime. */
   #reading: Promise<void> = Promise.resolve();
   #nextReading: Promise<void> | null = null;
-  #timer: Disposable | null = null;
-  #isDisposed = false;
+  readonly #poller: Poller;
   #isFailing = false;
 
   constructor(options: KeyRingOptions) {
     this.#options = options;
+    this.#poller = new Poller(options.clock, () => this.#round().then(() => lookEveryMs));
     this.#notedAtMs = options.clock.monotonicMs();
   }
 
@@ -49,15 +50,15 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     return this.#revoked.event;
   }
 
-  /** Fires with the id of each new key, including keys that another process stored. */
+  /** Fires with the ID of each new key, including keys that another process stored. */
   get onDidAdd(): Event<string> {
     return this.#added.event;
   }
 
-  /** Reads the keys and follows them from now on. @throws when the store cannot be read. */
+  /** Loads the keys and starts reloading them periodically. @throws if the store cannot be read. */
   async start(): Promise<void> {
     await this.refresh();
-    this.#schedule();
+    this.#poller.start(lookEveryMs);
   }
 
   async verify(presented: string, isFresh: boolean): Promise<KeyIdentity | null> {
@@ -86,14 +87,14 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     };
   }
 
-  /** Takes over what the store holds now. Call it after a change, so that it counts at once. */
+  /** Reloads the keys. Call it after a change, so that the change applies immediately. */
   async refresh(): Promise<void> {
     for (const stored of await this.#options.keys.list()) this.#take(stored);
   }
 
   /**
-   * Reads the keys for whoever came with one that is not known here: another process may have made it a moment ago. One
-   * read at a time answers all who wait, so that wrong keys do not cost the store a question each.
+   * Reloads the keys after a cache miss, because another process may have just created the key. Waiting callers share
+   * one reload, so invalid keys do not cause one query each.
    */
   #readAgain(): Promise<void> {
     this.#nextReading ??= this.#reading.then(() => {
@@ -106,8 +107,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   }
 
   dispose(): void {
-    this.#isDisposed = true;
-    this.#timer?.dispose();
+    this.#poller.dispose();
     this.#revoked.dispose();
     this.#added.dispose();
   }
@@ -118,13 +118,6 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     if (before === undefined) this.#added.fire(stored.id);
     if (before === undefined || before.revokedAtMs !== null) return;
     if (stored.revokedAtMs !== null || stored.digest !== before.digest) this.#revoked.fire(stored.id);
-  }
-
-  #schedule(): void {
-    if (this.#isDisposed) return;
-    this.#timer = this.#options.clock.setTimeout(() => {
-      void this.#round().finally(() => this.#schedule());
-    }, lookEveryMs);
   }
 
   async #round(): Promise<void> {
@@ -141,12 +134,12 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
       this.#isFailing = false;
     } catch (error) {
       if (!this.#isFailing)
-        logger.warn('the keys in the store cannot be read; known keys may go on reading', { error });
+        logger.warn('could not reload the API keys; cached keys remain valid for reads', { error });
       this.#isFailing = true;
     }
   }
 
-  /** A stream that is open when its key expires ends, too. */
+  /** Reports expired keys as revoked, so that their open streams are closed. */
   #endExpired(): void {
     const nowMs = this.#options.clock.now();
     for (const { id, expiresAtMs } of this.#known.values()) {

@@ -5,15 +5,15 @@ import type { MissingRight } from '../../contract/model/missingRight.ts';
 import type { UnaskedStop } from '../../contract/model/unaskedStop.ts';
 import type { KnownTies } from './tieRecords.ts';
 
-/** What of a cluster hardly changes and is read beside the rounds; `null` until it was. */
+/** Slowly changing cluster data that is read in the background. Fields are `null` until they have been read. */
 export interface KnownTraits {
   readonly missingRights: readonly MissingRight[] | null;
   readonly missingPrivileges: readonly string[];
   readonly certificates: {
-    /** Fingerprint of the authority that signs those of the nodes. */
+    /** The fingerprint of the cluster's CA. */
     readonly authority: string | null;
     readonly byNode: ReadonlyMap<string, string>;
-    /** When the first one runs out, epoch milliseconds, and of which node that is. */
+    /** The earliest expiration in epoch milliseconds, and the node that it belongs to. */
     readonly endMs: number | null;
     readonly endNode: string | null;
   } | null;
@@ -31,13 +31,13 @@ export const noTraitsKnown: KnownTraits = {
   missedStarts: [],
 };
 
-/** What a cluster's records are made from beside its parts. */
+/** The inputs for building a cluster's records, in addition to its Proxmox lists. */
 export interface BuildContext {
   readonly key: string;
   readonly nowMs: number;
   readonly pveVersion: string | null;
   readonly views: readonly QuorumView[];
-  /** Whether all answers came from one side of a split cluster, and not now from this, now from that. */
+  /** Whether all responses came from the same side of a split cluster. */
   readonly isSideKnown?: boolean;
   readonly endpoints: readonly ClusterEndpoint[];
   readonly freshness: {
@@ -47,7 +47,7 @@ export interface BuildContext {
     readonly intervalMs: number | null;
     readonly error: FleetError | null;
   };
-  /** Key of the configured cluster that this one turned out to be as well. */
+  /** The key of another configured cluster that is the same Proxmox cluster. */
   readonly duplicateOf: string | null;
   readonly ties: KnownTies;
   readonly traits: KnownTraits;

@@ -9,7 +9,7 @@ import { buildNodes } from './nodeRecords.ts';
 import { buildGroups, buildRules } from './placementRecords.ts';
 import { buildStorages } from './storageRecords.ts';
 
-/** Records of one cluster; lists of a {@link FleetRecords} with this cluster only. */
+/** Builds the records of one cluster from its parsed Proxmox lists. */
 export function buildRecords(
   parts: ClusterParts,
   context: BuildContext,
@@ -33,7 +33,7 @@ export function buildRecords(
   return records;
 }
 
-/** The rights that are missing by what Proxmox reports of them, and by what the lists show. */
+/** Combines the missing privileges that Proxmox reports with those inferred from the lists. */
 function rightsOf(records: FleetRecords, previous: FleetRecords): MissingRight[] | null {
   const reported = records.clusters[0]?.missingRights ?? null;
   if (reported === null) return rightShownMissing(records.resources, records.guests);
@@ -41,7 +41,7 @@ function rightsOf(records: FleetRecords, previous: FleetRecords): MissingRight[]
   return [...reported, ...shown.filter(({ part }) => !reported.some((right) => right.part === part))];
 }
 
-/** An id reported twice would come and go with every comparison; the first row counts. */
+/** Keeps the first record for each ID. A duplicate would otherwise appear as a change in every diff. */
 function uniqueById<T extends { readonly id: string }>(records: T[]): T[] {
   const seen = new Set<string>();
   return records.filter(({ id }) => !seen.has(id) && seen.add(id));

@@ -9,37 +9,35 @@ import type { PveHaStatusRow } from '../../pve/haStatus.ts';
 import type { PveManagerStatus } from '../../pve/managerStatus.ts';
 import type { PveRows } from '../../pve/values.ts';
 import type { Reading } from '../collector.ts';
+import { clusterRecordMessages } from './clusterRecordMessages.ts';
 
-/** What is known of a cluster, part by part, as parsed from the last good answer of each. */
+/** Merges the results of a polling round into the last known Proxmox lists of a cluster. */
+
+/** The last successfully parsed value of each list of a cluster. */
 export interface ClusterParts {
   readonly status: readonly PveClusterStatusRow[] | null;
   readonly guests: readonly PveGuestRow[] | null;
   readonly nodeRows: readonly PveNodeRow[] | null;
-  /** One row for each node that has the storage; empty also where the credential may see none. */
+  /** One row per node and storage. Also empty if the credential cannot see any storage. */
   readonly storages: readonly PveStorageRow[] | null;
   readonly haStatus: readonly PveHaStatusRow[] | null;
   readonly haResources: readonly PveHaResource[] | null;
   readonly haGroups: readonly PveHaGroup[] | null;
   readonly haRules: readonly PveHaRule[] | null;
   readonly configNodes: readonly PveConfigNode[] | null;
-  /** Version of the corosync configuration under which the members' votes were read. */
+  /** The corosync configuration version at which the votes were read. */
   readonly configNodesVersion: number | null;
   readonly qdevice: PveQdevice | null;
-  /** Version of the corosync configuration under which the device was last reported. */
+  /** The corosync configuration version at which the quorum device was last reported. */
   readonly qdeviceVersion: number | null;
-  /** Manager's node states by node name. */
+  /** The HA manager's node states, by node name. */
   readonly managerNodes: Readonly<Record<string, string>> | null;
-  /** The manager's records by service; `null` while they are not asked for. */
+  /** The HA manager's service records. `null` while the manager status is not being read. */
   readonly managerServices: PveManagerStatus['manager_status']['service_status'];
   readonly sections: Readonly<Record<SectionName, Section>>;
 }
 
-/** Why a list that the cluster has is not reported. */
-const olderNode = fleetError(
-  'httpError',
-  'the node that answers has an older version of Proxmox VE, which does not know this list',
-  { httpStatus: 501 },
-);
+const olderNode = fleetError('httpError', clusterRecordMessages.olderNode(), { httpStatus: 501 });
 
 export const neverRead: Section = { state: 'never', readAtMs: null, error: null, droppedRows: 0 };
 
@@ -71,24 +69,24 @@ export const emptyParts: ClusterParts = {
   },
 };
 
-/** What a round needs of a reading. The rows as Proxmox sent them are not kept until the round ends, for they are most of it. */
+/** The result for one list. The raw rows are dropped early because they take up most of the memory. */
 export type RoundAnswer<Name extends SectionName = SectionName> =
   | { readonly state: 'read'; readonly parsed: ParsedLists[Name] }
   | Exclude<Reading<Name>, { readonly state: 'read' }>;
 
-/** Answers of one round; a part that was not asked is absent. */
+/** The results of one round. Lists that were not requested are absent. */
 export type RoundAnswers = { readonly [Name in SectionName]?: RoundAnswer<Name> };
 
-/** Parts of which the rows are one list of one kind. */
+/** The sections whose rows are all of one kind. */
 type ListedSection = Exclude<SectionName, 'resources'>;
 
-/** Row of a part. */
+/** The row type of a section. */
 type RowOf<Name extends ListedSection> = ParsedLists[Name]['rows'][number];
 
 /**
- * Puts the answers of a round over what was known. A failed part keeps its last good rows and says since when and why; an
- * answer with rows of which none can be understood is such a failure, because it would read as "nothing there". A part that
- * this Proxmox version does not offer has no rows, which is not a failure.
+ * Merges the results of a round into the known lists. A failed list keeps its last good rows and records the error. A
+ * response with only malformed rows counts as failed, because it would otherwise look empty. A list that this Proxmox
+ * version lacks is empty, not failed.
  */
 export function applyRound(known: ClusterParts, answers: RoundAnswers, nowMs: number): ClusterParts {
   const parts = { ...known, sections: { ...known.sections } };
@@ -103,7 +101,7 @@ export function applyRound(known: ClusterParts, answers: RoundAnswers, nowMs: nu
       return undefined;
     }
     if (name === 'haRules' && answer.state === 'notOffered' && (known.haRules?.length ?? 0) > 0) {
-      // Rules do not go away; during an upgrade a node may answer that does not know them yet.
+      // During an upgrade, the responding node may not support rules yet. The rules still exist.
       parts.sections[name] = failedSection(known.sections[name], olderNode, nowMs);
       return undefined;
     }
@@ -125,7 +123,7 @@ export function applyRound(known: ClusterParts, answers: RoundAnswers, nowMs: nu
     parts.sections[name] = { state: 'read', readAtMs: nowMs, error: null, droppedRows: dropped };
     return rows;
   };
-  // Without a node in it a status cannot be one: a node that answers tells itself.
+  // A valid status always includes the responding node.
   parts.status = take('status', (rows) => rows.some(({ type }) => type === 'node')) ?? known.status;
   parts.haStatus = take('haStatus') ?? known.haStatus;
   parts.haResources = take('haResources') ?? known.haResources;
@@ -145,28 +143,26 @@ export function applyRound(known: ClusterParts, answers: RoundAnswers, nowMs: nu
   return parts;
 }
 
-/**
- * The manager's own record is read only while it is needed; what it said before then is no answer for now, and no failure
- * either.
- */
+/** Clears the manager status. It is read only while needed, so its old rows and errors must not linger. */
 export function forgetManager(parts: ClusterParts): ClusterParts {
   const sections = { ...parts.sections, managerStatus: neverRead };
   return { ...parts, managerNodes: null, managerServices: null, sections };
 }
 
-/** Lists in which Proxmox reports at least its own node, so that an empty one is no answer. */
+/** Lists that always include the responding node, so an empty response is invalid. */
 const neverEmpty: readonly SectionName[] = ['status', 'haStatus'];
 
-/** Why an answer says nothing; `null` when it says something, and be it that there is nothing. */
+/** Returns why a response is unusable, or `null` if it is usable. A legitimately empty list is usable. */
 function whyNothing(usable: number, dropped: number, mayBeEmpty: boolean): string | null {
   if (usable > 0) return null;
-  if (dropped > 0) return `none of the ${dropped} rows of the answer could be understood`;
-  return mayBeEmpty ? null : 'the answer has no rows';
+  if (dropped > 0) return clusterRecordMessages.noValidRows({ count: dropped });
+  return mayBeEmpty ? null : clusterRecordMessages.emptyResponse();
 }
 
 /**
- * Guests, nodes and storages come in one list. When all guests or all nodes are unreadable the list counts as failed and that kind
- * keeps its last rows; the other kind is taken, because a node that is being fenced must not wait for readable guests.
+ * Guests, nodes and storages arrive in one list. If all guests or all nodes are malformed, the list counts as failed
+ * and that kind keeps its last rows. The other kind is still updated, so that fencing is reported even if the guests
+ * are unreadable.
  */
 function takeResources(
   parts: { -readonly [Part in keyof ClusterParts]: ClusterParts[Part] } & {
@@ -188,14 +184,14 @@ function takeResources(
   const { guests, nodes, storages, others, untyped } = answer.parsed;
   const droppedRows = guests.dropped + nodes.dropped + storages.dropped + untyped;
   const usable = guests.rows.length + nodes.rows.length + storages.rows.length + others;
-  // A row that does not say what it is may be of either kind.
+  // A row without a type could be of either kind.
   const reasonOf = ({ rows, dropped }: PveRows<unknown>): string | null =>
     whyNothing(rows.length, dropped + untyped, true);
   const reason = whyNothing(usable, droppedRows, false) ?? reasonOf(guests) ?? reasonOf(nodes);
   const isReported = (rows: PveRows<unknown>): boolean => usable > 0 && reasonOf(rows) === null;
   if (isReported(guests)) parts.guests = guests.rows;
   if (isReported(nodes)) parts.nodeRows = nodes.rows;
-  // Storages that cannot be read cost neither the list nor the other kinds.
+  // Malformed storages do not fail the list or affect the other kinds.
   if (isReported(storages)) parts.storages = storages.rows;
   parts.sections.resources =
     reason === null
@@ -204,9 +200,9 @@ function takeResources(
 }
 
 /**
- * Proxmox answers `{}` both when no quorum device is configured and when the device's daemon does not run on the answering
- * node. A device cannot be removed without a new version of the corosync configuration, so one that vanishes without it is
- * still there, in a state nobody reported.
+ * Proxmox returns `{}` both when no quorum device is configured and when its daemon is not running on the responding
+ * node. Removing a device changes the corosync configuration version, so a device that disappears without such a
+ * change still exists, in an unknown state.
  */
 function deviceAfter(
   known: ClusterParts,
@@ -220,7 +216,7 @@ function deviceAfter(
   return { qdevice: { ...known.qdevice, state: null }, qdeviceVersion: version };
 }
 
-/** Version of the corosync configuration, as the status reports it. */
+/** Returns the corosync configuration version from the cluster status. */
 export function configVersion(status: ClusterParts['status']): number | null {
   return status?.find((row) => row.type === 'cluster')?.version ?? null;
 }

@@ -8,6 +8,7 @@ import type { ClusterParts } from './clusterParts.ts';
 import { computeQuorum } from './quorum.ts';
 import { haRow, quorumDevice, quorumFlags, quorumMembers, quorumMode } from './quorumInput.ts';
 
+/** Builds the record of the cluster itself: quorum, HA master, fencing and metadata. */
 export function buildCluster(
   parts: ClusterParts,
   context: BuildContext,
@@ -58,7 +59,10 @@ export function buildCluster(
   };
 }
 
-/** Whether a row that is not there can be said to be absent: Proxmox always tells quorum, and nothing was left out. */
+/**
+ * Whether a missing row is really absent: the quorum row, which Proxmox always sends, is present and no rows were
+ * dropped.
+ */
 function isHaStatusWhole(parts: ClusterParts): boolean {
   return parts.sections.haStatus.droppedRows === 0 && haRow(parts, 'quorum') !== undefined;
 }

@@ -3,13 +3,15 @@ import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
 import { type FleetListName, fleetListNames } from '../../contract/model/fleetLists.ts';
 import type { Guest } from '../../contract/model/guest.ts';
 
-/** What has to be sent so that a reader of `before` knows `after`. */
+/** Computes the difference between two sets of fleet records. */
+
+/** The changes that turn `before` into `after`. */
 export interface RecordsDiff {
   readonly upserted: FleetRecords;
   readonly removed: string[];
 }
 
-/** Compares two pictures by record id; `null` when they are equal. */
+/** Compares two sets of records by ID. Returns `null` if they are equal. */
 export function diffRecords(before: FleetRecords, after: FleetRecords): RecordsDiff | null {
   const upserted = emptyRecords();
   const removed: string[] = [];
@@ -28,7 +30,7 @@ function diffList<List extends FleetListName>(
   const old: readonly FleetRecords[List][number][] = before[name];
   const now: readonly FleetRecords[List][number][] = after[name];
   if (old === now) return;
-  // Most records are the same objects in the same places, see `keepEqual`; only the others are looked up.
+  // Most records are the same objects at the same index, so only the others are looked up.
   const known = new Map(
     old.filter((record, index) => record !== now[index]).map((record) => [record.id, record]),
   );
@@ -41,14 +43,14 @@ function diffList<List extends FleetListName>(
   removed.push(...known.keys());
 }
 
-/** The record as it was known when the new one tells the same, so that a picture costs what changed in it. */
+/** Returns the previous object if the new record is equal, so that diffing costs only as much as what changed. */
 export function keepEqual<T>(known: T | undefined, record: T): T {
   return known !== undefined && deepEqual(known, record) ? known : record;
 }
 
 type Named = Pick<Guest, 'vmid' | 'name'>;
 
-/** Whether two lists have the same guests under the same names, in the same order. */
+/** Whether two lists have the same VMIDs and names in the same order. */
 export function haveSameNames(before: readonly Named[], now: readonly Named[]): boolean {
   return (
     before === now ||

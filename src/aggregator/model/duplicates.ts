@@ -7,14 +7,17 @@ import {
 } from '../../contract/model/clusterMarks.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 
-/** A configured cluster with what tells it from others. */
+/** Detects configured clusters that are the same Proxmox cluster. */
+
+/** A configured cluster with its identifying data. */
 export interface MarkedCluster {
   readonly key: string;
-  /** Its addresses, but for those that lead elsewhere. */
+  /** Its addresses, except those that lead to another cluster. */
   readonly urls: readonly string[];
   readonly marks: ClusterMarks;
 }
 
+/** Returns the identifying data of a cluster, or `null` if its records may belong to another cluster. */
 export function markedCluster(records: FleetRecords): MarkedCluster | null {
   const [cluster] = records.clusters;
   if (cluster === undefined || isDoubtful(cluster)) return null;
@@ -27,24 +30,24 @@ export function markedCluster(records: FleetRecords): MarkedCluster | null {
   };
 }
 
-/** Text that changes whenever a cluster has to be compared with the others again. */
+/** Returns a string that changes whenever a cluster must be checked for duplicates again. */
 export function comparisonKey(records: FleetRecords): string {
   const [cluster] = records.clusters;
   const urls = cluster?.endpoints.map(({ url, error }) => [url, error?.code === 'unexpectedShape']);
-  // Proxmox reports its nodes in another order each time.
+  // Proxmox returns nodes in varying order.
   const nodes = records.nodes.map(({ name, sslFingerprint }) => `${name} ${sslFingerprint}`).sort();
   const isSure = cluster !== undefined && !isDoubtful(cluster);
   return JSON.stringify([isSure, cluster?.authority, urls, nodes, records.guests.length > 0]);
 }
 
-/** Whether its addresses lead elsewhere, so that it shows the marks of another cluster. */
+/** Whether the cluster's addresses may lead to another cluster. */
 function isDoubtful({ freshness }: Cluster): boolean {
   return freshness.error?.code === 'unexpectedShape';
 }
 
 /**
- * Which clusters look like one that is configured before them, as key to key. Of several that do, the first in the
- * configuration is the original. Only those that share an address, an authority or a certificate are compared.
+ * Maps the key of each duplicate to the key of the original, which is the first in the configuration. Only clusters
+ * that share an address, a CA or a certificate are compared.
  */
 export function findDuplicates(clusters: readonly MarkedCluster[]): ReadonlyMap<string, string> {
   const byEvidence = new Map<string, MarkedCluster[]>();

@@ -11,19 +11,21 @@ import type { ClusterParts } from './clusterParts.ts';
 import { haveSameNames, keepEqual } from './diff.ts';
 import { changedTies, guestTies, sharedStorages, type TieSources, tieSources } from './tieRecords.ts';
 
-/** The parts that HA resources are made from, beside the rows of the status. */
+/** Builds the records of guests and HA resources, and reuses the objects that did not change. */
+
+/** The inputs of the HA resource records. */
 type ResourceSources = Pick<ClusterParts, 'guests' | 'haResources' | 'managerServices'> & {
-  /** Names and what they say of failback; the order of nodes in a group is another one each time. */
+  /** Only the name and failback setting, because the order of a group's nodes varies between responses. */
   readonly groups: readonly { readonly name: string; readonly nofailback: PveHaGroup['nofailback'] }[];
   readonly services: readonly PveHaStatusRow[];
   readonly isListWhole: boolean;
   readonly areGroupsWhole: boolean;
 };
 
-/** What each list of HA resources was made from. */
+/** The inputs that each list of HA resources was built from. */
 const sourcesOf = new WeakMap<readonly HaResource[], ResourceSources>();
 
-/** HA resources of a cluster; the same list as before when nothing of what they are made from has changed. */
+/** Builds the HA resources of a cluster. Returns the previous array if no input has changed. */
 export function buildResources(
   parts: ClusterParts,
   context: BuildContext,
@@ -104,7 +106,7 @@ function makeResources(
       comment: row?.comment ?? config?.comment ?? null,
       target: parts.managerServices?.[sid]?.target ?? null,
       maintenanceNode: parts.managerServices?.[sid]?.maintenance_node ?? null,
-      // Only a list that was read whole, or the manager itself, tells that an entry is gone.
+      // Only a complete list or the manager itself proves that a resource was removed.
       configured: config !== undefined ? true : isListWhole || state === 'deleting' ? false : null,
       stateSinceMs: known !== undefined && known.state === state ? known.stateSinceMs : context.nowMs,
     });
@@ -112,17 +114,20 @@ function makeResources(
 }
 
 /**
- * A setting of a resource, as its status row and its configuration report it. What cannot be read in either is not known, and
- * Proxmox's default (`ha-manager`, resource options) stands for what is not set.
+ * Resolves a resource setting from its status row and its configuration. It is unknown if either value is malformed.
+ * If it is unset, Proxmox's default applies (see the resource options of `ha-manager`).
  *
- * @param unset the default; `null` where the configuration was not read.
+ * @param unset the default, or `null` if the configuration was not read.
  */
 function settingOf<T>(reported: readonly (T | null | undefined)[], unset: T | null): T | null {
   if (reported.includes(null)) return null;
   return reported.find((value) => value !== undefined) ?? unset;
 }
 
-/** Failback of a resource by its group and its own setting; a group that was not read may say either. */
+/**
+ * Returns a function that resolves failback from a resource's group and own setting. It is unknown if the group was
+ * not read.
+ */
 function failbackOfGroups({
   groups,
   areGroupsWhole: isWhole,
@@ -133,21 +138,21 @@ function failbackOfGroups({
       : null;
 }
 
-/** What guests are made from, beside their rows. */
+/** The inputs of the guest records, in addition to their rows. */
 interface GuestSources extends TieSources {
   readonly managed: ReadonlySet<number | null>;
   readonly configRead: boolean;
 }
 
-/** What each list of guests was made from; the rows are in its order. */
+/** The inputs that each list of guests was built from. The rows are in the same order as the guests. */
 const guestSourcesOf = new WeakMap<
   readonly Guest[],
   GuestSources & { readonly rows: readonly PveGuestRow[] }
 >();
 
 /**
- * Guests of a cluster, each number once; those of which nothing has changed stay the same objects, and so does the list when that
- * is so of all.
+ * Builds the guests of a cluster, one per VMID. Unchanged guests keep their objects, and the array is reused if none
+ * changed.
  */
 export function buildGuests(
   parts: ClusterParts,
@@ -158,7 +163,7 @@ export function buildGuests(
   const knownGuest = finder(previous.guests);
   const shared = sharedStorages(parts.storages);
   const managed = managedGuests(resources);
-  // A row that could not be read may be this guest's.
+  // A dropped row could be the HA resource of any guest.
   const { haResources } = parts.sections;
   const configRead = haResources.state === 'read' && haResources.droppedRows === 0;
   const guests: Guest[] = [];
@@ -171,7 +176,7 @@ export function buildGuests(
   let isSameList = rows.length === previous.guests.length;
   for (let index = 0; index < rows.length; index += 1) {
     const row = rows[index] as PveGuestRow;
-    // Most of them: to look into each record of a large fleet takes longer than to compare all rows.
+    // The fast path: in a large fleet, comparing row identity is much cheaper than comparing fields.
     if (retied !== null && rowsBefore[index] === row && knownGuest.areInPlace && !retied.has(row.vmid)) {
       guests.push(previous.guests[index] as Guest);
       continue;
@@ -216,13 +221,13 @@ export function buildGuests(
     guestSourcesOf.set(previous.guests, sources);
     return previous.guests;
   }
-  // Numbers that stand where they stood are each there once, as they were before.
+  // If every VMID kept its position, the list is still free of duplicates.
   if (!knownGuest.areInPlace) return uniqueByNumber(guests);
   guestSourcesOf.set(guests, sources);
   return guests;
 }
 
-/** Whether everything that a record takes from its row as it is stands in it already. */
+/** Whether a record already has all the values of its row. */
 function isOfRow(known: Guest, row: PveGuestRow): boolean {
   return (
     known.kind === row.type &&
@@ -242,15 +247,15 @@ function isOfRow(known: Guest, row: PveGuestRow): boolean {
   );
 }
 
-/** A silent node's guests lose their names in Proxmox's list, but not here. */
+/** Keeps the last known name of a guest on an unresponsive node, for which Proxmox omits it. */
 function nameOf(row: PveGuestRow, known: Guest | undefined): string | null {
   return row.name ?? (row.status === 'unknown' ? (known?.name ?? null) : null);
 }
 
-/** Finds guests by number: mostly one is where it was, and only when one is not all are looked up. */
+/** Looks up guests by VMID. It checks the expected index first and builds a map only after a miss. */
 function finder(guests: readonly Guest[]): {
   find(vmid: number, index: number): Guest | undefined;
-  /** Whether each was found where it was asked for. */
+  /** Whether every guest so far was at its expected index. */
   readonly areInPlace: boolean;
 } {
   let byNumber: Map<number, Guest> | null = null;

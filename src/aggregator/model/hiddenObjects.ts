@@ -1,7 +1,9 @@
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { hiddenGuests, type MissingRight } from '../../contract/model/missingRight.ts';
 
-/** By list of HA resources, which is made anew whenever a guest comes or goes. */
+/** Infers missing privileges from guests and node metrics that Proxmox hides. */
+
+/** Cached per array of HA resources, which is rebuilt whenever a guest is added or removed. */
 const hiddenByList = new WeakMap<FleetRecords['resources'], readonly number[]>();
 
 function hiddenIn({ resources, guests }: FleetRecords): readonly number[] {
@@ -11,10 +13,11 @@ function hiddenIn({ resources, guests }: FleetRecords): readonly number[] {
 }
 
 /**
- * Rights that are missing for single objects. Proxmox reports the paths on which a credential has some privilege, but not those where
- * the role NoAccess took all of them; there the lists show what is left out.
+ * Returns the privileges that are missing on individual objects. Proxmox lists only paths on which a credential has
+ * some privilege, so a path with the NoAccess role can be detected only from what the lists omit.
  *
- * @param previous the picture before; a guest may have gone between two lists of one.
+ * @param previous the previous records. A guest must be hidden in both, because it may have been deleted between two
+ * requests.
  */
 export function rightsOnObjects(now: FleetRecords, previous: FleetRecords): MissingRight[] {
   const hidden = hiddenIn(now);
@@ -22,7 +25,7 @@ export function rightsOnObjects(now: FleetRecords, previous: FleetRecords): Miss
   const vmid = hidden.find((each) => before.includes(each));
   const online = now.nodes.filter(({ status }) => status === 'online');
   const silent = online.filter(({ maxCpu, maxMemoryBytes }) => maxCpu === null && maxMemoryBytes === null);
-  // Where no node has figures another reason is likelier.
+  // If no node has metrics, another cause is more likely.
   const node = silent.length < online.length ? silent[0] : undefined;
   const some = { extent: 'some' } as const;
   return [

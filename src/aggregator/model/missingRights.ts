@@ -3,7 +3,12 @@ import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import { verbNames } from '../../contract/operate/verbs.ts';
 import type { PvePermissions } from '../../pve/permissions.ts';
 
-/** What Proxmox shows only with a privilege, and where that privilege counts for all of it (API documentation, by call). */
+/** Determines which Proxmox privileges a cluster's credential lacks. */
+
+/**
+ * The privilege and path that are required to see all of each kind of data, according to the Proxmox API
+ * documentation.
+ */
 const needed: readonly (readonly [part: HiddenPart, privilege: string, path: string])[] = [
   ['guests', 'VM.Audit', '/vms'],
   ['load', 'Sys.Audit', '/nodes'],
@@ -13,14 +18,14 @@ const needed: readonly (readonly [part: HiddenPart, privilege: string, path: str
   ['tasks', 'Sys.Audit', '/'],
 ];
 
-/** The privileges that are missing to see everything of a cluster. */
+/** Returns the privileges that are missing for reading the whole cluster. */
 export function missingRights(permissions: PvePermissions): MissingRight[] {
   return needed.flatMap(([part, privilege, path]): MissingRight[] => {
     const isGiven = permissions.get(path)?.get(privilege);
     const objects = path === '/' ? [] : [...permissions].filter(([each]) => each.startsWith(`${path}/`));
-    // Given without propagation it counts for the path itself only, which has no objects but at the top.
+    // Without propagation, a privilege applies only to the path itself, which is sufficient only for `/`.
     if (isGiven === true || (path === '/' && isGiven !== undefined)) {
-      // A role on an object replaces those from above it.
+      // A role on an object replaces inherited roles.
       const [hidden] = objects.filter(([, privileges]) => !privileges.has(privilege));
       return hidden === undefined ? [] : [{ part, extent: 'some', privilege, path: hidden[0] }];
     }
@@ -29,7 +34,7 @@ export function missingRights(permissions: PvePermissions): MissingRight[] {
   });
 }
 
-/** Returns the privileges for operations that the credential has on no path where they count. */
+/** Returns the privileges for operations that the credential does not have on any relevant path. */
 export function missingPrivileges(permissions: PvePermissions): string[] {
   const required = verbNames.flatMap((verb) => requiredPrivileges(verb, { vmid: null, node: null }));
   const missing = required.flatMap(({ privileges, path }) => {

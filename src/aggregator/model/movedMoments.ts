@@ -3,18 +3,22 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ClusterParts } from './clusterParts.ts';
 
-/** Moves a moment by a number of milliseconds. */
+/** Shifts the timestamps in cluster records after the system clock was set back. */
+
+/** Maps a timestamp to its shifted value. */
 type Move = (moment: number | null) => number | null;
 
+/** Returns a shift by this many milliseconds. */
 export function moveBy(byMs: number): Move {
   return (moment) => (moment === null ? null : moment + byMs);
 }
 
+/** Shifts the start time of an error. */
 export function moveError<T extends FleetError | null>(error: T, move: Move): T {
   return error === null ? error : { ...error, sinceMs: move(error.sinceMs) };
 }
 
-/** The sections with all that they remember of the past moved. */
+/** Shifts the read and error times of all sections. */
 export function moveSections(sections: ClusterParts['sections'], move: Move): ClusterParts['sections'] {
   const moved = Object.entries(sections).map(([name, section]) => [
     name,
@@ -24,8 +28,8 @@ export function moveSections(sections: ClusterParts['sections'], move: Move): Cl
 }
 
 /**
- * The records that the next ones are built on, with the moments moved since which something lasts. When the machine's time is
- * set back, these would lie in the future, and a node would be lost for less than no time.
+ * Shifts the start times in the records that the next round builds on. Otherwise they would be in the future, and a
+ * node would have been offline for a negative duration.
  */
 export function moveRecords(records: FleetRecords, move: Move): FleetRecords {
   return {

@@ -9,6 +9,7 @@ import type { ClusterParts } from './clusterParts.ts';
 import { isConfigCurrent } from './quorumInput.ts';
 import { storagesByNode } from './tieRecords.ts';
 
+/** Builds the node records of a cluster. */
 export function buildNodes(
   parts: ClusterParts,
   context: BuildContext,
@@ -23,10 +24,11 @@ export function buildNodes(
       row.votes === 'unreadable' ? null : row.votes,
     ]),
   );
-  // A map, because a node may be called like a property that every object has.
+  // A map, because a node name can collide with an `Object.prototype` property.
   const managerNodes = new Map(Object.entries(parts.managerNodes ?? {}));
   const { resources, managerStatus } = parts.sections;
-  // Both tell the manager's view of a node; the list of guests may be late or fail while the manager is read.
+  // Both lists report the HA state of nodes. The resource list may be late or failing while the manager status is
+  // current.
   const isManagerNewer =
     managerStatus.state === 'read' && (managerStatus.readAtMs ?? 0) > (resources.readAtMs ?? 0);
   const members = (parts.status ?? []).filter((row) => row.type === 'node' && row.name !== null);
@@ -64,15 +66,15 @@ export function buildNodes(
 }
 
 /**
- * The daemon that reports a node's figures looks at its storages too. While it reports nothing, one of them may be what holds
- * it up, whatever was last said of them.
+ * The daemon that reports node metrics also checks storages. While it is not reporting, a hanging storage may be the
+ * cause, so their availability is unknown.
  */
 function seenStorages(storages: NodeStorage[], row: PveNodeRow | undefined): NodeStorage[] {
   if (row?.status !== 'unknown') return storages;
   return storages.map((storage) => ({ ...storage, available: null }));
 }
 
-/** The read before the one that missed it; a node that was never seen online may be gone for any time. */
+/** Returns the time of the last poll that saw the node online. `null` if it was never seen online. */
 function lastOnlineMs(known: ClusterNode | undefined, previous: FleetRecords): number | null {
   if (known?.online !== true) return known?.lastOnlineMs ?? null;
   return previous.clusters[0]?.sections.status.readAtMs ?? null;

@@ -1,12 +1,13 @@
 import type { PendingSetting } from '../../contract/model/guestDetail.ts';
 import { readableConfig } from '../../pve/guestDetail.ts';
 import { type PendingConfig, pendingKeys } from '../../pve/guestPending.ts';
+import { clusterRecordMessages } from './clusterRecordMessages.ts';
 
-/** What changes with the next start of a guest. Secrets are named without their values. */
+/** Returns the settings that will change when a guest next starts. The values of secrets are hidden. */
 export function pendingSettings({ live, next }: Pick<PendingConfig, 'live' | 'next'>): PendingSetting[] {
   const [now, then] = [readableConfig(live), readableConfig(next)];
   const reported = (value: string | undefined, shown: string | undefined): string | null =>
-    value === undefined ? null : (shown ?? 'set (hidden)');
+    value === undefined ? null : (shown ?? clusterRecordMessages.hiddenValue());
   return pendingKeys({ live, next }).map((key) => ({
     key,
     now: reported(live[key], now?.[key]),

@@ -2,6 +2,9 @@ import type { HaGroup, HaRule } from '../../contract/model/placement.ts';
 import { parsePrioritizedNodes, splitList } from '../../pve/haConfig.ts';
 import type { ClusterParts } from './clusterParts.ts';
 
+/** Builds the records of HA groups and HA rules. */
+
+/** Builds the HA group records of a cluster. */
 export function buildGroups(parts: ClusterParts, key: string): HaGroup[] {
   return (parts.haGroups ?? []).map((group) => ({
     id: `group:${key}/${group.group}`,
@@ -15,6 +18,7 @@ export function buildGroups(parts: ClusterParts, key: string): HaGroup[] {
   }));
 }
 
+/** Builds the HA rule records of a cluster. */
 export function buildRules(parts: ClusterParts, key: string): HaRule[] {
   const groups = new Set(parts.haGroups?.map((group) => group.group));
   return (parts.haRules ?? []).map((rule) => {
@@ -45,7 +49,7 @@ export function buildRules(parts: ClusterParts, key: string): HaRule[] {
   });
 }
 
-/** A node rule without the word means "prefer"; with `negative` (PVE 9.2.6) it means "avoid". */
+/** A node rule without an affinity is positive. Negative node rules exist since PVE 9.2.6. */
 function ruleAffinity(word: string | null, kind: HaRule['kind']): HaRule['affinity'] {
   if (word === 'positive' || word === 'negative') return word;
   return word === null && kind === 'nodeAffinity' ? 'positive' : 'unknown';

@@ -1,19 +1,21 @@
 import type { Quorum, QuorumView } from '../../contract/model/cluster.ts';
 import { quorumMargin } from '../../ha/quorumMargin.ts';
 
+/** Computes the quorum state, votes and margin of a cluster. */
+
 export interface QuorumInput {
-  /** `null` before `/cluster/status` was read. */
+  /** `null` until `/cluster/status` has been read. */
   readonly mode: 'cluster' | 'standalone' | null;
-  /** Flag of the cluster row of `/cluster/status`. */
+  /** The flag in the cluster row of `/cluster/status`. */
   readonly statusQuorate: boolean | null;
-  /** Flag of the quorum row of `/cluster/ha/status/current`. */
+  /** The flag in the quorum row of `/cluster/ha/status/current`. */
   readonly haQuorate: boolean | null;
   readonly answeringNode: string | null;
-  /** Members with their corosync votes; `null` when the configuration could not be read. */
+  /** The members with their corosync votes. `null` if the configuration could not be read. */
   readonly members:
     | readonly { readonly votes: number | 'unreadable'; readonly online: boolean | null }[]
     | null;
-  /** `null` when it could not be read; `present: false` when there is none. */
+  /** `null` if it could not be read. `present` is false if there is no device. */
   readonly device: {
     readonly present: boolean;
     readonly state: string | null;
@@ -24,9 +26,9 @@ export interface QuorumInput {
 }
 
 /**
- * Quorum from what was reported (HA states, quorum arithmetic). The flag decides the state and is never inferred; votes
- * are worked out beside it and stay `null` as soon as one input is missing. A flag of either source that says "not
- * quorate" wins, because the two are read moments apart and the bad news is the one to show.
+ * Returns the quorum record. The state comes only from the reported flags and is never inferred from votes. Votes are
+ * `null` if any input is missing. If the two flags differ, "not quorate" wins, because they are read at slightly
+ * different times.
  */
 export function computeQuorum(input: QuorumInput): Quorum {
   const device = deviceOf(input);
@@ -81,8 +83,8 @@ function deviceOf(input: QuorumInput): Quorum['device'] {
 }
 
 /**
- * Fifty-fifty split gives one vote; last man standing, forced on odd node counts, gives one less than the nodes. Any other
- * algorithm gives nobody knows how many.
+ * The fifty-fifty split algorithm gives one vote. Last man standing, which odd node counts require, gives the node
+ * count minus one. For any other algorithm, the votes are unknown.
  */
 function deviceVotes(algorithm: string | null, nodeCount: number | null): number | null {
   if (algorithm === null) return null;

@@ -3,37 +3,39 @@ import type { PveHaStatusRow } from '../../pve/haStatus.ts';
 import { type ClusterParts, configVersion } from './clusterParts.ts';
 import type { QuorumInput } from './quorum.ts';
 
-/** What quorum is judged by; `null` before the status was read. A cluster of one node has a quorum like any other. */
+/** Extracts the inputs of the quorum computation from a cluster's lists. */
+
+/** Returns `null` until the status has been read. A single-node cluster has a quorum like any other cluster. */
 export function quorumMode(parts: ClusterParts): QuorumInput['mode'] {
   if (parts.status === null) return null;
   return isStandalone(parts.status, parts.sections.status.droppedRows) ? 'standalone' : 'cluster';
 }
 
-/** Whether a part is a memory while another one was read. */
+/** Whether one status list has failed while the other is current. */
 function isOutlived(parts: ClusterParts, part: 'status' | 'haStatus', other: 'status' | 'haStatus'): boolean {
   return parts.sections[part].state === 'failed' && parts.sections[other].state === 'read';
 }
 
-/** The flags of both sources; the one that is a memory does not count beside one that was reported. */
+/** Returns the quorum flags of both lists. A stale flag is ignored if the other one is current. */
 export function quorumFlags(parts: ClusterParts): Pick<QuorumInput, 'statusQuorate' | 'haQuorate'> {
   const statusQuorate = parts.status?.find((row) => row.type === 'cluster')?.quorate ?? null;
   const row = haRow(parts, 'quorum');
-  // Where the flag is missing the row's text may still bring the bad news; good news it is not trusted with.
+  // Without a flag, the status text is trusted to report a loss of quorum, but not its presence.
   const haQuorate = row?.quorate ?? (/^no quorum/i.test(row?.status ?? '') ? false : null);
   const isStatusOld = haQuorate !== null && isOutlived(parts, 'status', 'haStatus');
   const isHaOld = statusQuorate !== null && isOutlived(parts, 'haStatus', 'status');
   return { statusQuorate: isStatusOld ? null : statusQuorate, haQuorate: isHaOld ? null : haQuorate };
 }
 
-/** Whether the votes that were read are those in force: each change of the configuration has a new version. */
+/** Whether the votes were read at the current corosync configuration version. */
 export function isConfigCurrent(parts: ClusterParts): boolean {
   return configVersion(parts.status) === parts.configNodesVersion;
 }
 
-/** Members with votes and membership; `null` when the read configuration lacks a member, and so its vote. */
+/** Returns the members with their votes, or `null` if the votes or the membership are incomplete or stale. */
 export function quorumMembers(parts: ClusterParts): QuorumInput['members'] {
   if (parts.configNodes === null || parts.status === null) return null;
-  // Quorum is reported now, but by the HA status alone: who is online is a memory, and so would be the margin.
+  // Only the HA status is current, so the membership is stale and the margin would be too.
   if (isOutlived(parts, 'status', 'haStatus')) return null;
   if (parts.sections.configNodes.droppedRows > 0 || !isConfigCurrent(parts)) return null;
   const online = new Map(
@@ -47,12 +49,16 @@ export function quorumMembers(parts: ClusterParts): QuorumInput['members'] {
   }));
 }
 
-/** The quorum device as reported last; not reported while it alone cannot be read, because its vote may have gone since. */
+/**
+ * Returns the last reported quorum device, or `null` if only its list is failing, because its vote may have been
+ * lost.
+ */
 export function quorumDevice(parts: ClusterParts): QuorumInput['device'] {
   const { qdevice, status } = parts.sections;
   return qdevice.state === 'failed' && status.state === 'read' ? null : parts.qdevice;
 }
 
+/** Returns the first HA status row of a type. */
 export function haRow(parts: ClusterParts, type: string): PveHaStatusRow | undefined {
   return parts.haStatus?.find((row) => row.type === type);
 }

@@ -4,7 +4,7 @@ import type { PveStorageRow } from '../../pve/clusterResources.ts';
 
 const madeOf = new WeakMap<readonly PveStorageRow[], ClusterStorage[]>();
 
-/** Storages of a cluster; the same list for the same rows. */
+/** Builds the storage records of a cluster. Returns the same array for the same rows. */
 export function buildStorages(rows: readonly PveStorageRow[] | null, cluster: string): ClusterStorage[] {
   if (rows === null) return [];
   const known = madeOf.get(rows);
@@ -22,7 +22,8 @@ export function buildStorages(rows: readonly PveStorageRow[] | null, cluster: st
 function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]): ClusterStorage {
   const [first] = rows as readonly [PveStorageRow];
   const nodes = rows.map(({ node }) => node).sort(compareNatural);
-  // Nodes may see a shared storage differently, as where it is not mounted: the fullest one is where writes fail first.
+  // Nodes can report different usage for a shared storage, for example if it is not mounted. Writes fail first on the
+  // fullest.
   const fullest = rows.reduce((worst, row) =>
     (row.usedRatio ?? -1) > (worst.usedRatio ?? -1) ? row : worst,
   );

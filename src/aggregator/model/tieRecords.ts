@@ -5,25 +5,27 @@ import type { GuestTies, NodeStorage } from '../../contract/model/guestTies.ts';
 import type { PveStorageRow } from '../../pve/clusterResources.ts';
 import type { ConfiguredTies } from '../../pve/guestTies.ts';
 
-/** A guest's configuration as it was read last. */
+/** Builds the records of the storages, devices and host paths that bind guests to their nodes. */
+
+/** The local resources from a guest's last read configuration. */
 export interface TieReading {
   readonly value: ConfiguredTies;
   readonly readAtMs: number;
 }
 
-/** What was read beside the rounds. */
+/** The local resources and replication jobs that were read in the background. */
 export interface KnownTies {
-  /** By VMID; a guest that is not there was not read. */
+  /** By VMID. Guests that have not been read are absent. */
   readonly readings: ReadonlyMap<number, TieReading>;
-  /** Nodes that replication copies to, by VMID; `null` when the jobs were not read. */
+  /** The replication target nodes by VMID. `null` until the jobs have been read. */
   readonly replicas: ReadonlyMap<number, readonly string[]> | null;
-  /** Replication jobs that fail; `null` when nobody reported how they go. */
+  /** The failing replication jobs. `null` if their states are unknown. */
   readonly failed?: readonly FailedReplication[] | null;
 }
 
 export const noTiesKnown: KnownTies = { readings: new Map(), replicas: null };
 
-/** The storages of every node by its name; `null` when no storage is reported, which is what a credential without rights sees. */
+/** Returns the storages of each node. `null` if none is reported, as with a credential that lacks the privilege. */
 export function storagesByNode(
   rows: readonly PveStorageRow[] | null,
 ): ReadonlyMap<string, NodeStorage[]> | null {
@@ -32,7 +34,8 @@ export function storagesByNode(
   for (const { node, storage, shared, status, type } of rows) {
     const own = byNode.get(node) ?? new Map<string, NodeStorage>();
     byNode.set(node, own);
-    // Only "available" is a promise; the other word is used both for a storage that is off and for a silent node.
+    // Only "available" is conclusive. Proxmox uses the other status for both an inactive storage and an unresponsive
+    // node.
     const available = status === 'available' ? true : null;
     own.set(storage, { name: storage, shared, available, type: shared === true ? null : type });
   }
@@ -47,7 +50,10 @@ export function storagesByNode(
 const sharedByRows = new WeakMap<readonly PveStorageRow[], ReadonlyMap<string, boolean | null>>();
 const noneShared: ReadonlyMap<string, boolean | null> = new Map();
 
-/** Whether each storage is shared; `false` as soon as one row says so. The same for the same rows. */
+/**
+ * Returns whether each storage is shared. One row that says otherwise is enough for `false`. Cached per array of
+ * rows.
+ */
 export function sharedStorages(rows: readonly PveStorageRow[] | null): ReadonlyMap<string, boolean | null> {
   if (rows === null) return noneShared;
   const known = sharedByRows.get(rows);
@@ -66,17 +72,20 @@ function sharedOf(rows: readonly PveStorageRow[]): Map<string, boolean | null> {
   return shared;
 }
 
-/** What a reading was made into, and from what else, so that it is made anew only when that is another. */
+/** Caches each record with its inputs, so that it is rebuilt only when they change. */
 const tiesByReading = new WeakMap<
   TieReading,
   {
     readonly shared: ReadonlyMap<string, boolean | null>;
     readonly replicas: KnownTies['replicas'];
-    readonly ties: GuestTies;
+    readonly record: GuestTies;
   }
 >();
 
-/** The record of a guest's ties, the same for the same input; `null` when its configuration was not read. */
+/**
+ * Returns the local resources of a guest, or `null` if its configuration has not been read. Equal inputs return the
+ * same object.
+ */
 export function guestTies(
   vmid: number,
   known: KnownTies,
@@ -86,10 +95,10 @@ export function guestTies(
   if (reading === undefined) return null;
   const { replicas } = known;
   const made = tiesByReading.get(reading);
-  if (made?.shared === shared && made.replicas === replicas) return made.ties;
-  const ties = tiesOf(vmid, reading, known, shared);
-  tiesByReading.set(reading, { shared, replicas, ties });
-  return ties;
+  if (made?.shared === shared && made.replicas === replicas) return made.record;
+  const record = tiesOf(vmid, reading, known, shared);
+  tiesByReading.set(reading, { shared, replicas, record });
+  return record;
 }
 
 function tiesOf(
@@ -114,21 +123,21 @@ function tiesOf(
   };
 }
 
-/** What the ties of a cluster's guests were made from at one moment. */
+/** The inputs from which the local resources of a cluster's guests were built. */
 export interface TieSources {
   readonly shared: ReadonlyMap<string, boolean | null>;
   readonly replicas: KnownTies['replicas'];
-  /** The guests that were read, and their readings in the same order. */
+  /** The VMIDs that have been read, and their entries in the same order. */
   readonly vmids: readonly number[];
   readonly readings: readonly TieReading[];
 }
 
-/** Keeps what is known now, as readings come and go in one and the same map. */
+/** Copies the current inputs, because the cache's map is modified in place. */
 export function tieSources({ readings, replicas }: KnownTies, shared: TieSources['shared']): TieSources {
   return { shared, replicas, vmids: [...readings.keys()], readings: [...readings.values()] };
 }
 
-/** The guests whose ties may be others than before; `null` when those of any may. */
+/** Returns the guests whose local resources may have changed, or `null` if that applies to all. */
 export function changedTies(before: TieSources, now: TieSources): ReadonlySet<number> | null {
   const isSame =
     before.replicas === now.replicas &&
@@ -139,14 +148,14 @@ export function changedTies(before: TieSources, now: TieSources): ReadonlySet<nu
     : null;
 }
 
-/** Guests with the ties that are known now; those of which nothing else is known stay the same objects. */
+/** Returns the guests with their current local resources. Unchanged guests keep their objects. */
 export function withTies(
   guests: readonly Guest[],
   known: KnownTies,
   shared: ReadonlyMap<string, boolean | null>,
 ): Guest[] {
   return guests.map((guest) => {
-    const ties = guestTies(guest.vmid, known, shared);
-    return deepEqual(guest.ties, ties) ? guest : { ...guest, ties };
+    const resources = guestTies(guest.vmid, known, shared);
+    return deepEqual(guest.ties, resources) ? guest : { ...guest, ties: resources };
   });
 }

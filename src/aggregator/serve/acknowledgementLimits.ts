@@ -1,6 +1,6 @@
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 
-/** Acknowledgements are part of every console's snapshot of a cluster, so their size per cluster is limited. */
+/** Acknowledgements are part of every client's snapshot of a cluster, so their size per cluster is limited. */
 export const acknowledgementLimits = { alarms: 200, guests: 20_000 } as const;
 
 /** Returns the newest acknowledgements that fit the limits. Both lists are oldest first. */

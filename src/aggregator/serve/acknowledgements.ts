@@ -6,6 +6,7 @@ import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { AcknowledgementRepository } from '../store/acknowledgementRepository.ts';
 import { acknowledgementLimits, withinLimits } from './acknowledgementLimits.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { changerOf } from './identityRoutes.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
@@ -18,17 +19,20 @@ export interface AcknowledgementsOptions {
   readonly logger: Logger;
 }
 
-/** How soon consoles see what another aggregator over the same store was told, milliseconds. */
+/** How soon clients see acknowledgements made on another aggregator with the same store. */
 const renewEveryMs = 5_000;
 
-/** A month later nobody remembers why an alarm was to be quiet, milliseconds. */
+/** Acknowledgements expire after a month, when their reason is likely to be forgotten. */
 const keptForMs = 30 * 24 * 3_600_000;
 
-/** Maximum age of the guest list that an acknowledgement is checked against, and how long to wait for it, milliseconds. */
+/** The maximum age of the guest list that an acknowledgement is checked against, and how long to wait for it. */
 const guestsMaxAgeMs = 60_000;
 const guestsWaitMs = 2_000;
 
-/** Takes acknowledgements of alarms, and puts them into the picture that every console gets. Ends with what it returns. */
+/**
+ * Registers the routes for acknowledging alarms, and publishes the acknowledgements in the cluster records. Dispose
+ * of the result to stop publishing.
+ */
 export function registerAcknowledgementRoutes(
   registrar: RouteRegistrar,
   { kept, journal, collector, clock, logger }: AcknowledgementsOptions,
@@ -40,7 +44,7 @@ export function registerAcknowledgementRoutes(
     for (const { key } of collector.readers)
       collector.setAcknowledgements(key, withinLimits(byCluster.get(key) ?? []));
   };
-  /** One after the other, so that an older list never replaces a newer one. */
+  /** Reloads sequentially, so that an older list never replaces a newer one. */
   const renew = (): Promise<void> => {
     renewedMs = clock.monotonicMs();
     last = last.catch(() => undefined).then(show);
@@ -48,12 +52,12 @@ export function registerAcknowledgementRoutes(
   };
   const renewIfDue = (): void => {
     if (clock.monotonicMs() - renewedMs < renewEveryMs) return;
-    renew().catch((error: unknown) => logger.warn('acknowledgements could not be read', { error }));
+    renew().catch((error: unknown) => logger.warn('could not read the acknowledgements', { error }));
   };
   const requireCluster = (key: string): void => {
     if (!collector.readers.some((reader) => reader.key === key)) throw unknownCluster();
   };
-  /** Drops unknown guests instead of refusing them, because a guest may have been removed since the alarm was shown. */
+  /** Drops unknown guests instead of rejecting them, because a guest may have been removed since the alarm was shown. */
   const existingGuests = async (cluster: string, vmids: readonly number[]): Promise<number[]> => {
     if (vmids.length > 0) await collector.ensureFresh(guestsMaxAgeMs, guestsWaitMs, cluster);
     const records = collector.records(cluster);
@@ -92,7 +96,7 @@ export function registerAcknowledgementRoutes(
     async ({ params: { cluster }, body }, request) => {
       requireCluster(cluster);
       const { alarm, atMs } = body;
-      // Every console reports the end of an alarm, and only the first report is worth a journal entry.
+      // Every client reports the end of an alarm, but only the first report is journaled.
       const found = (await kept.list(atMs))
         .get(cluster)
         ?.find((one) => one.alarm === alarm && one.atMs === atMs);
@@ -112,7 +116,7 @@ export function registerAcknowledgementRoutes(
   );
 
   renewIfDue();
-  // While clusters are read, their records change all the time; while nobody looks, nothing is read here either.
+  // Records change constantly while clusters are polled, so this reloads regularly then, and never while idle.
   return collector.onDidChange(renewIfDue);
 }
 
@@ -121,6 +125,6 @@ function tooMany(cluster: string): ReplyError {
   return ReplyError.refusal(
     409,
     'too_many_acknowledgements',
-    `The alarm was not acknowledged, because ${cluster} has reached the limit of ${alarms} acknowledged alarms or ${guests} guests in them. An acknowledgement is removed when its alarm ends, or after 30 days.`,
+    apiErrorMessages.tooManyAcknowledgements({ cluster, alarms, guests }),
   );
 }

@@ -4,39 +4,41 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import type { RawRow } from '../../pve/values.ts';
 import type { ClusterList, ClusterReader, Reading } from '../collector.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 
-/** How one cluster answered: a reading for every list that was asked for. */
+/** Reads lists from several clusters in parallel, without letting a slow cluster delay the others. */
+
+/** The results of one cluster, with one per requested list. */
 export interface ClusterAnswer<List extends ClusterList> {
   readonly reader: ClusterReader;
-  /** Value for `cluster_name`; the configured key while Proxmox has not reported its name. */
+  /** The value for `cluster_name`. It is the configured key until Proxmox has reported a name. */
   readonly clusterName: string;
   readonly readings: { readonly [Name in List]: Reading<Name> };
 }
 
 export interface AskOptions<List extends ClusterList> {
   readonly clock: Clock;
-  /** How much longer the others are waited for once a cluster answered, milliseconds. */
+  /** How much longer to wait for the other clusters once one has responded. */
   readonly stragglerGraceMs: number;
-  /** How long any cluster is waited for, milliseconds. Below the 10 s after which the published plugin gives up. */
+  /** The maximum wait for any cluster. It must be below the NetBox plugin's timeout of 10s. */
   readonly waitAtMostMs: number;
-  /** Proxmox is asked in any case, also where an answer of a moment ago is there. */
+  /** Always send requests to Proxmox, even if a recent response is cached. */
   readonly isAnew?: boolean;
-  /** Ends the wait early. Gets the answers in the order of the readers, `undefined` where one is missing. */
+  /** Ends the wait early. Receives the responses in reader order, with `undefined` for pending ones. */
   readonly isEnough?: (answers: readonly (ClusterAnswer<List> | undefined)[]) => boolean;
 }
 
-/** The grace of a cluster that is known to be quick, milliseconds. */
+/** The grace period for a cluster that is known to be fast. */
 const quickGraceMs = 400;
 
-/** How many times its usual duration a cluster may take before it is late. */
+/** A cluster is late after this multiple of its typical response time. */
 const usualTimes = 4;
 
 /**
- * Reads lists of several clusters, all calls in parallel, and gives the answers in the order of the readers. One that
- * failed is asked as well, because it may be back. No cluster delays or fails another: one that was waited for in vain before is
- * answered from that failure unless it is as quick as the others, and one that is late is left behind when its grace after the
- * latest good answer is over. The grace grows with what the cluster usually takes, so that a slow line is no failure. What is
- * missing then reads as failed, which callers word as an error and never as "nothing there".
+ * Reads lists from several clusters and returns the responses in reader order. A failing cluster is retried, because
+ * it may have recovered, but its last slow failure is reported unless it responds as fast as the others. A late
+ * cluster is abandoned when its grace period after the latest successful response ends. That period grows with its
+ * typical response time, so a slow link is not a failure. Missing lists are reported as failed, never as empty.
  */
 export async function askClusters<List extends ClusterList>(
   readers: readonly ClusterReader[],
@@ -59,13 +61,13 @@ export async function askClusters<List extends ClusterList>(
           options.isEnough?.(
             questions.map((question) => (question.isSettled ? question.answer() : undefined)),
           ));
-      // A failure is no sign that the others are late, so it does not start the grace.
+      // A failure does not indicate that the others are late, so it does not start the grace period.
       if (isOver === true) resolve();
       else if (settled?.hasRead === true) giveGrace();
     };
     timers.limit = options.clock.setTimeout(resolve, options.waitAtMostMs);
     for (const question of questions) question.onSettled = () => consider(question);
-    // Where all are known to fail there is nobody whose time they would cost, so they may show that they are back.
+    // If all clusters are known to be failing, waiting delays no healthy one, so give them a chance to recover.
     if (questions.length > 0 && questions.every((question) => question.isSettled)) {
       for (const question of questions) question.waitForRetries();
       giveGrace();
@@ -78,16 +80,16 @@ export async function askClusters<List extends ClusterList>(
   return questions.map((question) => question.answer());
 }
 
-/** The lists asked of one cluster and what has come back so far. */
+/** The lists requested from one cluster, and the results so far. */
 class Question<List extends ClusterList> {
   onSettled: () => void = () => undefined;
   readonly #reader: ClusterReader;
   readonly #lists: readonly List[];
   readonly #readings = new Map<List, Reading>();
-  /** What a list failed with before it was tried again now; its answer is taken when it comes in time. */
+  /** The previous slow failure of each list. A new result replaces it if it arrives in time. */
   readonly #slowFailures = new Map<List, FleetError>();
   #awaitsRetries = false;
-  /** How long each list was waited for by others before. */
+  /** How long each list had already been in flight when this query started. */
   readonly #waitedMs = new Map<List, number>();
   readonly #clock: Clock;
   /** On the monotonic clock. */
@@ -109,7 +111,7 @@ class Question<List extends ClusterList> {
       this.#waitedMs.set(list, underWayMs ?? 0);
       if (slow !== null) this.#slowFailures.set(list, slow);
     }
-    // The name comes with the status: where that is known to fail, it is not waited for either.
+    // The name comes from the status, so do not wait for it if the status is known to be failing.
     this.#isNameSlow = reader.pace('status').slowFailure !== null || this.#slowFailures.size === lists.length;
     void reader.name().then((name) => {
       this.#name = name;
@@ -122,7 +124,7 @@ class Question<List extends ClusterList> {
       });
   }
 
-  /** From now on lists that failed before are waited for like any other. */
+  /** Waits for previously failed lists like any others. */
   waitForRetries(): void {
     this.#awaitsRetries = true;
   }
@@ -136,12 +138,15 @@ class Question<List extends ClusterList> {
     return !this.#readings.has(list) && (this.#awaitsRetries || !this.#slowFailures.has(list));
   }
 
-  /** True when everything was waited for in vain or came, and at least one list did not fail. */
+  /** Whether the query has settled with at least one successful list. */
   get hasRead(): boolean {
     return this.isSettled && [...this.#readings.values()].some((reading) => reading.state !== 'failed');
   }
 
-  /** How long the rest of this cluster is waited for after another one answered; `unknownMs` before it ever answered. */
+  /**
+   * Returns how long to wait for this cluster after another has responded. `unknownMs` applies if it has never
+   * responded.
+   */
   graceMs(unknownMs: number): number {
     const open = this.#lists.filter((list) => this.#isAwaited(list));
     const graces = open.map((list) => {
@@ -165,27 +170,29 @@ class Question<List extends ClusterList> {
     const waitedMs = this.#waitedMs.get(list) ?? 0;
     const openMs = Math.round(this.#clock.monotonicMs() - this.#startedMs + waitedMs);
     const sinceMs = this.#clock.now() - openMs;
-    const error = fleetError('timeout', `no answer yet after ${openMs} ms`, { sinceMs });
+    const error = fleetError('timeout', apiErrorMessages.noResponseYet({ milliseconds: openMs }), {
+      sinceMs,
+    });
     return { state: 'failed', error };
   }
 }
 
-/** Rows of a reading; none when it failed or when this Proxmox version has no such list. */
+/** Returns the rows of a result. Empty if it failed or this Proxmox version lacks the list. */
 export function rowsOf(reading: Reading): readonly RawRow[] {
   return reading.state === 'read' ? reading.rows : [];
 }
 
-/** How many entries of a reading were no rows and are left out. */
+/** Returns the number of malformed entries that were dropped from a result. */
 export function malformedOf(reading: Reading): number {
   return reading.state === 'read' ? (reading.malformed ?? 0) : 0;
 }
 
-/** What to say about a reading of which entries were left out. */
+/** Returns the error text for a result with dropped entries. */
 export function notUnderstood(malformed: number): string {
-  return `entries that could not be understood: ${malformed}`;
+  return apiErrorMessages.malformedEntries({ count: malformed });
 }
 
-/** What to say about a reading that failed, `null` for the others. */
+/** Returns the error of a failed result, otherwise `null`. */
 export function failureOf(reading: Reading): FleetError | null {
   return reading.state === 'failed' ? reading.error : null;
 }

@@ -5,7 +5,7 @@ import { exportCsv, exportJson } from '../audit/auditExport.ts';
 import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
-/** Reading, checking and exporting the audit journal. */
+/** Registers the routes for listing, verifying and exporting the audit journal. */
 export function registerAuditRoutes(registrar: RouteRegistrar, audit: AuditJournal): void {
   registrar.route(auditRoutes.audit, async ({ query }) => {
     const { entries, nextBefore } = await audit.list(query);
@@ -17,7 +17,7 @@ export function registerAuditRoutes(registrar: RouteRegistrar, audit: AuditJourn
   registrar.route(auditRoutes.auditExport, async ({ query }, _request, reply) => {
     const { format, ...filter } = query;
     const pages = audit.pages(filter);
-    // The first page is read before anything is sent, so that a store that fails is a proper error.
+    // Read the first page before sending anything, so that a store failure becomes a proper error response.
     const first = await pages.next();
     const all = async function* () {
       if (first.done === true) return;
@@ -31,7 +31,7 @@ export function registerAuditRoutes(registrar: RouteRegistrar, audit: AuditJourn
       'cache-control': 'no-store',
       'x-content-type-options': 'nosniff',
     });
-    // A client that goes away in the middle is its own affair; a store that fails cuts the reply short, which shows.
+    // A client disconnect needs no handling. A store failure truncates the response, which the client can detect.
     await pipeline(Readable.from(format === 'csv' ? exportCsv(all()) : exportJson(all())), reply.raw).catch(
       () => undefined,
     );

@@ -1,5 +1,6 @@
 import { fleetError } from '../../contract/model/plainFleetError.ts';
 import { routes } from '../../contract/routes.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { failureOf, malformedOf, notUnderstood, rowsOf } from './askClusters.ts';
 import {
   resourceTypesByFilter,
@@ -14,12 +15,12 @@ import { refuseOutage } from './outage.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { rowsOfEach } from './rowsOfEach.ts';
 
-/** Every version of Proxmox has a status, so this is said by none. */
-const noStatus = fleetError('notOffered', 'this server has no cluster status');
+/** Never returned in practice, because all Proxmox versions have a cluster status. */
+const noStatus = fleetError('notOffered', apiErrorMessages.noClusterStatus());
 
 /**
- * Cluster and node reference. A cluster that could not be read has an additive error row beside the others, where the
- * original fails the whole request.
+ * Registers the proxbox-api-compatible cluster and node routes. An unreadable cluster gets an error row, whereas
+ * proxbox-api fails the whole request.
  */
 export function registerClusterRoutes(registrar: RouteRegistrar): void {
   registrar.reference(routes.clusterStatus, ['status'], (answers) => {
@@ -40,7 +41,7 @@ export function registerClusterRoutes(registrar: RouteRegistrar): void {
       const chosen =
         kept === null ? rows : rows.filter((row) => row.type !== null && kept.includes(row.type));
       const malformed = malformedOf(readings.resources);
-      // A list that is not whole must not read as one without the missing guest.
+      // Mark an incomplete list, so that a missing guest is not mistaken for a deleted one.
       const gap = malformed === 0 ? [] : [toClusterResourceError(notUnderstood(malformed))];
       return [{ [clusterName]: [...chosen, ...gap] }];
     });

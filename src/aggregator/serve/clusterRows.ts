@@ -9,9 +9,11 @@ import type { ClusterReader } from '../collector.ts';
 import { notUnderstood } from './askClusters.ts';
 import { coerceBool, coerceInt, coerceNumber, coerceText, eitherCase } from './coercion.ts';
 
+/** Maps Proxmox cluster, resource and node rows to the response format of proxbox-api. */
+
 type ConfiguredCluster = Pick<ClusterReader, 'key' | 'addresses'>;
 
-/** Figures no configured endpoint has, because sites and tenants belong to NetBox. */
+/** Sites and tenants belong to NetBox, so configured endpoints have none. */
 const noPlace = {
   site_id: null,
   site_slug: null,
@@ -22,10 +24,9 @@ const noPlace = {
 };
 
 /**
- * Object of `GET /proxmox/cluster/status` from the rows of Proxmox's `cluster/status`. More than one row, or a row that
- * is not a node, means cluster mode. Unlike the original a missing quorum flag of a cluster stays `null`: it is never
- * inferred from the number of nodes. A standalone node needs no quorum and counts as quorate; what is only left of a
- * cluster's rows does not.
+ * Builds an item of `GET /proxmox/cluster/status`. More than one row, or a row that is not a node, means cluster
+ * mode. Unlike in proxbox-api, a missing quorum flag stays `null` and is never inferred from the node count. A
+ * standalone node counts as quorate, but an incomplete cluster status does not.
  */
 export function toClusterStatus(
   name: string,
@@ -62,7 +63,7 @@ export function toClusterStatus(
   };
 }
 
-/** The object of a cluster that could not be read: its name, why, and no figures. */
+/** Builds the item for an unreadable cluster, with its name and error but no data. */
 export function toClusterStatusError(
   name: string,
   error: FleetError,
@@ -72,7 +73,7 @@ export function toClusterStatusError(
     id: null,
     name,
     type: 'cluster',
-    /** The original calls a connection restricted whose credential may not read the cluster's status. */
+    /** proxbox-api calls a connection restricted if its credential may not read the cluster status. */
     mode: error.code === 'forbidden' ? 'restricted' : null,
     nodes: null,
     quorate: null,
@@ -84,7 +85,7 @@ export function toClusterStatusError(
   };
 }
 
-/** The cluster as configured. The first of its addresses stands for it, whichever answers. */
+/** Returns the endpoint fields of a cluster. They always describe its first address, whichever one responded. */
 function endpointOf({ key, addresses }: ConfiguredCluster) {
   const [address] = addresses;
   const host = address?.host ?? null;
@@ -100,7 +101,7 @@ function endpointOf({ key, addresses }: ConfiguredCluster) {
   };
 }
 
-/** Row types that each value of the `type` filter stands for. */
+/** The row types that each value of the `type` filter selects. */
 export const resourceTypesByFilter = {
   vm: ['qemu', 'lxc', 'openvz'],
   storage: ['storage'],
@@ -108,7 +109,10 @@ export const resourceTypesByFilter = {
   sdn: ['sdn', 'network'],
 } as const;
 
-/** Row of `GET /proxmox/cluster/resources`: the published keys always present, Proxmox's other keys untouched. */
+/**
+ * Builds a row of `GET /proxmox/cluster/resources`. The documented keys are always present, and other keys pass
+ * through.
+ */
 export function toClusterResource(row: RawRow): ClusterResource {
   return {
     ...row,
@@ -137,7 +141,7 @@ export function toClusterResource(row: RawRow): ClusterResource {
   };
 }
 
-/** Rows of one cluster, each id once. */
+/** Builds the resource rows of one cluster, without duplicate IDs. */
 export function toClusterResources(rows: readonly RawRow[]): ClusterResource[] {
   const seen = new Set<string>();
   return rows.map(toClusterResource).filter((row) => {
@@ -148,12 +152,12 @@ export function toClusterResources(rows: readonly RawRow[]): ClusterResource[] {
   });
 }
 
-/** The additive row of a cluster whose resources could not be read. */
+/** Builds the error row for a cluster whose resources could not be read. */
 export function toClusterResourceError(message: string): ClusterResource {
   return { ...toClusterResource({}), status: `error: ${message}`, error: message };
 }
 
-/** Node of `GET /proxmox/nodes/`. An offline node has no load figures; unlike the original it is still reported. */
+/** Builds a row of `GET /proxmox/nodes/`. Unlike in proxbox-api, offline nodes are included, without metrics. */
 export function toWireNode(row: RawRow): WireNode {
   return {
     node: coerceText(row.node),
@@ -170,12 +174,12 @@ export function toWireNode(row: RawRow): WireNode {
   };
 }
 
-/** Every node of a cluster, pve2 before pve10; Proxmox's own order changes between calls. */
+/** Builds the node rows in natural order (pve2 before pve10). Proxmox's own order varies. */
 export function toWireNodes(rows: readonly RawRow[]): WireNode[] {
   return rows.map(toWireNode).sort((a, b) => compareNatural(a.node ?? '', b.node ?? ''));
 }
 
-/** The additive row of a cluster whose nodes could not be read. */
+/** Builds the error row for a cluster whose nodes could not be read. */
 export function toWireNodeError(message: string): WireNode {
   return { ...toWireNode({}), status: `error: ${message}` };
 }

@@ -1,13 +1,14 @@
 import { consoleRoutes } from '../../contract/consoles.ts';
 import { IntentRefusal } from '../changes/intentRefusal.ts';
 import type { ConsoleService } from '../consoleProxy/consoleService.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import type { ConsoleSockets } from './consoleSockets.ts';
 import { identityOf } from './identityRoutes.ts';
 import { toReplyError } from './intentRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
-/** Consoles of guests and nodes: one request opens it and tells why not, the next one is its websocket. */
+/** Registers the console routes. One request opens a console, and a second one connects to it as a WebSocket. */
 export function registerConsoleRoutes(
   registrar: RouteRegistrar,
   consoles: ConsoleService,
@@ -24,14 +25,10 @@ export function registerConsoleRoutes(
 
   registrar.route(consoleRoutes.console, ({ params }, request, reply) => {
     if (!consoles.awaits(params.console_id, identityOf(request).id))
-      throw ReplyError.refusal(
-        404,
-        'console_unknown',
-        'No such console waits for your key. Each is joined once, soon after it was opened: open another.',
-      );
+      throw ReplyError.refusal(404, 'console_unknown', apiErrorMessages.consoleUnknown());
     const isOpened = sockets.accept(request.raw, (socket) => consoles.join(params.console_id, socket));
     if (!isOpened)
-      throw ReplyError.detail(426, 'Open this path as a websocket.', {
+      throw ReplyError.detail(426, apiErrorMessages.websocketRequired(), {
         upgrade: 'websocket',
         connection: 'upgrade',
       });

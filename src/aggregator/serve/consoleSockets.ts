@@ -5,14 +5,14 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { consoleProtocol, consoleRoutes, keyProtocolPrefix } from '../../contract/consoles.ts';
 import { apiKeyHeader } from '../../contract/routes.ts';
 
-/** Longest message of a visitor, bytes: what is typed or pasted at once. */
+/** The maximum size of a client message, which is what a user types or pastes at once. */
 const maxMessageBytes = 1_048_576;
 
 const consolePath = new RegExp(`^${consoleRoutes.console.path.replace(/\{\w+\}/, '[^/?]+')}/?(?:\\?|$)`);
 
 /**
- * Lets routes take a request as a websocket. Such a request passes the hooks of every other one first, so that a key is looked at
- * in one place.
+ * Lets routes accept WebSocket connections. Upgrade requests pass through the normal Fastify hooks first, so API keys
+ * are checked in one place.
  */
 export class ConsoleSockets {
   readonly #app: FastifyInstance;
@@ -35,7 +35,7 @@ export class ConsoleSockets {
     });
   }
 
-  /** Opens the websocket that a request asks for; false when it is a plain request. */
+  /** Upgrades a request to a WebSocket. Returns `false` if it is not an upgrade request. */
   accept(request: IncomingMessage, opened: (socket: WebSocket) => void): boolean {
     const waiting = this.#waiting.get(request);
     if (waiting === undefined) return false;
@@ -51,14 +51,14 @@ export class ConsoleSockets {
     const response = new ServerResponse(request);
     response.shouldKeepAlive = false;
     response.assignSocket(socket as Parameters<ServerResponse['assignSocket']>[0]);
-    // Nobody reads further requests from this connection.
+    // No further requests are read from this connection.
     response.once('finish', () => socket.end());
     this.#waiting.set(request, { socket, head, response });
     this.#app.routing(request, response);
   }
 }
 
-/** The key that a web page shows as a subprotocol. */
+/** Returns the API key that a browser sends as a subprotocol. */
 function keyAmong(protocols: string | undefined): string | undefined {
   const shown = protocols
     ?.split(',')
@@ -70,8 +70,8 @@ function keyAmong(protocols: string | undefined): string | undefined {
 }
 
 /**
- * Answers a request that offers to go on in another protocol as if it had not: some clients offer HTTP/2 with every first request.
- * Node hands over such a connection unread, so the request is read once more without the offer.
+ * Serves a request as if it had no Upgrade header, because some clients offer HTTP/2 on their first request. Node has
+ * already detached the connection from its parser, so the request is replayed without the offer.
  */
 function answerPlainly(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
   const { method, url, httpVersion, rawHeaders } = request;

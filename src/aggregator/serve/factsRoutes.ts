@@ -9,6 +9,7 @@ import { readGuestBackups } from '../details/guestBackups.ts';
 import { readGuestFacts } from '../details/guestFacts.ts';
 import { readGuestSnapshot } from '../details/guestSnapshot.ts';
 import { readStorageDetail } from '../details/storageDetail.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
@@ -16,12 +17,12 @@ export interface FactsRoutesOptions {
   readonly collector: FleetCollector;
   readonly books: FleetAddressIndex;
   readonly clock: Clock;
-  /** How old the picture may be, milliseconds, and how long is waited for a newer one. */
+  /** The maximum age of the fleet data, and how long to wait for newer data. */
   readonly maxAgeMs: number;
   readonly waitMs: number;
 }
 
-/** What is read only when somebody looks. */
+/** Registers the routes for guest, storage and task details, which are read on demand. */
 export function registerFactsRoutes(registrar: RouteRegistrar, options: FactsRoutesOptions): void {
   const { collector, books, clock, maxAgeMs, waitMs } = options;
 
@@ -60,8 +61,10 @@ export function registerFactsRoutes(registrar: RouteRegistrar, options: FactsRou
     if (storage === undefined || book === null)
       throw ReplyError.application(
         404,
-        `The cluster ${params.cluster} reports no storage ${params.storage}${query.node === undefined ? '' : ` on ${query.node}`}`,
-        'Name the node of a storage that is not shared. The token needs Datastore.Audit on it.',
+        query.node === undefined
+          ? apiErrorMessages.storageNotFound(params)
+          : apiErrorMessages.storageNotFoundOnNode({ ...params, node: query.node }),
+        apiErrorMessages.storageNotFoundHint(),
       );
     return readStorageDetail(paths, records, book, { storage, timeframe: query.timeframe ?? 'week' }, clock);
   });

@@ -6,6 +6,7 @@ import { explainPlacement } from '../../ha/prediction/explainPlacement.ts';
 import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { pictureOfCluster } from './pictureOfCluster.ts';
 import { ReplyError, unknownCluster } from './replyError.ts';
@@ -17,20 +18,20 @@ import type { StreamHub } from './stream/streamHub.ts';
 export interface FleetRoutesOptions {
   readonly collector: FleetCollector;
   readonly hub: StreamHub;
-  /** How old the picture may be for `GET /fleet`, milliseconds. */
+  /** The maximum data age for `GET /fleet`. */
   readonly maxAgeMs: number;
-  /** How long `GET /fleet` waits for a cluster, milliseconds; what is late is reported by its freshness. */
+  /** How long `GET /fleet` waits for a cluster. A late cluster is reported with the age of its data. */
   readonly waitMs: number;
 }
 
-/** How long a question about the future waits for guests' configurations, milliseconds; what is late reads as unknown. */
+/** How long a prediction waits for guest configurations. Late ones count as unknown. */
 const tiesWaitMs = 1_500;
 
-/** The additive routes for consoles. */
+/** Registers the `/fleet` routes: the snapshot, its stream, predictions and guest details. */
 export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRoutesOptions): void {
   const { collector, hub, maxAgeMs, waitMs } = options;
 
-  /** @param concerns which HA-managed guests the question is about: their ties are waited for. */
+  /** @param isAffected selects the guests whose local resources the prediction needs. */
   const pictureOf = async (key: string, concerns: (guest: Guest) => boolean): Promise<ClusterPicture> => {
     requireCluster(collector, key);
     await collector.ensureFresh(maxAgeMs, waitMs, key);
@@ -43,7 +44,11 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
       );
     const picture = pictureOfCluster(collector.records(key));
     if (picture === null)
-      throw ReplyError.application(503, 'This cluster has not been read yet', 'Ask again in a moment.');
+      throw ReplyError.application(
+        503,
+        apiErrorMessages.clusterNotRead(),
+        apiErrorMessages.tryAgainShortly(),
+      );
     return picture;
   };
 
@@ -54,7 +59,11 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
 
   registrar.route(routes.fleetStream, (_input, request, reply) => {
     if (hub.isFull) {
-      throw ReplyError.application(503, 'Too many open streams', 'Close one or read GET /fleet instead.');
+      throw ReplyError.application(
+        503,
+        apiErrorMessages.tooManyStreams(),
+        apiErrorMessages.tooManyFleetStreamsHint(),
+      );
     }
     reply.hijack();
     const lastEventId = request.headers['last-event-id'];
@@ -84,7 +93,7 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
 
   registrar.route(routes.guestDetail, async ({ params, query }) => {
     requireCluster(collector, params.cluster);
-    // The guest may have moved since somebody looked.
+    // The guest may have migrated since the last poll.
     await collector.ensureFresh(maxAgeMs, waitMs, params.cluster);
     const detail = await collector.guestDetail(params.cluster, params.vmid, query.timeframe ?? 'hour');
     if (detail === null) throw unknownCluster();

@@ -9,6 +9,7 @@ import type {
 } from '../../contract/wire/ha.ts';
 import type { RawRow } from '../../pve/values.ts';
 import type { ClusterList, Reading } from '../collector.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { type ClusterAnswer, failureOf, malformedOf, notUnderstood, rowsOf } from './askClusters.ts';
 import {
   runtimeBySid,
@@ -24,7 +25,7 @@ import { rowsOfEach } from './rowsOfEach.ts';
 
 type Answer<List extends ClusterList> = Pick<ClusterAnswer<List>, 'clusterName' | 'readings'>;
 
-/** The HA reference, wire-compatible. Each list of each cluster is read once per request. */
+/** Registers the proxbox-api-compatible HA routes. Each request reads each list of a cluster once. */
 export function registerHaRoutes(registrar: RouteRegistrar): void {
   registrar.reference(routes.haStatus, ['haStatus'], (answers) => rowsOfEach(answers, statusItems));
   registrar.reference(routes.haResources, ['haStatus', 'haResources'], (answers) =>
@@ -57,14 +58,14 @@ export function registerHaRoutes(registrar: RouteRegistrar): void {
   );
 }
 
-/** A status that could not be read has an error row instead of its rows, one that is not whole has it behind them. */
+/** Returns the status rows, followed by an error row if the status failed or is incomplete. */
 function statusItems({ clusterName, readings }: Answer<'haStatus'>): HaStatusItem[] {
   const rows = rowsOf(readings.haStatus).map((row) => toHaStatusItem(clusterName, row));
   const why = whySilent(readings.haStatus, sections.haStatus.idKey);
   return why === null ? rows : [...rows, toHaStatusErrorItem(clusterName, why)];
 }
 
-/** Rows stay when only the status could not be read; their runtime part is `null` then. */
+/** If only the status failed, the rows are returned with `null` in their runtime fields. */
 function resources({ clusterName, readings }: Answer<'haStatus' | 'haResources'>): HaWireResource[] {
   const runtime = runtimeBySid(rowsOf(readings.haStatus));
   return rowsOf(readings.haResources).map((row) =>
@@ -84,7 +85,7 @@ function rules({ clusterName, readings }: Answer<'haRules'>): HaWireRule[] {
   return rowsOf(readings.haRules).map((row) => toHaWireRule(clusterName, row));
 }
 
-/** Section of the summary that a list becomes, and the field that says what a row of it is about. */
+/** The summary section of each list, and the field that identifies its rows. */
 const sections = {
   haStatus: { section: 'status', idKey: 'type' },
   haGroups: { section: 'groups', idKey: 'group' },
@@ -99,7 +100,7 @@ function sectionErrors({ clusterName, readings }: Answer<keyof typeof sections>)
   });
 }
 
-/** A virtual machine goes before a container of the same number, as in the original. */
+/** A VM takes precedence over a container with the same ID, as in proxbox-api. */
 function resourceOf(answer: Answer<'haStatus' | 'haResources'>, vmid: number): HaWireResource | undefined {
   const rows = rowsOf(answer.readings.haResources);
   const row =
@@ -116,8 +117,8 @@ function groupOf(answer: Answer<'haGroups'>, group: string): HaWireGroup | undef
 }
 
 /**
- * The first match in the order of the configuration. `null` means that every selected cluster answered and none has it;
- * a cluster that could not answer makes it a 502, because an outage must not read as "not managed".
+ * Returns the first match in configuration order, or `null` if every cluster responded without one. Throws a 502 if a
+ * cluster could not be read, because an outage must not look like "not managed".
  */
 function findOrNull<List extends ClusterList, Row>(
   answers: readonly ClusterAnswer<List>[],
@@ -136,20 +137,17 @@ function findOrNull<List extends ClusterList, Row>(
   throw outage(silent);
 }
 
-/**
- * Why a list cannot prove that something is not in it: it was not read, an entry of it was no row, or a row does not say
- * what it is about.
- */
+/** Returns why a list cannot prove that an item is absent: it failed, it has malformed entries, or a row has no ID. */
 function whySilent(reading: Reading, idKey: string): string | null {
   const failure = failureOf(reading);
   if (failure !== null) return failure.message;
   const malformed = malformedOf(reading);
   if (malformed > 0) return notUnderstood(malformed);
   const isReadable = rowsOf(reading).every((row) => typeof row[idKey] === 'string');
-  return isReadable ? null : `sent rows without a readable ${idKey}`;
+  return isReadable ? null : apiErrorMessages.rowsWithoutId({ field: idKey });
 }
 
-/** True once a match cannot be overtaken: every cluster before it has answered. */
+/** Whether a match is final, because all earlier clusters have responded. */
 function isDecided<List extends ClusterList>(
   answers: readonly (ClusterAnswer<List> | undefined)[],
   find: (answer: ClusterAnswer<List>) => unknown,

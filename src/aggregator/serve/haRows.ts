@@ -3,11 +3,11 @@ import type { RawRow } from '../../pve/values.ts';
 import { coerceBool, coerceInt, coerceText, eitherCase } from './coercion.ts';
 
 /*
- * Pure mappers from rows of Proxmox to rows of the HA reference. Every field of the published schemas is always present;
- * `armed_state` and `resource_mode` are additive.
+ * Maps Proxmox HA rows to the response format of proxbox-api. All documented fields are always present. `armed_state`
+ * and `resource_mode` are additions.
  */
 
-/** Row of `/cluster/ha/status/current`. */
+/** Maps a row of `/cluster/ha/status/current`. */
 export function toHaStatusItem(clusterName: string, row: RawRow): HaStatusItem {
   return {
     cluster_name: clusterName,
@@ -29,12 +29,12 @@ export function toHaStatusItem(clusterName: string, row: RawRow): HaStatusItem {
   };
 }
 
-/** The one row of a cluster whose status could not be read. */
+/** Builds the error row for a cluster whose status could not be read. */
 export function toHaStatusErrorItem(clusterName: string, message: string): HaStatusItem {
   return { ...toHaStatusItem(clusterName, {}), status: `error: ${message}` };
 }
 
-/** Row of `/cluster/ha/resources` with what the status row of the same sid adds; `null` parts when there is none. */
+/** Maps a row of `/cluster/ha/resources` and adds the runtime fields from its status row, or `null` if there is none. */
 export function toHaWireResource(
   clusterName: string,
   row: RawRow,
@@ -59,12 +59,12 @@ export function toHaWireResource(
   };
 }
 
-/** Status rows by sid, for merging into the resources of the same cluster. */
+/** Indexes the status rows of one cluster by resource ID. */
 export function runtimeBySid(statusRows: readonly RawRow[]): ReadonlyMap<string, RawRow> {
   return new Map(statusRows.flatMap((row) => (typeof row.sid === 'string' ? [[row.sid, row]] : [])));
 }
 
-/** Row of `/cluster/ha/groups`. */
+/** Maps a row of `/cluster/ha/groups`. */
 export function toHaWireGroup(clusterName: string, row: RawRow): HaWireGroup {
   return {
     cluster_name: clusterName,
@@ -78,7 +78,7 @@ export function toHaWireGroup(clusterName: string, row: RawRow): HaWireGroup {
   };
 }
 
-/** Row of `/cluster/ha/rules`. */
+/** Maps a row of `/cluster/ha/rules`. */
 export function toHaWireRule(clusterName: string, row: RawRow): HaWireRule {
   return {
     cluster_name: clusterName,

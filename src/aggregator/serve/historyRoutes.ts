@@ -6,13 +6,11 @@ import { routes } from '../../contract/routes.ts';
 import { exportEvents } from '../history/eventExport.ts';
 import type { HistoryRecorder } from '../history/historyRecorder.ts';
 import type { HistoryFilter, HistoryPosition } from '../history/historyStore.ts';
-import { ReplyError } from './replyError.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
+import { unknownCluster } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 const defaultLimit = 200;
-
-const memoryNotice =
-  'This server has no store: the timeline is kept in memory, holds the newest events only and ends with the server.';
 
 export interface HistoryRoutesOptions {
   readonly recorder: HistoryRecorder;
@@ -20,14 +18,14 @@ export interface HistoryRoutesOptions {
   readonly clock: Clock;
 }
 
-/** What happened in the clusters, in pages and as a file. */
+/** Registers the routes for paging through the timeline and exporting it. */
 export function registerHistoryRoutes(registrar: RouteRegistrar, options: HistoryRoutesOptions): void {
   const { recorder, clusters, clock } = options;
   const { store, config } = recorder;
 
   const filterOf = (query: EventsFilter): HistoryFilter => {
     if (query.cluster !== undefined && !clusters.some(({ key }) => key === query.cluster))
-      throw ReplyError.application(404, 'No cluster is configured under that name');
+      throw unknownCluster();
     return {
       cluster: query.cluster,
       vmid: query.vmid ?? (query.sid === undefined ? undefined : Number(query.sid.slice(3))),
@@ -51,7 +49,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
       recorded: (await store.recorded()).filter(
         ({ cluster }) => query.cluster === undefined || cluster === query.cluster,
       ),
-      notice: isInMemory ? memoryNotice : null,
+      notice: isInMemory ? apiErrorMessages.historyInMemory() : null,
       events,
       next: next === null ? null : `${next.atMs}.${next.row}`,
     };
@@ -61,7 +59,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
     const { format } = query;
     await recorder.settle();
     const file = exportEvents(store, filterOf(query), format);
-    // The first page is read before anything is sent, so that a store that fails is a proper error.
+    // Read the first page before sending anything, so that a store failure becomes a proper error response.
     const first = await file.next();
     const all = async function* () {
       if (first.done === true) return;

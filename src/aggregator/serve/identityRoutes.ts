@@ -3,6 +3,7 @@ import { requestActions } from '../../contract/intent/deletionRequest.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { actorSchema, noteOnPermissions } from '../../contract/intent/permissions.ts';
 import type { PluginKeyRow } from '../../contract/plugin/pluginKeys.ts';
+import { apiKeyMessages } from '../identity/apiKeyMessages.ts';
 import { type ApiKeyVerifier, isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import type { FirstKeyOffer } from '../identity/firstKeyOffer.ts';
 import { isUsable, type KeyChanger, KeyRefusal, type StoredKey } from '../identity/keyRepository.ts';
@@ -12,17 +13,17 @@ import { permissionMissing, ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
 export interface IdentityRoutesOptions {
-  /** `null` on an aggregator that only reads. */
+  /** `null` on a read-only aggregator. */
   readonly store: Store | null;
   readonly ring: KeyRing | null;
-  /** Every key there is, those of the configuration included. */
+  /** All keys, including those in the configuration. */
   readonly keys: Pick<ApiKeyVerifier, 'isConfigured'>;
   readonly firstKey: FirstKeyOffer | null;
 }
 
 const dayMs = 24 * 3600_000;
 
-/** `GET /me`, and the keys where there is a store for them. */
+/** Registers `GET /me` and, if there is a store, the routes for managing API keys. */
 export function registerIdentityRoutes(registrar: RouteRegistrar, options: IdentityRoutesOptions): void {
   const { store } = options;
   registrar.route(identityRoutes.me, async (_input, request) => {
@@ -59,11 +60,11 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
   if (store !== null && options.ring !== null) registerKeyRoutes(registrar, store, options.ring, options);
 }
 
-/** The key of the request in the form that NetBox's plugin reads. The time is 0 for a key of the configuration. */
+/** Returns the caller's key in the format of the NetBox plugin. The creation time of a configured key is 0. */
 async function toPluginRow({ id, label, actor }: KeyIdentity, store: Store | null): Promise<PluginKeyRow> {
   const stored = (await store?.keys.find(id)) ?? null;
   return {
-    // Ids are hexadecimal; the plugin wants a number, and a small one.
+    // Key IDs are hexadecimal, but the plugin expects a small integer.
     id: Number.parseInt(id.replace(/[^0-9a-f]/g, '').slice(0, 7), 16) || 1,
     label: label ?? actor,
     is_active: true,
@@ -78,20 +79,17 @@ function registerKeyRoutes(
   { firstKey, keys: known }: IdentityRoutesOptions,
 ): void {
   registrar.route(identityRoutes.registerKey, async ({ body }, _request, reply) => {
-    // Keys of the configuration count as well: whoever holds one is who makes others.
+    // Configured keys count too, because their holders can create other keys.
     if (known.isConfigured)
       throw ReplyError.detail(409, {
         code: 'bootstrap_consumed',
-        message: 'There is a key already; an administrator makes others.',
+        message: apiKeyMessages.alreadyBootstrapped(),
       });
-    // NetBox sends a key and no secret beside it, so there the secret itself is entered as the key.
+    // NetBox cannot send a separate secret, so the user enters the secret itself as the key.
     const isPlugin = body.bootstrap_secret === undefined;
-    // Any program on this machine could be first to ask; who runs the aggregator is told by what they can read.
+    // Any local program could call first. Only the administrator can read the file with the secret.
     if (firstKey?.matches(body.bootstrap_secret ?? body.api_key) !== true)
-      throw ReplyError.detail(
-        403,
-        'The first key is made by who runs the aggregator: proxbox-aggregator keys bootstrap --config FILE --actor NAME, or send bootstrap_secret from the file that it named when it started.',
-      );
+      throw ReplyError.detail(403, apiKeyMessages.bootstrapSecretRequired());
     const label = body.label ?? null;
     const named = actorSchema.safeParse(label);
     const actor = body.actor ?? (isPlugin ? 'NetBox' : named.success ? named.data : 'first key');
@@ -138,19 +136,19 @@ function registerKeyRoutes(
   });
 }
 
-/** Who a request comes from; every route that is not keyless has passed the check. */
+/** Returns the identity of a request. Every route that is not keyless has one. */
 export function identityOf(request: FastifyRequest): NonNullable<FastifyRequest['identity']> {
   if (request.identity === null) throw ReplyError.detail(401, 'API key required in header X-Proxbox-API-Key');
   return request.identity;
 }
 
-/** The same as it stands in the journal. */
+/** Returns the caller as the audit journal records it. */
 export function changerOf(request: FastifyRequest): KeyChanger {
   const { actor, id } = identityOf(request);
   return { actor, keyId: id };
 }
 
-/** Refusals in the published form: a code with its message (contract, authentication routes). */
+/** Converts key errors to the format of proxbox-api: a code and a message. */
 async function refusing<T>(change: () => Promise<T>): Promise<T> {
   try {
     return await change();

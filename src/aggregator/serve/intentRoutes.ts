@@ -22,6 +22,7 @@ import { requireRunPermissions } from '../changes/runPermissions.ts';
 import { toWireRun } from '../changes/runs/runView.ts';
 import { isPluginKey, type KeyIdentity } from '../identity/apiKeys.ts';
 import type { DeletionRecord } from '../store/deletionRepository.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { registerPublishedVerbs } from './publishedVerbs.ts';
 import { ReplyError } from './replyError.ts';
@@ -45,11 +46,11 @@ interface NetBoxDeletions {
 export interface IntentRoutesOptions {
   readonly intent: IntentService;
   readonly streams: RunEventStreams;
-  /** Looks the key of a request up once more; `null` when it is no longer valid. */
+  /** Verifies the request's key again. Returns `null` if it is no longer valid. */
   readonly renewIdentity: (request: FastifyRequest) => Promise<KeyIdentity | null>;
-  /** Handles the changes that NetBox's plugin sends. Left out where there is no plugin support. */
+  /** Handles the changes that the NetBox plugin sends. Omit it if there is no plugin support. */
   readonly pluginChanges?: PluginChanges | undefined;
-  /** Handles the deletions that were requested in NetBox, whose request numbers are not ours. */
+  /** Handles the deletions that were requested in NetBox, which have NetBox's request IDs. */
   readonly pluginDeletions?: NetBoxDeletions | undefined;
 }
 
@@ -57,10 +58,13 @@ type ClusterChoice = Parameters<IntentService['chooseCluster']>[0];
 
 const defaultLimit = 50;
 
-/** How long an apply that waits for its end waits at most, milliseconds. A task in Proxmox may take hours. */
+/** The maximum time that a synchronous apply waits. A Proxmox task can take hours. */
 const waitAtMostMs = 120_000;
 
-/** Plan, apply, runs and deletion requests. What changes something asks for more than `view` itself. */
+/**
+ * Registers the routes for plans, runs, operations and approval requests. The services check the permissions for
+ * writes.
+ */
 export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentRoutesOptions): void {
   const { intent, streams, renewIdentity } = options;
   const actorOf = (request: FastifyRequest): IntentActor =>
@@ -74,7 +78,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         throw error instanceof IntentRefusal ? toReplyError(error) : error;
       }
     };
-  /** Returns the plugin's handler for a request of the plugin. A request that names its cluster by key is not one. */
+  /**
+   * Returns the plugin's handler if the request comes from the plugin. A request that names its cluster by key does
+   * not.
+   */
   const pluginFor = (choice: ClusterChoice, request: FastifyRequest): PluginChanges | undefined =>
     isPluginKey(identityOf(request)) && (choice.endpoint_id !== undefined || choice.cluster === undefined)
       ? options.pluginChanges
@@ -100,7 +107,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   registrar.route(intentRoutes.apply, async (input, request, reply) => {
     const { body, query } = input;
     const diffs = diffsOf(body, request);
-    // NetBox's plugin sends the changes of a branch one by one, all under the name of its job.
+    // The NetBox plugin sends the changes of a branch one at a time, all with the ID of its job.
     const runUuid = isPluginKey(identityOf(request))
       ? `${body.run_uuid}.${diffsHash('', diffs).slice(0, 12)}`
       : body.run_uuid;
@@ -122,7 +129,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       }
       await intent.runs.settledWithin(runUuid, waitAtMostMs);
       const now = (await intent.store.runs.find(runUuid)) ?? started;
-      // What takes longer goes on; the run can be read and followed.
+      // A longer run continues in the background, and the client can poll or stream it.
       if (now.run.state === 'running') reply.code(202);
       return toWireRun(now);
     })(input, request);
@@ -186,7 +193,8 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
 
   const findRun = async (uuid: string) => {
     const found = await intent.store.runs.find(uuid);
-    if (found === null) throw new IntentRefusal(404, 'run_unknown', `There is no run ${uuid}.`);
+    if (found === null)
+      throw new IntentRefusal(404, 'run_unknown', apiErrorMessages.runUnknown({ run: uuid }));
     return found;
   };
 
@@ -199,7 +207,11 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     const { params } = input;
     await refusing(async () => findRun(params.run_uuid))(input, request);
     if (streams.isFull)
-      throw ReplyError.application(503, 'Too many open streams', 'Close one or read the run instead.');
+      throw ReplyError.application(
+        503,
+        apiErrorMessages.tooManyStreams(),
+        apiErrorMessages.tooManyRunStreamsHint(),
+      );
     const lastEventId = Number(request.headers['last-event-id'] ?? 0);
     reply.hijack();
     streams.open(
@@ -322,7 +334,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 }
 
-/** Somebody as their key tells and nothing else. */
+/** Builds the actor from the API key alone. Nothing else in a request affects it. */
 function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>): IntentActor {
   const { actor, id, permissions, madeBy, makers } = identity;
   return {
@@ -338,7 +350,7 @@ function toActor(identity: KeyIdentity, renew: () => Promise<KeyIdentity | null>
   };
 }
 
-/** The contract's body of a refused write: `{reason, detail}` with what else is known beside it. */
+/** Converts a rejected write to its response: `{reason, detail}` and any extra fields. */
 export function toReplyError(refusal: IntentRefusal): ReplyError {
   return ReplyError.refusal(refusal.status, refusal.reason, refusal.detail, refusal.extra);
 }

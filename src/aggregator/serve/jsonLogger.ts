@@ -10,14 +10,12 @@ export type LogLevel = (typeof logLevels)[number];
 export interface JsonLoggerOptions {
   readonly clock: Clock;
   readonly minimum: LogLevel;
-  /**
-   * Texts that must not appear anywhere, whatever they look like: the configured keys, tokens and passwords. The list may grow.
-   */
+  /** Strings to redact wherever they appear: the configured keys, tokens and passwords. The array may grow. */
   readonly secrets: readonly string[];
   readonly writeLine: (line: string) => void;
 }
 
-/** Writes one JSON object per line, credentials removed by name, by form and by value. */
+/** Creates a logger that writes one JSON object per line. Credentials are redacted by field name, format and value. */
 export function createJsonLogger(options: JsonLoggerOptions): Logger {
   const { secrets } = options;
   let known = { count: 0, hider: new TextHider([]) };

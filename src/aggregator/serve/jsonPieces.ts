@@ -1,19 +1,20 @@
 import { isRow } from '../../pve/values.ts';
 
-/** Characters of a piece, at least but for the last one: some milliseconds of work. */
+/** Serializes large JSON responses in chunks, so that they do not block the event loop. */
+
+/** The minimum length of every chunk except the last. It corresponds to a few milliseconds of work. */
 const pieceLength = 500_000;
 
-/** Rows that are written in one go. */
+/** How many rows are serialized in one call. */
 const rowsAtOnce = 200;
 
-/** Lists of rows stand no deeper than this in any answer. */
+/** No response nests its lists of rows deeper than this. */
 const deepestList = 3;
 
 /**
- * The text that `JSON.stringify` gives, in pieces that are made as they are asked for: whoever else waits has a turn between
- * two of them.
+ * Lazily yields the output of `JSON.stringify` in chunks.
  *
- * @param value plain data without a `toJSON`
+ * @param value plain data without `toJSON` methods.
  */
 export function* jsonPieces(value: unknown): Generator<string, void> {
   let text = '';
@@ -42,7 +43,7 @@ function* partsOf(value: unknown, depth: number): Generator<string, void> {
 
 function* listParts(list: readonly unknown[], depth: number): Generator<string, void> {
   const [first] = list;
-  // What holds lists of its own, as a cluster does, is few.
+  // Items that contain lists, such as clusters, are few but large, so they are split further.
   const isOfRows = depth >= deepestList || list.length > rowsAtOnce || !isRow(first) || !hasList(first);
   for (let at = 0; at < list.length; at += isOfRows ? rowsAtOnce : 1) {
     yield at === 0 ? '[' : ',';

@@ -1,14 +1,18 @@
 import { type NetBoxState, netboxRoutes } from '../../contract/netboxRoutes.ts';
 import { NetBoxRunFailure } from '../netbox/netboxRun.ts';
 import { NetBoxBusy, type NetBoxSyncService } from '../netbox/netboxSyncService.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { identityOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
-/** The keeper of the NetBox that a server keeps now; `null` while it keeps none. */
+/** Returns the current NetBox sync service, or `null` if no NetBox is configured or registered. */
 export type FindKeeper = () => Promise<NetBoxSyncService | null>;
 
-/** The NetBox that this server keeps; 404 while it keeps none. Reading needs `view`, writing `update_netbox`. */
+/**
+ * Registers the NetBox sync routes. They return 404 without a NetBox. Reads require `view`, and writes
+ * `update_netbox`.
+ */
 export function registerNetBoxRoutes(
   registrar: RouteRegistrar,
   findKeeper: FindKeeper,
@@ -20,11 +24,7 @@ export function registerNetBoxRoutes(
   });
   const kept = async (): Promise<NetBoxSyncService> => {
     const keeper = await findKeeper();
-    if (keeper === null)
-      throw ReplyError.detail(
-        404,
-        'This server keeps no NetBox: none is configured, and no plugin has registered one.',
-      );
+    if (keeper === null) throw ReplyError.detail(404, apiErrorMessages.netboxNotConfigured());
     return keeper;
   };
 
@@ -48,7 +48,7 @@ export function registerNetBoxRoutes(
       });
     } catch (error) {
       if (error instanceof NetBoxBusy)
-        throw ReplyError.refusal(409, 'netbox_busy', `${error.message}. Wait for it.`);
+        throw ReplyError.refusal(409, 'netbox_busy', apiErrorMessages.netboxBusy());
       throw error;
     }
     reply.code(202);
@@ -56,7 +56,7 @@ export function registerNetBoxRoutes(
   });
 }
 
-/** That NetBox does not answer is no failure of this server. */
+/** Reports a NetBox failure as 502, because it is not an error in the aggregator. */
 async function explained<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer;

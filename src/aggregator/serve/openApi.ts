@@ -15,11 +15,14 @@ import {
   haWireResourceSchema,
   haWireRuleSchema,
 } from '../../contract/wire/ha.ts';
+import { openApiMessages } from './openApiMessages.ts';
 import type { AnyRoute } from './routeRegistrar.ts';
+
+/** Generates the OpenAPI document from the route table. */
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** Schemas that the document names and refers to, so that generated clients get named types. */
+/** The named schemas of the document, which give generated clients named types. */
 const components = {
   HaStatusItemSchema: haStatusItemSchema,
   HaResourceSchema: haWireResourceSchema,
@@ -41,7 +44,7 @@ const componentNames = new Map<object, string>(
   Object.entries(components).map(([name, schema]) => [schema, name]),
 );
 
-/** OpenAPI 3.1 document of the given rows of the route table. */
+/** Returns the OpenAPI 3.1 document for these routes. */
 export function openApiDocument(rows: readonly AnyRoute[]): JsonSchema {
   const paths: Record<string, Record<string, JsonSchema>> = {};
   for (const row of rows) {
@@ -50,10 +53,9 @@ export function openApiDocument(rows: readonly AnyRoute[]): JsonSchema {
   return {
     openapi: '3.1.0',
     info: {
-      title: 'Proxbox aggregator',
+      title: openApiMessages.title(),
       version: productVersion,
-      description:
-        'Quorum and high-availability state of Proxmox VE clusters. Paths under /proxmox are wire-compatible with the Proxmox cluster HA reference; paths under /fleet are additive.',
+      description: openApiMessages.description(),
     },
     paths,
     components: {
@@ -88,13 +90,13 @@ function operation(row: AnyRoute): JsonSchema {
         }),
     responses: {
       ...Object.fromEntries((row.statuses ?? [200]).map((status) => [status, success(status, row)])),
-      422: failure('Validation Error'),
+      422: failure(openApiMessages.validationError()),
       ...(row.keyless
         ? {}
         : {
-            ...(description === '' ? {} : { 403: failure('Permission missing') }),
-            401: failure(`Key missing or wrong (header ${apiKeyHeader})`),
-            429: failure('Rate limit or lockout'),
+            ...(description === '' ? {} : { 403: failure(openApiMessages.forbidden()) }),
+            401: failure(openApiMessages.unauthorized({ header: apiKeyHeader })),
+            429: failure(openApiMessages.tooManyRequests()),
           }),
     },
     security: row.keyless ? [] : [{ apiKey: [] }],
@@ -102,15 +104,15 @@ function operation(row: AnyRoute): JsonSchema {
 }
 
 const successTexts = {
-  101: 'Switched to a websocket',
-  200: 'Successful Response',
-  201: 'Created',
-  202: 'Accepted; the work continues after this response',
-  204: 'Done; the response has no body',
+  101: openApiMessages.switchingProtocols,
+  200: openApiMessages.ok,
+  201: openApiMessages.created,
+  202: openApiMessages.accepted,
+  204: openApiMessages.noContent,
 } as const;
 
 function success(status: keyof typeof successTexts, row: AnyRoute): JsonSchema {
-  const description = successTexts[status];
+  const description = successTexts[status]();
   if (status === 101 || status === 204) return { description };
   const content = (row.mediaTypes ?? ['application/json']).map((type) => [
     type,
@@ -119,11 +121,12 @@ function success(status: keyof typeof successTexts, row: AnyRoute): JsonSchema {
   return { description, content: Object.fromEntries(content) };
 }
 
-/** Returns the permissions of a route as sentences; empty if it needs none. */
+/** Describes the permissions of a route. Returns an empty string if it requires none. */
 function describePermissions(permission: string | null, { oneOf, permissionRule }: AnyRoute): string {
-  const sentences = permission === null ? [] : [`Needs the permission ${permission}.`];
+  const sentences = permission === null ? [] : [openApiMessages.requiresPermission({ permission })];
   if (permissionRule !== undefined) sentences.push(permissionRule);
-  else if (oneOf !== undefined) sentences.push(`Depending on the request, needs one of ${oneOf.join(', ')}.`);
+  else if (oneOf !== undefined)
+    sentences.push(openApiMessages.requiresOneOf({ permissions: oneOf.join(', ') }));
   return sentences.join(' ');
 }
 
@@ -137,7 +140,10 @@ function parameters(schema: z.ZodType, place: 'path' | 'query'): JsonSchema[] {
   }));
 }
 
-/** Converts a schema, with references to the named components in it. What has no JSON Schema accepts anything. */
+/**
+ * Converts a zod schema, with references to the named components. Types that JSON Schema cannot express accept any
+ * value.
+ */
 function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSchema {
   const { $schema: _dialect, ...plain } = z.toJSONSchema(schema, {
     io,
@@ -145,7 +151,7 @@ function toSchema(schema: z.ZodType, io: 'input' | 'output' = 'output'): JsonSch
     override: ({ zodSchema, jsonSchema }) => {
       const output = outputSchemaOf(zodSchema);
       const name = zodSchema === (schema as object) ? undefined : componentNames.get(zodSchema);
-      // Later versions add fields to replies.
+      // Later versions may add fields to responses.
       if (io === 'output' && jsonSchema.additionalProperties === false)
         delete jsonSchema.additionalProperties;
       if (output !== undefined) Object.assign(jsonSchema, toSchema(output));

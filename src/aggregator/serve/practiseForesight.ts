@@ -6,16 +6,18 @@ import { whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetCollector } from '../collector.ts';
 import { pictureOfCluster } from './pictureOfCluster.ts';
 
-/** HA resources to practise on: few enough for a turn of some milliseconds. A cluster with fewer is quick in any case. */
+/**
+ * The number of HA resources in the sample, small enough for a few milliseconds per run. Smaller clusters need no
+ * warm-up.
+ */
 const partSize = 300;
 
-/** Questions after which the code is compiled. */
+/** The number of runs after which the JIT has compiled the code. */
 const questions = 10;
 
 /**
- * Asks the foresight some small questions about the first large cluster that is read, one at a time beside other work. Code
- * that has never run is slow: without this, the first question about thousands of HA resources takes several times as long
- * as those after it.
+ * Warms up the JIT compiler with a few small predictions on the first large cluster, one per event loop turn. Without
+ * this, the first prediction for thousands of HA resources takes several times longer than later ones.
  */
 export function practiseForesight(
   collector: Pick<FleetCollector, 'onDidChange' | 'records'>,

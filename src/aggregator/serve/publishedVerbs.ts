@@ -10,30 +10,33 @@ import type { IntentService } from '../changes/intentService.ts';
 import { readOperatedGuest } from '../changes/operations/operatedGuest.ts';
 import { requireRunPermissions } from '../changes/runPermissions.ts';
 import type { RunItemRecord, RunWithItems } from '../store/runRepository.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 import { runName } from './runName.ts';
 import { streamMigration } from './stream/migrationStream.ts';
 import { watchRun } from './stream/watchRun.ts';
 
+/** The guest operation routes of proxbox-api, which the NetBox plugin calls. */
+
 export interface PublishedVerbsOptions {
   readonly intent: IntentService;
   readonly actorOf: (request: FastifyRequest) => IntentActor;
-  /** The cluster that a request means, by the numbers that its sender knows. */
+  /** Resolves the cluster of a request from the IDs that its sender uses. */
   readonly chooseCluster: (
     choice: { readonly cluster?: string | undefined; readonly endpoint_id?: number | undefined },
     vmid: number,
     request: FastifyRequest,
   ) => Promise<IntentCluster>;
-  /** Turns refusals into answers. */
+  /** Wraps a handler so that rejections become error responses. */
   readonly refusing: <Input, Answer>(
     answer: (input: Input, request: FastifyRequest) => Promise<Answer>,
   ) => (input: Input, request: FastifyRequest) => Promise<Answer>;
 }
 
-/** How long Proxmox may take to name its task, milliseconds; clients wait 30 s. */
+/** How long Proxmox may take to return a task ID. Clients time out after 30s. */
 const dispatchMs = 25_000;
 
-/** What a guest that is as wanted is called, by verb. */
+/** The proxbox-api result for a guest that is already in the requested state, by operation. */
 const alreadyWords: Readonly<Partial<Record<GuestVerb, string>>> = {
   start: 'already_running',
   resume: 'already_running',
@@ -42,7 +45,7 @@ const alreadyWords: Readonly<Partial<Record<GuestVerb, string>>> = {
   migrate: 'already_on_target_node',
 };
 
-/** Reasons that proxbox-api words in its own way. */
+/** The rejection reasons that proxbox-api names differently. */
 const publishedReasons: Readonly<Record<string, string>> = {
   guest_gone: 'vm_not_found_in_cluster',
   permission_missing: 'permission_denied',
@@ -50,14 +53,14 @@ const publishedReasons: Readonly<Record<string, string>> = {
   writes_disabled: 'endpoint_writes_disabled',
 };
 
-/** Refusals that come from what Proxmox says of a migration, which stands beside them as `preflight`. */
+/** Rejections that come from Proxmox's migration precondition check, which is returned as `preflight`. */
 const migrationReasons: ReadonlySet<string | null> = new Set([
   'target_not_allowed',
   'local_disks_block_online_migrate',
   'local_resources_block_online_migrate',
 ]);
 
-/** Verbs in the form of proxbox-api, each as a run of one step. */
+/** Registers the operation routes for VMs and containers. Each request starts a run with one step. */
 export function registerPublishedVerbs(registrar: RouteRegistrar, options: PublishedVerbsOptions): void {
   for (const kind of ['qemu', 'lxc'] as const) registerVerbsOf(kind, registrar, options);
 }
@@ -76,13 +79,13 @@ function registerVerbsOf(
       const { verb, vmid } = params;
       const cluster = await chooseCluster(query, vmid, request);
       const actor = actorOf(request);
-      // What cannot be read is reported by the step.
+      // If the guest cannot be read, the step reports that.
       const guest = await readOperatedGuest(cluster.api, vmid).catch(() => null);
       if (guest !== null && guest.kind !== kind)
         throw new IntentRefusal(
           404,
           'vm_not_found_in_cluster',
-          `Guest ${vmid} of ${cluster.key} is no ${kind}. Nothing was done.`,
+          apiErrorMessages.wrongGuestType({ vmid, cluster: cluster.key, type: kind }),
         );
       const key = request.headers['idempotency-key'];
       const uuid = await runName(
@@ -90,7 +93,7 @@ function registerVerbsOf(
         intent.clock,
         typeof key === 'string' && key !== '' ? [key, actor.actor, cluster.key, verb, vmid].join('\n') : null,
       );
-      // The same key means the first order, also where a name was given by the time.
+      // A repeated idempotency key returns the first run, even if its snapshot name was derived from the time.
       if ((await runs.find(uuid)) === null)
         await intent.operate
           .start(cluster, actor, {
@@ -128,12 +131,12 @@ function registerVerbsOf(
     })(input, request),
   );
 
-  /** The newest run that began this task. */
+  /** Returns the newest run that started this task. */
   const runOf = async (upid: string): Promise<RunWithItems> => {
     const page = await runs.list({ limit: 200 });
     const found = page.runs.find(({ items }) => items.some((item) => item.upid === upid));
     if (found !== undefined) return found;
-    throw new IntentRefusal(404, 'task_unknown', `No migration ${upid} was begun here lately.`);
+    throw new IntentRefusal(404, 'task_unknown', apiErrorMessages.migrationUnknown({ upid }));
   };
 
   registrar.route(
@@ -155,7 +158,7 @@ function registerVerbsOf(
   });
 }
 
-/** The published body in the words of our verbs; what a verb does not take is left out. */
+/** Maps a proxbox-api request body to operation options. Options that the operation does not accept are dropped. */
 function optionsOf(verb: GuestVerb, body: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const { snapname, vmstate, ...rest } = body;
   const given: Record<string, unknown> = {
@@ -169,7 +172,7 @@ function optionsOf(verb: GuestVerb, body: Readonly<Record<string, unknown>>): Re
   return Object.fromEntries(Object.entries(given).filter(([name]) => Object.hasOwn(takes, name)));
 }
 
-/** The step once Proxmox named its task, or once it ended without one. */
+/** Resolves with the step once it has a Proxmox task ID or has ended without one. */
 async function dispatched(intent: IntentService, uuid: string): Promise<RunItemRecord> {
   const read = async (): Promise<RunItemRecord | undefined> => (await intent.store.runs.find(uuid))?.items[0];
   const isThere = (item: RunItemRecord | undefined): item is RunItemRecord =>
@@ -182,13 +185,7 @@ async function dispatched(intent: IntentService, uuid: string): Promise<RunItemR
     };
     owned.add(watchRun(intent, uuid, () => void look().catch(reject)));
     const late = (): void =>
-      reject(
-        new IntentRefusal(
-          504,
-          'proxmox_timeout',
-          `Proxmox has not answered yet; run ${uuid} goes on and says how it ends.`,
-        ),
-      );
+      reject(new IntentRefusal(504, 'proxmox_timeout', apiErrorMessages.dispatchTimedOut({ run: uuid })));
     owned.add(systemClock.setTimeout(late, dispatchMs));
   });
   return item.finally(() => owned.dispose());
@@ -198,7 +195,7 @@ function inPublishedWords({ status, reason, detail, extra }: IntentRefusal): Int
   return new IntentRefusal(status, publishedReasons[reason] ?? reason, detail, extra);
 }
 
-/** Refuses what was not sent to Proxmox, or was refused there, in the published words. */
+/** Throws a proxbox-api error if the step was not sent to Proxmox or failed there. */
 function requireDispatched(
   { status, reason, message }: RunItemRecord,
   extra: Readonly<Record<string, unknown>>,
@@ -213,5 +210,5 @@ function requireDispatched(
         : ['permission_denied', 'endpoint_writes_disabled'].includes(word)
           ? 403
           : 400;
-  throw new IntentRefusal(code, word, message ?? 'It was not done.', extra);
+  throw new IntentRefusal(code, word, message ?? apiErrorMessages.operationFailed(), extra);
 }

@@ -1,23 +1,26 @@
 import { plainText } from '../../base/text.ts';
 import { defaultLimits, defaultMaxEntries, type SizeLimits, tooManyText } from '../../contract/sizeLimits.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 
-/** Objects and lists inside each other; what we take is a few levels deep, and others' programs recurse. */
+/** Parses untrusted JSON request bodies within size and depth limits. */
+
+/** The maximum nesting depth. Valid requests are only a few levels deep, and validators recurse. */
 const maxDepth = 100;
 
-/** Totals for one text, which bound the memory of parsing it. A plan of 1,000 guests with 32 disks and 32 cards each fits. */
+/** Totals per body, which bound the memory for parsing. A plan with 1,000 guests of 32 disks and 32 NICs each fits. */
 const maxContainers = 100_000;
 const maxEntries = 300_000;
 
-/** Validation reports each unknown field. With more than this many, the request is refused at once instead. */
+/** Validation reports each unknown field. With more than this many, the request is rejected early instead. */
 const maxUnknownFields = 1_000;
 
-/** Field names are quoted in refusals. */
+/** Field names are quoted in error messages. */
 const maxKeyLength = 255;
 
-/** Why a text is no JSON that is taken here. Never quotes a value. */
+/** A rejected JSON body. The message never quotes a value. */
 export class JsonError extends Error {
   readonly code: 'json_invalid' | 'json_too_deep' | 'json_duplicate_key' | 'too_big' | 'unrecognized_keys';
-  /** Keys and indexes that lead to the fault. */
+  /** The keys and indexes that lead to the problem. */
   readonly path: readonly (string | number)[];
 
   constructor(code: JsonError['code'], message: string, path: readonly (string | number)[] = []) {
@@ -28,18 +31,18 @@ export class JsonError extends Error {
 }
 
 interface Level {
-  /** Keys seen so far; `null` in a list. */
+  /** The keys seen so far, or `null` in an array. */
   readonly keys: Set<string> | null;
-  /** The key or index that is read now. */
+  /** The current key or index. */
   at: string | number;
-  /** Whether the next text is a key. */
+  /** Whether the next string is a key. */
   isKeyNext: boolean;
   readonly limits: SizeLimits;
 }
 
 /**
- * `JSON.parse` for texts from outside: refuses deep nesting, oversized lists and objects, and a key that an object has twice, of which another reader
- * would take the other value. One pass before parsing, so that no refusal costs more than the text is long.
+ * `JSON.parse` for untrusted input. Rejects deep nesting, oversized arrays and objects, and duplicate keys, which
+ * different parsers resolve differently. The checks take one linear pass before parsing.
  *
  * @throws JsonError
  */
@@ -48,12 +51,12 @@ export function readJson(text: string, limits: SizeLimits = defaultLimits): unkn
   try {
     return JSON.parse(text);
   } catch {
-    // The parser's own message quotes the text, which may hold a secret.
-    throw new JsonError('json_invalid', 'the body is not valid JSON');
+    // The parser's own message quotes the input, which may contain a secret.
+    throw new JsonError('json_invalid', apiErrorMessages.invalidJson());
   }
 }
 
-/** Looks at brackets and keys only; what is not JSON at all is the parser's to refuse. */
+/** Checks only brackets and keys. `JSON.parse` rejects invalid syntax afterward. */
 function check(text: string, limits: SizeLimits): void {
   const levels: Level[] = [];
   const tooBig = (message: string): JsonError =>
@@ -73,14 +76,14 @@ function check(text: string, limits: SizeLimits): void {
         if (level?.isKeyNext === true && level.keys !== null) {
           const key = keyOf(text.slice(at, end + 1));
           if (key.length > maxKeyLength)
-            throw tooBig(`Too big: expected field names of at most ${maxKeyLength} characters`);
+            throw tooBig(apiErrorMessages.fieldNameTooLong({ max: maxKeyLength }));
           if (level.keys.size >= defaultMaxEntries) throw tooBig(tooManyText('fields', defaultMaxEntries));
           level.at = key;
           level.isKeyNext = false;
           if (level.keys.has(key))
             throw new JsonError(
               'json_duplicate_key',
-              `the key "${plainText(key, 80)}" stands twice in one object, again in ${placeOf(text, at)}`,
+              apiErrorMessages.duplicateJsonKey({ key: plainText(key, 80), ...placeOf(text, at) }),
               levels.map((one) => one.at),
             );
           level.keys.add(key);
@@ -88,7 +91,7 @@ function check(text: string, limits: SizeLimits): void {
           if (unknownFields > maxUnknownFields)
             throw new JsonError(
               'unrecognized_keys',
-              `unknown field, after ${maxUnknownFields} others`,
+              apiErrorMessages.tooManyUnknownFields({ max: maxUnknownFields }),
               levels.map((one) => one.at),
             );
         }
@@ -125,14 +128,14 @@ function check(text: string, limits: SizeLimits): void {
     if (containers > maxContainers || entries > maxEntries)
       throw new JsonError(
         'too_big',
-        `Too big: expected at most ${maxEntries} values and ${maxContainers} objects and lists in total. Split the request`,
+        apiErrorMessages.requestTooLarge({ values: maxEntries, containers: maxContainers }),
       );
     if (levels.length > maxDepth)
-      throw new JsonError('json_too_deep', `more than ${maxDepth} objects and lists inside each other`);
+      throw new JsonError('json_too_deep', apiErrorMessages.jsonTooDeep({ max: maxDepth }));
   }
 }
 
-/** Place of the quote that ends the text which begins at `from`; the end of everything when none does. */
+/** Returns the index of the quote that closes the string at `from`, or the input length if it is unterminated. */
 function endOfText(text: string, from: number): number {
   for (let end = text.indexOf('"', from + 1); end !== -1; end = text.indexOf('"', end + 1)) {
     let slashes = 0;
@@ -151,8 +154,8 @@ function keyOf(quoted: string): string {
   }
 }
 
-function placeOf(text: string, at: number): string {
+function placeOf(text: string, at: number): { readonly line: number; readonly column: number } {
   const before = text.slice(0, at);
   const lineStart = before.lastIndexOf('\n') + 1;
-  return `line ${before.split('\n').length}, column ${at - lineStart + 1}`;
+  return { line: before.split('\n').length, column: at - lineStart + 1 };
 }

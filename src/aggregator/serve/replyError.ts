@@ -1,16 +1,22 @@
 import type { Permission } from '../../contract/intent/permissions.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 
-/** Body forms of the wire contract: `{detail}` for access and validation, an envelope for what went wrong inside. */
+/** HTTP error responses, in the three body formats of proxbox-api. */
+
+/**
+ * `{detail}` is used for access and validation errors, `{reason}` for rejected writes, and `{message}` for
+ * application errors.
+ */
 export type ErrorBody =
   | { readonly detail: unknown }
   | { readonly reason: string; readonly detail: string; readonly [extra: string]: unknown }
   | { readonly message: string; readonly detail: unknown; readonly python_exception: null };
 
-/** A refusal can quote the request, so its size is limited: characters of a text, and entries of a list. */
+/** An error can quote the request, so the length of its text and the number of its issues are limited. */
 const maxTextLength = 2_000;
 const maxFindings = 50;
 
-/** An answer other than 200 that a handler or hook decided on. Its texts are written for the client to read. */
+/** An error response that a handler or hook throws. Its texts are meant for the client. */
 export class ReplyError extends Error {
   readonly status: number;
   readonly body: ErrorBody;
@@ -28,7 +34,7 @@ export class ReplyError extends Error {
     return new ReplyError(status, { detail }, headers);
   }
 
-  /** `{reason, detail, …}`: a change that is refused (contract, the write gate and its bodies). */
+  /** `{reason, detail, …}`: a rejected write. */
   static refusal(
     status: number,
     reason: string,
@@ -38,7 +44,7 @@ export class ReplyError extends Error {
     return new ReplyError(status, { ...extra, reason, detail }, {});
   }
 
-  /** `{message, detail, python_exception}`: the application's own errors. The last is always `null` here. */
+  /** `{message, detail, python_exception}`: an application error. `python_exception` is always `null`. */
   static application(
     status: number,
     message: string,
@@ -58,51 +64,50 @@ function bounded(detail: unknown): unknown {
   const more = {
     type: 'too_many_errors',
     loc: [],
-    msg: `${detail.length - maxFindings} more errors are not listed`,
+    msg: apiErrorMessages.moreErrors({ count: detail.length - maxFindings }),
   };
   return [...detail.slice(0, maxFindings), more];
 }
 
-/** 403 of a key that is valid and may not do this. */
+/** Returns the 403 for a valid key that lacks a permission. */
 export function permissionMissing(permission: Permission): ReplyError {
-  return ReplyError.refusal(
-    403,
-    'permission_missing',
-    `Your key lacks the permission ${permission}. An administrator can give it.`,
-  );
+  return ReplyError.refusal(403, 'permission_missing', apiErrorMessages.permissionMissing({ permission }));
 }
 
-/** 404 of a route that does not exist; data that does not exist is never a 404 on reference routes. */
+/** Returns the 404 for an unknown route. The proxbox-api routes never use 404 for missing data. */
 export function notFound(): ReplyError {
   return ReplyError.detail(404, 'Not Found');
 }
 
-/** About as long as a database takes to restart, seconds. */
+/** The approximate time that a database takes to restart. */
 const restartS = 5;
 
 /**
- * 503 of a request that needs the store while that fails.
+ * Returns the 503 for a request that needs the store while it is failing.
  *
- * @param isReading whether the request could not have changed anything.
- * @param isAway whether the store's server does not answer, which mostly ends by itself.
+ * @param isReadOnly whether the request cannot have changed anything.
+ * @param isUnreachable whether the database server is not responding, which is usually temporary.
  */
 export function storeFailure(isReading: boolean, isAway: boolean): ReplyError {
-  const look = isReading ? '' : 'Look at the run or the request before you try again: it may have begun. ';
+  const warning = isReading ? '' : `${apiErrorMessages.mayHaveStarted()} `;
   return isAway
     ? ReplyError.application(
         503,
-        'The store of this server does not answer',
-        `${look}Try again in some seconds. If it goes on, tell whoever runs the server that its database is away.`,
+        apiErrorMessages.storeUnreachable(),
+        `${warning}${apiErrorMessages.storeUnreachableHint()}`,
         { 'retry-after': String(restartS) },
       )
     : ReplyError.application(
         503,
-        'The store of this server cannot be used',
-        `${look}Tell whoever runs the server to look at its log.`,
+        apiErrorMessages.storeFailed(),
+        `${warning}${apiErrorMessages.storeFailedHint()}`,
       );
 }
 
-/** An envelope rather than `Not Found`, so that a client does not take it for a server without this route. */
+/**
+ * Returns the 404 for an unknown cluster. It is an application error, so that clients do not mistake it for a missing
+ * route.
+ */
 export function unknownCluster(): ReplyError {
-  return ReplyError.application(404, 'No cluster is configured under that name');
+  return ReplyError.application(404, apiErrorMessages.unknownCluster());
 }

@@ -1,7 +1,10 @@
 import type { z } from 'zod';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { ReplyError } from './replyError.ts';
 
-/** One finding of a 422 reply: the form of the wire contract, without the submitted value. */
+/** Validates the path, query and body of a request. */
+
+/** One issue in a 422 response, in the format of proxbox-api but without the submitted value. */
 export interface ValidationFinding {
   readonly type: string;
   readonly loc: readonly (string | number)[];
@@ -9,14 +12,14 @@ export interface ValidationFinding {
 }
 
 /**
- * Reads request input by a schema. A misfit is a 422 whose `detail` lists type, place and message; unlike the original
- * the submitted value is not echoed, because it may be a secret put into the wrong field.
+ * Parses request input with a schema, or throws a 422 that lists the issues. Unlike in proxbox-api, the submitted
+ * value is not echoed, because it may be a secret in the wrong field.
  */
 export function readInput<T>(schema: z.ZodType<T>, place: 'path' | 'query' | 'body', input: unknown): T {
   const nul = placeOfNul(input);
   if (nul !== null)
     throw ReplyError.detail(422, [
-      { type: 'string_nul', loc: [place, ...nul], msg: 'must not hold the character NUL' },
+      { type: 'string_nul', loc: [place, ...nul], msg: apiErrorMessages.containsNul() },
     ]);
   const parsed = schema.safeParse(input);
   if (parsed.success) return parsed.data;
@@ -26,7 +29,7 @@ export function readInput<T>(schema: z.ZodType<T>, place: 'path' | 'query' | 'bo
       return issue.keys.map((key) => ({
         type: 'unrecognized_keys',
         loc: [place, ...path, key],
-        msg: place === 'body' ? 'unknown field' : 'unknown parameter',
+        msg: place === 'body' ? apiErrorMessages.unknownField() : apiErrorMessages.unknownParameter(),
       }));
     }
     return [{ type: issue.code, loc: [place, ...path], msg: issue.message }];
@@ -39,9 +42,9 @@ interface Place {
   readonly parent: Place | null;
 }
 
-/** Where a text holds NUL, which PostgreSQL stores nowhere and no name has; `null` when none does. */
+/** Returns the path of a string that contains NUL, which PostgreSQL cannot store, or `null` if there is none. */
 function placeOfNul(input: unknown): (string | number)[] | null {
-  // Input may be nested as deep as it is long, so that its depth must not be the stack's.
+  // Iterative, because deeply nested input could overflow the stack.
   const left: { readonly value: unknown; readonly at: Place | null }[] = [{ value: input, at: null }];
   for (let next = left.pop(); next !== undefined; next = left.pop()) {
     const { value, at } = next;
@@ -61,7 +64,7 @@ function pathOf(place: Place | null): (string | number)[] {
   return path;
 }
 
-/** Keeps the keys a schema knows. The reference routes ignore unknown query parameters, as the original does. */
+/** Keeps only the keys that a schema defines, because proxbox-api ignores unknown query parameters. */
 export function knownKeysOf(
   schema: { readonly shape: Readonly<Record<string, unknown>> },
   input: Readonly<Record<string, unknown>>,
@@ -71,7 +74,7 @@ export function knownKeysOf(
   );
 }
 
-/** Of a parameter that was given several times the last one counts on reference routes, as in the original. */
+/** Keeps the last value of each repeated query parameter, as proxbox-api does. */
 export function lastOfRepeated(input: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(input).map(([key, value]) => [key, Array.isArray(value) ? value.at(-1) : value]),

@@ -13,13 +13,13 @@ import { knownKeysOf, lastOfRepeated, readInput } from './requestInput.ts';
 import { selectReaders } from './selectors.ts';
 import { sendJson } from './sendJson.ts';
 
-/** A body that no route reads is taken up to this size and ignored. */
+/** A route without a body schema accepts and ignores a body of up to this size. */
 const ignoredBodyLimitBytes = 16 * 1024;
 
-/** For routes that do not say how much they take. */
+/** The limit for routes that do not declare one. */
 const usualBodyLimitBytes = 256 * 1024;
 
-/** Any row of the route table. */
+/** Any entry of the route table. */
 export type AnyRoute = Route<z.ZodType, z.ZodType, z.ZodType, z.ZodType>;
 
 export interface RegistrarOptions {
@@ -29,27 +29,27 @@ export interface RegistrarOptions {
   readonly logger: Logger;
   readonly stragglerGraceMs: number;
   readonly waitAtMostMs: number;
-  /** Clusters by the ids that NetBox's plugin knows them by. Left out: it registered none. */
+  /** Returns cluster keys by the endpoint IDs of the NetBox plugin. Omit it if there is no plugin support. */
   readonly pluginClusters?: (() => Promise<ReadonlyMap<number, string>>) | undefined;
 }
 
-/** Ties rows of the route table to what answers them, so that path and input checks come from the table alone. */
+/** Binds entries of the route table to their handlers, so that paths and input validation come only from the table. */
 export class RouteRegistrar {
   readonly #options: RegistrarOptions;
   readonly #registered: AnyRoute[] = [];
-  /** Lists that failed when they were read last, by cluster and list, with the code of the failure. */
+  /** The error code of each list that failed on its last read, by cluster and list. */
   readonly #failing = new Map<string, string>();
 
   constructor(options: RegistrarOptions) {
     this.#options = options;
   }
 
-  /** Rows registered so far. */
+  /** The routes registered so far. */
   get registered(): readonly AnyRoute[] {
     return this.#registered;
   }
 
-  /** A route of our own: unknown query parameters and body fields are refused with their place. */
+  /** Registers a native route. Unknown query parameters and body fields are rejected. */
   route<
     Params extends z.ZodType,
     Query extends z.ZodType,
@@ -81,8 +81,8 @@ export class RouteRegistrar {
   }
 
   /**
-   * A route of the wire contract, made from lists of the selected clusters. Unknown query parameters are ignored there,
-   * as in the original. `Cache-Control: no-cache` has Proxmox asked for everything.
+   * Registers a proxbox-api-compatible route that is built from lists of the selected clusters. Unknown query
+   * parameters are ignored. `Cache-Control: no-cache` bypasses the cache.
    */
   reference<
     Params extends z.ZodType,
@@ -120,14 +120,14 @@ export class RouteRegistrar {
     });
   }
 
-  /** The clusters that a request is about. NetBox has numbers of its own for them. */
+  /** Returns the clusters that a request selects. The NetBox plugin uses its own endpoint IDs. */
   async select(request: FastifyRequest, query: SelectorQuery): Promise<readonly ClusterReader[]> {
     const { readers, pluginClusters } = this.#options;
     const isPlugin = request.identity !== null && isPluginKey(request.identity);
     return selectReaders(readers, query, isPlugin ? ((await pluginClusters?.()) ?? null) : null);
   }
 
-  /** A failure is worth a warning when it begins, not with every request that meets it. */
+  /** Logs a failure as a warning once, and at debug level while it persists. */
   #logFailures<List extends ClusterList>(
     lists: readonly List[],
     answers: readonly ClusterAnswer<List>[],
@@ -140,7 +140,7 @@ export class RouteRegistrar {
         const error = failureOf(readings[list]);
         if (error === null) continue;
         this.#failing.set(place, error.code);
-        this.#options.logger[known === error.code ? 'debug' : 'warn']('could not read a list of a cluster', {
+        this.#options.logger[known === error.code ? 'debug' : 'warn']('could not read a cluster list', {
           cluster: reader.key,
           list,
           code: error.code,
@@ -154,14 +154,14 @@ export class RouteRegistrar {
   #add(row: AnyRoute, handle: (request: FastifyRequest, reply: FastifyReply) => unknown): void {
     this.#registered.push(row);
     this.#options.app.route({
-      // Balancers ask with HEAD whether a server is up.
+      // Load balancers use HEAD for health checks.
       method: row.method === 'GET' && row.keyless ? ['GET', 'HEAD'] : row.method,
       url: row.path.replace(/\{(\w+)\}/g, ':$1'),
       config: { keyless: row.keyless, permission: row.permission === undefined ? 'view' : row.permission },
       bodyLimit: row.body === undefined ? ignoredBodyLimitBytes : (row.maxBodyBytes ?? usualBodyLimitBytes),
       handler: async (request, reply) => {
         const body = await handle(request, reply);
-        // An answer that is sent piece by piece was waited for; its client may have gone before the end.
+        // The handler has already streamed its response, or the client has disconnected.
         if (reply.sent || reply.raw.headersSent || reply.raw.destroyed) return reply;
         return sendJson(request, reply, body);
       },
@@ -169,7 +169,7 @@ export class RouteRegistrar {
   }
 }
 
-/** Numbers in paths are digits only: `1e2`, ` 7` and `0x10` are not ids. */
+/** IDs in paths must be plain digits, so `1e2`, ` 7` and `0x10` are rejected. */
 function readParams<Params extends z.ZodType>(schema: Params, request: FastifyRequest): z.output<Params> {
   const raw = request.params as Record<string, string>;
   const vmid = raw.vmid;
@@ -177,7 +177,7 @@ function readParams<Params extends z.ZodType>(schema: Params, request: FastifyRe
   return readInput(schema, 'path', strict) as z.output<Params>;
 }
 
-/** Bodies arrive as bytes whatever their content type says; only routes that declare a body look at them. */
+/** Bodies arrive as bytes regardless of their content type. Only routes with a body schema parse them. */
 function readBody(schema: z.ZodType | undefined, request: FastifyRequest): unknown {
   if (schema === undefined) return undefined;
   const bytes = request.body;

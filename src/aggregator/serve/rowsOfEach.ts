@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-/** How long rows are made in one go, milliseconds. */
+/** How long to work before yielding. */
 const atOnceMs = 5;
 
-/** Makes the rows of one cluster after the other, in order. Whoever else waits has a turn in between. */
+/** Like `flatMap`, but yields to the event loop every few milliseconds. */
 export async function rowsOfEach<Answer, Row>(
   answers: readonly Answer[],
   toRows: (answer: Answer) => readonly Row[],

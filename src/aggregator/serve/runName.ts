@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 
-/** How long the same Idempotency-Key means the same order, milliseconds. */
+/** How long a repeated `Idempotency-Key` refers to the same run. */
 const sameOrderMs = 60_000;
 
 interface StoredRuns {
@@ -9,10 +9,10 @@ interface StoredRuns {
 }
 
 /**
- * Name of the run for an order: the same for the same order within a minute.
+ * Returns the run ID for a request. Requests with the same key get the same ID for one minute.
  *
- * @param clock the one that runs are dated by. A run that lies ahead by more than that minute is from before it went back.
- * @param order `null` for one that is never taken for another.
+ * @param clock the clock that timestamps runs. A run more than a minute in the future predates a clock change.
+ * @param requestKey `null` always returns a new ID.
  */
 export async function runName(runs: StoredRuns, clock: Clock, order: string | null): Promise<string> {
   if (order === null) return randomUUID();

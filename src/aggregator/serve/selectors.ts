@@ -1,16 +1,19 @@
 import { isIP } from 'node:net';
 import type { SelectorQuery } from '../../contract/routes.ts';
 import type { ClusterReader } from '../collector.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { ReplyError } from './replyError.ts';
+
+/** The proxbox-api query parameters that select clusters. */
 
 const maxIds = 100;
 
 /**
- * Clusters a request is about. The id filter comes first; of `ip_address`, `domain` and `name` only the first given one
- * counts, in that order, and picks the first match. No selector at all means every cluster. Ids that match nothing
- * select nothing (an empty 200); a name or address that matches nothing is a 400.
+ * Returns the clusters that a query selects, or all clusters without a selector. The ID filter applies first. Then
+ * the first given of `ip_address`, `domain` and `name` picks a single match. Unknown IDs select nothing, but an
+ * unknown name or address is a 400.
  *
- * @param numbered keys of clusters by the ids that NetBox knows them by; `null` for the numbers of the configuration
+ * @param pluginClusterIds cluster keys by NetBox's endpoint IDs, or `null` to use the IDs from the configuration.
  */
 export function selectReaders(
   readers: readonly ClusterReader[],
@@ -19,14 +22,10 @@ export function selectReaders(
 ): readonly ClusterReader[] {
   const source = query.source ?? 'database';
   if (source === 'netbox') {
-    throw ReplyError.application(
-      400,
-      'source=netbox is not available',
-      'This aggregator reads its endpoints from its configuration and has no NetBox. Leave source out or use database.',
-    );
+    throw ReplyError.application(400, apiErrorMessages.netboxSource(), apiErrorMessages.netboxSourceHint());
   }
   if (source !== 'database') {
-    throw ReplyError.application(400, 'Unknown source', 'source must be database or netbox.');
+    throw ReplyError.application(400, apiErrorMessages.unknownSource(), apiErrorMessages.unknownSourceHint());
   }
   const ids = readIds(query);
   const inScope =
@@ -66,6 +65,7 @@ function firstMatch(
 ): readonly ClusterReader[] {
   const found = readers.find(matches);
   if (found !== undefined) return [found];
+  // These texts and the "Invalid Proxmox …" errors below are those of proxbox-api.
   throw ReplyError.application(
     400,
     `No result found for Proxmox Sessions based on the provided ${selector}`,
@@ -73,7 +73,7 @@ function firstMatch(
   );
 }
 
-/** `null`: no id filter. The plugin's alias wins when both are given. */
+/** Returns `null` if there is no ID filter. The plugin's alias takes precedence if both parameters are given. */
 function readIds(query: SelectorQuery): ReadonlySet<number> | null {
   const [parameter, text] = isGiven(query.proxmox_endpoint_ids)
     ? ['proxmox_endpoint_ids', query.proxmox_endpoint_ids]
@@ -84,11 +84,11 @@ function readIds(query: SelectorQuery): ReadonlySet<number> | null {
     throw ReplyError.application(
       400,
       `Invalid Proxmox ${parameter} query parameter`,
-      `${parameter} takes at most ${maxIds} ids.`,
+      apiErrorMessages.tooManyIds({ parameter, max: maxIds }),
     );
   }
   const reported = parts.filter((part) => part !== '');
-  // A text of commas only would otherwise widen the request to every cluster.
+  // A value of only commas would otherwise select every cluster.
   if (reported.length === 0 || reported.some((part) => !/^[+-]?\d{1,15}$/.test(part))) {
     throw ReplyError.application(
       400,
@@ -103,7 +103,7 @@ function isGiven(value: string | undefined): value is string {
   return value !== undefined && value.trim() !== '';
 }
 
-/** `[::1]` and `::1` are one address. */
+/** Normalizes a host, so that `[::1]` equals `::1`. */
 function plainHost(host: string): string {
   return host.replace(/^\[(.*)\]$/, '$1').toLowerCase();
 }

@@ -4,19 +4,21 @@ import { createGzip, gzipSync } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { jsonPieces } from './jsonPieces.ts';
 
-/** Shorter answers are sent as they are: packing them takes longer than sending them. */
+/** Sends JSON responses, with gzip compression and chunking for large ones. */
+
+/** Shorter responses are not compressed, because that takes longer than sending them. */
 const packedFromLength = 32 * 1024;
 
-/** The quickest level: fleet records shrink to a fifteenth with it, and hardly more with any other. */
+/** The fastest level. It shrinks fleet records 15-fold, and higher levels gain little. */
 const gzipOptions = { level: 1 } as const;
 
-/** Characters that are sent before others have a turn: some milliseconds of work. */
+/** How many characters are sent before yielding to the event loop. It corresponds to a few milliseconds of work. */
 const turnLength = 1_000_000;
 
-/** Room for what they are packed to, bytes: each time it is full costs a turn as well. */
+/** The gzip output buffer size. Each full buffer also costs an event loop turn. */
 const packedTurnLength = 256 * 1024;
 
-/** Sends plain data as JSON: in one go, or piece by piece where that would keep others waiting. */
+/** Sends plain data as JSON. Large values are streamed in chunks so that they do not block other requests. */
 export function sendJson(request: FastifyRequest, reply: FastifyReply, body: unknown): FastifyReply {
   const pieces = jsonPieces(body);
   const text = pieces.next().value ?? '';
@@ -30,23 +32,24 @@ function* chain(...parts: readonly Iterable<string>[]): Generator<string, void> 
   for (const part of parts) yield* part;
 }
 
-/** Packed where the client takes that and the text is long. */
+/** Sends a complete text, compressed if it is long and the client accepts gzip. */
 function sendText(request: FastifyRequest, reply: FastifyReply, text: string): FastifyReply {
   reply.type('application/json; charset=utf-8');
   if (text.length < packedFromLength) return reply.send(text);
   reply.header('vary', 'accept-encoding');
   if (!acceptsGzip(request.headers['accept-encoding'])) return reply.send(text);
-  // A piece is packed in some milliseconds; to hand it to another thread and back takes longer on a busy machine.
+  // Compress synchronously. It takes a few milliseconds, which is less than a thread pool round trip on a busy
+  // machine.
   return reply.header('content-encoding', 'gzip').send(gzipSync(text, gzipOptions));
 }
 
-/** Sends JSON text that is made while it is sent, with turns for others in between, and packed where the client takes that. */
+/** Streams lazily generated JSON, yielding between chunks. It is compressed if the client accepts gzip. */
 export function sendJsonPieces(
   request: FastifyRequest,
   reply: FastifyReply,
   pieces: Iterable<string>,
 ): FastifyReply {
-  // As text: with a buffer for each piece V8 would look through all of its memory in the middle of a large answer.
+  // Stream strings. Allocating a buffer per chunk would trigger a full garbage collection during a large response.
   const text = Readable.from(inTurns(pieces), { highWaterMark: 1 });
   reply.type('application/json; charset=utf-8').header('vary', 'accept-encoding');
   if (!acceptsGzip(request.headers['accept-encoding'])) return reply.send(text);
@@ -56,7 +59,7 @@ export function sendJsonPieces(
   return reply.header('content-encoding', 'gzip').send(text.pipe(packed));
 }
 
-/** Small pieces go together: in a busy process every turn that is given away is a long one. */
+/** Batches small chunks, because each yield is slow in a busy process. */
 async function* inTurns(pieces: Iterable<string>): AsyncGenerator<string, void> {
   let text = '';
   for (const piece of pieces) {
@@ -69,7 +72,7 @@ async function* inTurns(pieces: Iterable<string>): AsyncGenerator<string, void> 
   if (text !== '') yield text;
 }
 
-/** Whether a client takes gzip (RFC 9110, 12.5.3); one that says nothing gets plain text. */
+/** Whether a client accepts gzip (RFC 9110, 12.5.3). Without the header, it does not. */
 export function acceptsGzip(header: string | string[] | undefined): boolean {
   const weights = new Map<string, number>();
   for (const part of String(header ?? '').split(',')) {

@@ -1,16 +1,17 @@
 import { settingsRoutes } from '../../contract/intent/settings.ts';
 import { type Settings, SettingsRefusal, type SettingsRepository } from '../store/settingsRepository.ts';
+import { apiErrorMessages } from './apiErrorMessages.ts';
 import { changerOf } from './identityRoutes.ts';
 import { ReplyError } from './replyError.ts';
 import type { RouteRegistrar } from './routeRegistrar.ts';
 
-/** A cluster of the configuration, as settings name it. */
+/** A configured cluster, as the settings refer to it. */
 export interface SettableCluster {
   readonly key: string;
   readonly endpointIds: readonly number[];
 }
 
-/** The switches of the write side. Reading needs `view`, changing `admin`. */
+/** Registers the routes for the write settings. Reading requires `view`, and changing requires `admin`. */
 export function registerSettingsRoutes(
   registrar: RouteRegistrar,
   settings: SettingsRepository,
@@ -27,7 +28,10 @@ export function registerSettingsRoutes(
         {
           type: 'value_error',
           loc: ['body', 'endpoints'],
-          msg: `this server has no cluster ${unknown.cluster}; it has ${clusters.map(({ key }) => key).join(', ')}`,
+          msg: apiErrorMessages.unknownClusterInSettings({
+            cluster: unknown.cluster,
+            clusters: clusters.map(({ key }) => key).join(', '),
+          }),
         },
       ]);
     try {
@@ -39,7 +43,7 @@ export function registerSettingsRoutes(
   });
 }
 
-/** Every configured cluster, whether or not anybody ever set it, and those that are set but no longer configured. */
+/** Lists every configured cluster, and also removed clusters that still have a stored setting. */
 function toWire(settings: Settings, clusters: readonly SettableCluster[]) {
   const { endpoints, updated_at_ms: updatedMs, updated_by, ...switches } = settings;
   const keys = new Set([...clusters.map(({ key }) => key), ...endpoints.map(({ cluster }) => cluster)]);

@@ -1,10 +1,10 @@
 import type { FleetSnapshot } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 
-/** Records that are written in one go, about 100 kB; whoever else waits has a turn between two pieces. */
+/** The number of records per chunk, about 100 kB. Other requests can run between chunks. */
 const recordsPerPiece = 200;
 
-/** The JSON text of a snapshot in pieces, made one by one as they are asked for. */
+/** Lazily yields the JSON of a fleet snapshot in chunks. */
 export function* snapshotText({
   clusters,
   nodes,

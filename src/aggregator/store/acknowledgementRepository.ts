@@ -2,19 +2,20 @@ import type { Kysely } from 'kysely';
 import type { SharedAcknowledgement } from '../../contract/model/acknowledgement.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
-/** Who has taken notice of which alarm, the newest word on each. */
+/** Stores the latest acknowledgement of each alarm. */
 export interface AcknowledgementRepository {
-  /** Those since that moment by key of the cluster, oldest first. */
+  /** Returns the acknowledgements since a time by cluster key, oldest first. */
   list(sinceMs: number): Promise<ReadonlyMap<string, readonly SharedAcknowledgement[]>>;
   save(cluster: string, acknowledgement: SharedAcknowledgement): Promise<void>;
-  /** Forgets one, unless somebody has acknowledged the alarm again since. Tells whether it was there. */
+  /** Deletes an acknowledgement unless the alarm was acknowledged again since. Returns whether it existed. */
   end(cluster: string, alarm: string, atMs: number): Promise<boolean>;
-  /** Forgets those from before that moment, but never the newest thousand: the clock may be wrong. */
+  /** Deletes acknowledgements before a time, but keeps the newest 1,000 in case the clock is wrong. */
   forgetBefore(ms: number): Promise<void>;
 }
 
 const alwaysKept = 1_000;
 
+/** Creates the repository for a database. */
 export function acknowledgementRepository(db: Kysely<StoreSchema>): AcknowledgementRepository {
   return {
     async list(sinceMs) {

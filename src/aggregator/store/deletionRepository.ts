@@ -13,26 +13,29 @@ import type {
 } from '../database/schema.ts';
 import { isLeaseOver } from './leaseEnd.ts';
 import { storedJson } from './storedJson.ts';
+import { storeMessages } from './storeMessages.ts';
+
+/** Stores approval requests for deletions and rollbacks, and their history. */
 
 const openStates = ['pending', 'approved', 'executing'] as const;
 
-/** What a request holds as JSON. */
+/** The fields of a request that are stored as JSON. */
 interface Held {
-  /** The guest as it was when this was asked for. */
+  /** The state of the guest when the request was created. */
   readonly snapshot: GuestSnapshot;
   readonly target: RequestTarget | null;
 }
 
-/** A deletion request as it is stored, with the JSON in it read. */
+/** A stored request with its JSON columns parsed. */
 export type DeletionRecord = Omit<DeletionRequestRow, 'snapshot_json' | 'target_json'> & Held;
 
-/** A request as it is filed; what is left out is `null`. */
+/** A new request. Omitted fields are `null`. */
 export type NewDeletion = Omit<Insertable<DeletionRequestsTable>, 'snapshot_json' | 'target_json'> & Held;
 
-/** Fields that a change may set. */
+/** The fields that can be updated. */
 export type DeletionPatch = Updateable<DeletionRequestsTable>;
 
-/** Who took a step of a request, under which entry of the journal, and what there is to say about it. */
+/** The actor, journal entry and note of a step in a request's history. */
 export type DeletionStep = Pick<DeletionStepRow, 'actor' | 'key_made_by' | 'audit_entry_id' | 'note'>;
 
 interface DeletionFilter {
@@ -47,9 +50,9 @@ interface DeletionFilter {
 export type DeletionStore = ReturnType<typeof deletionRepository>;
 
 /**
- * Deletion requests and their histories.
+ * Creates the repository for a database.
  *
- * @param clean takes secrets out of what people typed as a reason: everybody who may look reads it.
+ * @param clean removes secrets from user-entered reasons, which anyone with `view` can read.
  */
 export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string) => string) {
   const cleaned = <Text extends string | null | undefined>(text: Text) =>
@@ -84,7 +87,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
     return records(query);
   };
   return {
-    /** `null` when the guest already has a request that is pending, approved or executing. */
+    /** Creates a request. Returns `null` if the guest already has a pending, approved or executing one. */
     async create(
       { snapshot, target, ...fields }: NewDeletion,
       step: DeletionStep,
@@ -95,7 +98,7 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
         const row = await on
           .insertInto('deletion_requests')
           .values({ ...filed, target_json })
-          // The index over open requests is what makes two askers one.
+          // A unique index on open requests resolves concurrent attempts.
           .onConflict((conflict) => conflict.doNothing())
           .returningAll()
           .executeTakeFirst();
@@ -108,24 +111,24 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
     find: async (id: number): Promise<DeletionRecord | null> =>
       (await records(select().where('id', '=', id)))[0] ?? null,
 
-    /** The pending, approved or executing request of a guest. */
+    /** Returns the pending, approved or executing request of a guest. */
     findOpen: async (cluster: string, vmid: number): Promise<DeletionRecord | null> =>
       (await list({ cluster, vmid, states: openStates, limit: 1 }))[0] ?? null,
 
-    /** Newest first. */
+    /** Returns requests newest first. */
     list,
 
-    /** The steps of a request, in order. */
+    /** Returns the steps of a request in order. */
     history: (id: number): Promise<DeletionStepRow[]> =>
       db.selectFrom('deletion_history').selectAll().where('request_id', '=', id).orderBy('seq').execute(),
 
-    /** The step that was taken under a journal entry, when it came to that. */
+    /** Returns the step that belongs to a journal entry, if it was stored. */
     findStep: (entry: string): Promise<DeletionStepRow | undefined> =>
       db.selectFrom('deletion_history').selectAll().where('audit_entry_id', '=', entry).executeTakeFirst(),
 
     /**
-     * Changes a record only if it still has the version that the caller saw, and adds a step to its history when one is
-     * given. `null` when somebody else was faster; then nothing was written.
+     * Updates a request if its version is unchanged, and adds the step to its history if one is given. Returns `null`
+     * and writes nothing after a concurrent update.
      */
     async change(
       seen: Pick<DeletionRecord, 'id' | 'version' | 'state'>,
@@ -146,19 +149,19 @@ export function deletionRepository(db: Kysely<StoreSchema>, clean: (text: string
       });
     },
 
-    /** Pending and approved requests whose time is over. */
+    /** Returns the pending and approved requests that have expired. */
     expired: (nowMs: number): Promise<DeletionRecord[]> =>
       records(select().where('state', 'in', ['pending', 'approved']).where('expires_at_ms', '<=', nowMs)),
 
-    /** Rejected and failed requests whose guest carries the pending mark, or may: nobody decides on them any more. */
+    /** Returns the rejected and failed requests whose guest may still have the pending-deletion tag. */
     marked: (): Promise<DeletionRecord[]> =>
       records(select().where('state', 'in', ['rejected', 'failed']).where('tagged', 'is distinct from', 0)),
 
-    /** Approved requests with an order that a stopped server did not give. */
+    /** Returns the approved requests whose execution was requested, but not sent before an aggregator stopped. */
     ordered: (): Promise<DeletionRecord[]> =>
       records(select().where('state', '=', 'approved').where('executed_at_ms', 'is not', null)),
 
-    /** Executing requests whose owner fell silent. */
+    /** Returns the executing requests whose lease has expired. */
     abandoned: (nowMs: number): Promise<DeletionRecord[]> =>
       records(select().where('state', '=', 'executing').where(isLeaseOver(nowMs))),
   };
@@ -173,11 +176,11 @@ function toRecord({ snapshot_json, target_json, ...row }: DeletionRequestRow): D
 }
 
 /**
- * Stands for a snapshot that cannot be read. That costs what it tells, not the request and not the list: it compares as
- * different from whatever the guest is now.
+ * Returns a placeholder for an unreadable guest state, so that the request can still be listed. It never matches the
+ * live guest.
  */
 function unreadable({ vmid, kind, node, name, created_at_ms }: Omit<DeletionRecord, keyof Held>) {
-  const message = 'What was recorded about the guest when this was asked for cannot be read.';
+  const message = storeMessages.unreadableGuestRecord();
   const id = `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
   const ha = [{ subject: 'resource', id, effect: 'unknown', message }];
   return guestSnapshotSchema.parse({ vmid, kind, node, name, ha, taken_at: created_at_ms / 1000 });

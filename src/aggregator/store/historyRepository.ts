@@ -20,19 +20,21 @@ import {
 } from '../history/historyStore.ts';
 import { taskEvent } from '../history/taskEvents.ts';
 
-/** Rows written by one statement; SQLite takes 32,766 values in one, PostgreSQL 65,535. */
+/** Stores the timeline in the database. */
+
+/** The rows per insert. SQLite allows 32,766 parameters per statement, and PostgreSQL 65,535. */
 const rowsPerStatement = 500;
-/** Rows removed by one statement: SQLite answers at once, so that a large clearing would keep everything else waiting. */
+/** The rows per delete. SQLite is synchronous, so a large delete would block everything else. */
 const rowsPerRemoval = 500;
-/** How often a lane is read again that another aggregator changed in between. */
+/** How often to retry when another aggregator changes a subject concurrently. */
 const maxTries = 10;
 
-/** Place of the mark that tells up to when events were removed. */
+/** The key of the row that records up to when events were pruned. */
 const pruned = { cluster: '', lane: 'pruned' } as const;
 
 type NewEvent = Omit<TimelineEventsTable, 'id'>;
 
-/** The timeline in the store. */
+/** Creates the repository for a database. */
 export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'now'>): HistoryStore {
   return {
     kept: 'store',
@@ -43,7 +45,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
     },
 
     async apply(cluster, moves) {
-      // The same order on every aggregator, so that two of them never wait for each other.
+      // Every aggregator locks rows in the same order, which prevents deadlocks.
       const ordered = [...moves].sort((a, b) => (a.lane < b.lane ? -1 : a.lane > b.lane ? 1 : 0));
       return db.transaction().execute(async (within) => {
         const known = await readLanes(within, cluster, ordered);
@@ -69,7 +71,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
           where.or([
             where('seen_at_ms', 'is', null),
             where('seen_at_ms', '<', atMs),
-            // Written by a clock that was wrong.
+            // A timestamp in the future came from a wrong clock.
             where('seen_at_ms', '>', atMs + clockSlackMs),
           ]),
         )
@@ -151,7 +153,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         .offset(maxRows)
         .limit(1)
         .executeTakeFirst();
-      // Of one moment all events go or none, so that the rest is complete from a moment on.
+      // Events with the same timestamp are deleted together, so that the remainder is complete from a given time.
       const untilMs = Math.max(beforeMs, (overflow?.at_ms ?? -1) + 1);
       await notePruned(db, untilMs);
       for (;;) {
@@ -164,7 +166,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
         if (removed.numDeletedRows === 0n) break;
         await nextTurn();
       }
-      // What was removed from a list that long ago is not compared with any more.
+      // Subjects that were removed that long ago no longer need a last state.
       await db
         .deleteFrom('timeline_lanes')
         .where('state', '=', 'removed')
@@ -174,7 +176,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
   };
 }
 
-/** Lanes as they are in the store; changed in place as they are moved. */
+/** The stored states by subject. The map is updated as changes are applied. */
 type StoredLanes = Map<string, TimelineLaneRow>;
 
 async function readLanes(
@@ -196,7 +198,7 @@ async function readLanes(
   return known;
 }
 
-/** The first picture of a cluster has thousands of lanes: they begin together. */
+/** Inserts new subjects in bulk, because the first snapshot of a cluster has thousands. */
 async function beginLanes(
   db: Transaction<StoreSchema>,
   cluster: string,
@@ -216,7 +218,7 @@ async function beginLanes(
   }
 }
 
-/** Moves a lane by compare-and-set on its number; the event to write, `null` when there is none. */
+/** Applies a change with compare-and-set on its sequence number. Returns the event to write, or `null`. */
 async function moveLane(
   db: Transaction<StoreSchema>,
   cluster: string,
@@ -236,7 +238,9 @@ async function moveLane(
     const fresh = (await readLanes(db, cluster, [move])).get(move.lane);
     if (fresh !== undefined) known.set(move.lane, fresh);
   }
-  throw new Error(`the lane ${move.lane} of ${cluster} is changed by others all the time`);
+  throw new Error(
+    `could not update timeline subject ${move.lane} of ${cluster} because of repeated concurrent changes`,
+  );
 }
 
 async function isWritten(

@@ -3,8 +3,8 @@ import type { PlanStore } from './planRepository.ts';
 import type { RunStore } from './runRepository.ts';
 
 /**
- * Everything the intent path keeps. Times are milliseconds since the epoch. Several processes may share the store: whatever
- * must happen once is claimed with a compare-and-set, and whoever works on it holds a lease that others can see end.
+ * The stored plans, runs and approval requests. Times are in epoch milliseconds. Several processes can share the
+ * store: work that must happen once is claimed with compare-and-set and held with an expiring lease.
  */
 export interface IntentStore {
   readonly plans: PlanStore;

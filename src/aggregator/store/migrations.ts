@@ -19,8 +19,9 @@ import { sentCalls } from './migrations/014SentCalls.ts';
 import { runContinuation } from './migrations/015RunContinuation.ts';
 import { writeProbeTable } from './migrations/016WriteProbe.ts';
 import { StoreError } from './storeError.ts';
+import { storeMessages } from './storeMessages.ts';
 
-/** Steps in the order of their names. A step that shipped is never edited; a change is a new step. */
+/** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function migrationsOf(dialect: Dialect): Record<string, Migration> {
   return {
     '001FirstTables': { up: (db) => firstTables(db, dialect) },
@@ -43,10 +44,10 @@ function migrationsOf(dialect: Dialect): Record<string, Migration> {
 }
 
 /**
- * Brings the tables to the newest version, all steps or none. Several processes may start at once: one migrates, the
- * others wait for it.
+ * Migrates the schema to the latest version, atomically. If several processes start at once, one migrates and the
+ * others wait.
  *
- * @throws StoreError when a step fails, or when a newer version of the product already changed the tables.
+ * @throws StoreError if a migration fails or a newer version has already migrated the store.
  */
 export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promise<void> {
   const migrations = migrationsOf(dialect);
@@ -57,11 +58,11 @@ export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promis
     }).migrateToLatest();
     if (error === undefined) return;
     throw (await isNewer(on, migrations))
-      ? new StoreError('the store was written by a newer version of this program. Start that version.')
-      : new StoreError('the tables of the store could not be brought up to date; nothing was changed', error);
+      ? new StoreError(storeMessages.newerVersion())
+      : new StoreError(storeMessages.migrationFailed(), error);
   };
-  // One write transaction around everything is what makes a second process wait on SQLite; PostgreSQL has the migrator's
-  // own lock, which must outlive the transaction.
+  // On SQLite, an enclosing write transaction makes other processes wait. PostgreSQL uses the migrator's own lock,
+  // which must outlive the transaction.
   if (dialect === 'sqlite') await db.transaction().execute(run);
   else await run(db);
 }

@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import type { ResolvedStore, Store, StoreOptions } from './store.ts';
 
 /**
- * Opens the store and brings its tables up to date. The query layer and the engines are loaded only here, so that an
- * aggregator without a store starts without them.
+ * Opens the store and migrates its schema. The query builder and drivers are loaded lazily, so an aggregator without
+ * a store starts without them.
  *
- * @throws StoreError with a text for the person who runs the aggregator.
+ * @throws StoreError with a message for the administrator.
  */
 export async function openStore(config: ResolvedStore, options: StoreOptions): Promise<Store> {
   const { openTables } = await import('./openTables.ts');

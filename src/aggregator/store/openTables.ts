@@ -17,14 +17,15 @@ import { settingsRepository } from './settingsRepository.ts';
 import type { ResolvedStore, Store, StoreOptions } from './store.ts';
 import { StoreClock } from './storeClock.ts';
 import { StoreError } from './storeError.ts';
+import { storeMessages } from './storeMessages.ts';
 
-/** The part of {@link openStore} that needs the query layer loaded. */
+/** Connects to the database, migrates it and creates the repositories. {@link openStore} loads this module lazily. */
 export async function openTables(
   config: ResolvedStore,
   { clock: machine, logger, secrets, forbidsSelfApproval = false }: StoreOptions,
 ): Promise<Omit<Store, 'processId'>> {
   const dialect = config.kind;
-  // Opening a file would make it.
+  // Opening the file would create it.
   if (config.kind === 'sqlite' && config.mustExist === true && !existsSync(config.file))
     throw noStore(config);
   const db =
@@ -36,11 +37,7 @@ export async function openTables(
     const isNew = !(await hasTables(db));
     if (isNew && config.mustExist === true) throw noStore(config);
     await migrate(db, dialect);
-    if (isNew)
-      logger.warn(
-        'made a new store, without keys, requests and journal. If there should be one: stop, and check its place and whether its volume is mounted',
-        { place: placeOf(config) },
-      );
+    if (isNew) logger.warn(storeMessages.logCreated(), { location: placeOf(config) });
     await clock.renew();
   } catch (error) {
     await db.destroy();
@@ -64,7 +61,7 @@ export async function openTables(
   };
 }
 
-/** Where the store is, without user and password. */
+/** Describes the store's location, without user name and password. */
 function placeOf(config: ResolvedStore): string {
   return config.kind === 'sqlite' ? path.resolve(config.file) : placeOfUrl(config.url);
 }
@@ -75,16 +72,14 @@ async function hasTables(db: Kysely<StoreSchema>): Promise<boolean> {
 }
 
 function noStore(config: ResolvedStore): StoreError {
-  return new StoreError(
-    `there is no store at ${placeOf(config)}, and store.mustExist is set. Check the place and whether its volume is mounted; for the first start, leave store.mustExist out.`,
-  );
+  return new StoreError(storeMessages.missing({ location: placeOf(config) }));
 }
 
-/** What time it is for a PostgreSQL, milliseconds since the epoch. */
+/** Returns the current time of the PostgreSQL server, in epoch milliseconds. */
 async function timeOf(db: Kysely<StoreSchema>): Promise<number> {
   const { rows } = await sql<{ time: number }>`
     select (extract(epoch from clock_timestamp()) * 1000)::double precision as time`.execute(db);
   const [row] = rows;
-  if (row === undefined) throw new Error('the database did not tell its time');
+  if (row === undefined) throw new Error('the database did not return its time');
   return row.time;
 }

@@ -1,10 +1,14 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { storeMessages } from './storeMessages.ts';
 
-/** A server that restarts may answer one connection while it cuts the others, milliseconds. */
+/**
+ * A restarting server can respond on one connection while it closes others, so recovery is logged only after this
+ * delay.
+ */
 const settledMs = 1_000;
 
-/** Tells the log once when the store's server goes away, and once when it is back. */
+/** Logs once when the database becomes unreachable, and once when it recovers. */
 export class OutageWatch {
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -20,16 +24,16 @@ export class OutageWatch {
     this.#lastFailureMs = this.#clock.monotonicMs();
     if (this.#beganMs !== null) return;
     this.#beganMs = this.#lastFailureMs;
-    this.#logger.error('the store does not answer: requests that need it get 503 until it does', {
+    this.#logger.error(storeMessages.logUnreachable(), {
       cause: error instanceof Error ? error.message : String(error),
     });
   }
 
-  /** @param askedMs when the question was asked that the store answered, by the monotonic clock. */
+  /** @param sentAtMs when the successful query was sent, on the monotonic clock. */
   noteAnswer(askedMs: number): void {
     if (this.#beganMs === null || askedMs - this.#lastFailureMs < settledMs) return;
-    const awayS = Math.round((this.#lastFailureMs - this.#beganMs) / 1_000);
+    const outageS = Math.round((this.#lastFailureMs - this.#beganMs) / 1_000);
     this.#beganMs = null;
-    this.#logger.info('the store answers again', { awayS });
+    this.#logger.info(storeMessages.logRecovered(), { outageS });
   }
 }

@@ -1,15 +1,15 @@
 import type { Kysely } from 'kysely';
 import type { IntentPlanRow, StoreSchema } from '../database/schema.ts';
 
-/** Plans are kept so long after their end that an apply which comes late is told so, rather than "not known". */
+/** Expired plans are kept for this long, so that a late apply gets "expired" instead of "unknown". */
 const keptAfterEndMs = 24 * 3600_000;
 
-/** The newest plans stay whatever their age: the clock that calls them old may be wrong. */
+/** The newest plans are kept regardless of age, in case the clock is wrong. */
 const alwaysKept = 100;
 
 export type PlanStore = ReturnType<typeof planRepository>;
 
-/** Plans that an apply can be bound to. */
+/** Stores the plans that an apply can refer to. */
 export function planRepository(db: Kysely<StoreSchema>) {
   return {
     async save(plan: IntentPlanRow): Promise<void> {
@@ -27,7 +27,7 @@ export function planRepository(db: Kysely<StoreSchema>) {
       await db
         .insertInto('intent_plans')
         .values(plan)
-        // The same state seen again is the same plan, and counts from now.
+        // Planning the same state again yields the same hash and renews the plan.
         .onConflict((conflict) => conflict.column('plan_hash').doUpdateSet(plan))
         .execute();
     },

@@ -1,27 +1,27 @@
-/** What NetBox's plugin registered here: the address of a Proxmox cluster, or its own. */
+/** An endpoint that the NetBox plugin has registered: a Proxmox cluster or NetBox itself. */
 export interface PluginRecord {
   readonly kind: 'proxmox' | 'netbox';
-  /** What NetBox knows it by from then on; never changes. */
+  /** The ID by which NetBox refers to the endpoint. It never changes. */
   readonly id: number;
-  /** Key of the cluster that it leads to; `null` for NetBox itself. */
+  /** The key of the endpoint's cluster, or `null` for NetBox itself. */
   readonly cluster: string | null;
-  /** True when the cluster is not in the configuration and is read for this registration alone. */
+  /** Whether the cluster is not in the configuration and exists only through this registration. */
   readonly isAdded: boolean;
-  /** Everything that was sent but the secrets. */
+  /** All submitted fields except the secrets. */
   readonly fields: Readonly<Record<string, unknown>>;
-  /** The secrets, see `CredentialVault`; `null` where none are needed. */
+  /** The encrypted secrets, or `null` if none are needed. */
   readonly sealed: string | null;
 }
 
-/** Who registers: stands in the journal. */
+/** The actor that the journal records for a registration. */
 export interface Registrant {
   readonly actor: string;
   readonly keyId: string | null;
 }
 
 export interface PluginRepository {
-  /** In the order of their numbers. */
+  /** Returns the records in ID order. */
   list(kind: PluginRecord['kind']): Promise<PluginRecord[]>;
-  /** Makes or replaces a record, in one transaction with its entry in the journal. */
+  /** Creates or replaces a record, in one transaction with its journal entry. */
   save(record: PluginRecord, by: Registrant): Promise<void>;
 }

@@ -4,7 +4,7 @@ import type { AuditJournal } from '../audit/auditJournal.ts';
 import type { StoreSchema } from '../database/schema.ts';
 import type { PluginRepository } from './pluginRecord.ts';
 
-/** What NetBox's plugin registered. */
+/** Stores the endpoints that the NetBox plugin has registered. */
 export function pluginRepository(options: {
   readonly db: Kysely<StoreSchema>;
   readonly clock: Clock;

@@ -1,10 +1,12 @@
-/** Host and database of a connection string, for messages: it may hold a password. */
+import { storeMessages } from './storeMessages.ts';
+
+/** Returns the host and database of a connection string for use in messages, without its password. */
 export function placeOfUrl(url: string): string {
   try {
     const { hostname, port, pathname, searchParams } = new URL(url);
-    const host = hostname === '' ? (searchParams.get('host') ?? 'the default host') : hostname;
+    const host = hostname === '' ? (searchParams.get('host') ?? storeMessages.defaultHost()) : hostname;
     return `${host}${port === '' ? '' : `:${port}`}${pathname}`;
   } catch {
-    return 'the given connection string';
+    return storeMessages.unparsedUrl();
   }
 }

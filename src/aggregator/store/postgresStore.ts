@@ -7,19 +7,22 @@ import { OutageWatch } from './outageWatch.ts';
 import { placeOfUrl } from './postgresPlace.ts';
 import { StoreAway } from './storeAway.ts';
 import { StoreError } from './storeError.ts';
+import { storeMessages } from './storeMessages.ts';
+
+/** The PostgreSQL connection pool of the store. */
 
 const connectTimeoutMs = 5_000;
 
-/** Longest statement, and longest wait for a lock that another aggregator holds, milliseconds. */
+/** The timeouts for a statement, and for a lock that another aggregator holds. */
 const statementTimeoutMs = 15_000;
 const lockTimeoutMs = 10_000;
 
 const bigintType = 20;
 
 /**
- * Opens a pool of connections to PostgreSQL and makes sure that it answers.
+ * Opens a connection pool and verifies that PostgreSQL responds.
  *
- * @throws StoreError when it cannot be reached or refuses; the text holds neither user nor password.
+ * @throws StoreError if the connection fails. The message includes neither user name nor password.
  */
 export async function openPostgres(url: string, clock: Clock, logger: Logger): Promise<Kysely<StoreSchema>> {
   const pool = new pg.Pool({
@@ -29,14 +32,14 @@ export async function openPostgres(url: string, clock: Clock, logger: Logger): P
     connectionTimeoutMillis: connectTimeoutMs,
     statement_timeout: statementTimeoutMs,
     lock_timeout: lockTimeoutMs,
-    // The server may be gone without saying so.
+    // The server may disappear without closing the connection.
     query_timeout: statementTimeoutMs + 5_000,
     idle_in_transaction_session_timeout: statementTimeoutMs,
     keepAlive: true,
     types: { getTypeParser: readNumbers as typeof pg.types.getTypeParser },
   });
   const watch = new OutageWatch(clock, logger);
-  // A connection without a listener that breaks would end the process: the pool listens to idle ones only.
+  // An unhandled connection error would crash the process, and the pool only handles those of idle connections.
   pool.on('error', (error) => watch.noteFailure(error));
   pool.on('connect', (client) => client.on('error', (error) => watch.noteFailure(error)));
   try {
@@ -44,14 +47,12 @@ export async function openPostgres(url: string, clock: Clock, logger: Logger): P
     client.release();
   } catch (error) {
     await pool.end();
-    throw new StoreError(
-      `the PostgreSQL store at ${placeOfUrl(url)} cannot be used (${codeOf(error)}). Check the connection string, the server and the password.`,
-    );
+    throw new StoreError(storeMessages.postgresFailed({ location: placeOfUrl(url), reason: codeOf(error) }));
   }
   return new Kysely<StoreSchema>({ dialect: new PostgresDialect({ pool: watched(pool, watch, clock) }) });
 }
 
-/** The pool as the query layer uses it; what a server that is away makes fail rejects with {@link StoreAway}. */
+/** Wraps the pool so that connection failures are logged and reject with `StoreUnreachableError`. */
 function watched(pool: pg.Pool, watch: OutageWatch, clock: Clock): PostgresPool {
   const noting = async <T>(ask: () => Promise<T>): Promise<T> => {
     const askedMs = clock.monotonicMs();
@@ -77,7 +78,7 @@ function watched(pool: pg.Pool, watch: OutageWatch, clock: Clock): PostgresPool 
           throw error;
         });
       return {
-        // Of the two forms of a query, the one with a cursor is not used here.
+        // The cursor overload of `query` is never used.
         query: query as unknown as PostgresPoolClient['query'],
         release: (destroys) => client.release(destroys === true || isBroken),
       };
@@ -85,23 +86,25 @@ function watched(pool: pg.Pool, watch: OutageWatch, clock: Clock): PostgresPool 
   };
 }
 
-/** Codes of a server that ends, starts or cannot be reached (PostgreSQL, appendix A). */
+/** The error codes of a server that is stopping, starting or unreachable (PostgreSQL manual, appendix A). */
 const awayCode = /^(08|57P0)/;
 
-/** An error that the server itself did not word comes from the way there. */
+/** An error that did not come from the server is a network error, unless it indicates a bug. */
 function isAway(error: unknown): boolean {
   if (error instanceof pg.DatabaseError) return awayCode.test(error.code ?? '');
   return error instanceof Error && !(error instanceof TypeError) && !(error instanceof RangeError);
 }
 
-/** Numbers of ours (times, ids, counts) stay below 2^53; the driver's default would make them texts. */
+/** Parses bigint columns as numbers instead of strings. Our timestamps, IDs and counts stay below 2^53. */
 function readNumbers(type: number, format?: 'text' | 'binary'): (value: string) => unknown {
   if (type === bigintType && format !== 'binary') return Number;
   return pg.types.getTypeParser(type, format ?? 'text');
 }
 
-/** PostgreSQL's own message may quote the user; its code (28P01, 3D000, ECONNREFUSED) says enough. */
+/** Returns only the error code (28P01, 3D000, ECONNREFUSED), because PostgreSQL's message may include the user name. */
 function codeOf(error: unknown): string {
   if (error instanceof Error && 'code' in error && typeof error.code === 'string') return error.code;
-  return error instanceof Error && error.message.includes('timeout') ? 'no answer in time' : 'unknown error';
+  return error instanceof Error && error.message.includes('timeout')
+    ? storeMessages.timedOut()
+    : storeMessages.unknownError();
 }

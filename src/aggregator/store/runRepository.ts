@@ -10,15 +10,17 @@ import type {
 import { isLeaseOver } from './leaseEnd.ts';
 import { migrationClaims } from './migrationClaims.ts';
 
-/** A run as it is stored. */
+/** Stores runs, their items and their events. */
+
+/** A stored run. */
 export type RunRecord = Omit<IntentRunRow, 'id' | 'version'>;
 
 export type Overall = NonNullable<RunRecord['overall']>;
 
-/** A change of a run as it is stored. */
+/** A stored item of a run. */
 export type RunItemRecord = IntentRunItemRow;
 
-/** A run as its owner knows it, see `takeOver`. */
+/** Identifies a run and the lease under which the caller owns it. */
 export type OwnRun = Pick<RunRecord, 'run_uuid' | 'lease_owner'>;
 
 export interface RunWithItems {
@@ -28,7 +30,7 @@ export interface RunWithItems {
 
 export interface RunPage {
   readonly runs: readonly RunWithItems[];
-  /** Names the end of this page; `null` when there is no next one. */
+  /** The cursor for the next page, or `null` on the last page. */
   readonly nextBefore: number | null;
 }
 
@@ -36,7 +38,7 @@ export type RunEvent = Pick<RunEventRow, 'name' | 'data_json'>;
 
 export type RunStore = ReturnType<typeof runRepository>;
 
-/** Runs, their items and their events. */
+/** Creates the repository for a database. */
 export function runRepository(db: Kysely<StoreSchema>) {
   const withItems = async (rows: readonly IntentRunRow[]): Promise<RunWithItems[]> => {
     const ofRun = new Map<string, RunItemRecord[]>(rows.map((row) => [row.run_uuid, []]));
@@ -55,7 +57,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
   ): Promise<boolean> => {
     const { numUpdatedRows } = await on
       .updateTable('intent_runs')
-      // Whoever else writes to this run waits until the commit.
+      // This row lock makes other writers of the run wait until the commit.
       .set((eb) => ({ ...patch, version: eb('version', '+', 1) }))
       .where((eb) => eb.and({ run_uuid, lease_owner, state: 'running' }))
       .executeTakeFirst();
@@ -73,7 +75,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
   return {
     ...migrationClaims(db),
 
-    /** Writes a run with its first event; `false` when one of that name exists already, and then nothing was written. */
+    /** Creates a run with its first event. Returns `false` and writes nothing if the ID already exists. */
     async create(run: RunRecord, items: readonly RunItemRecord[], first: RunEvent): Promise<boolean> {
       return db.transaction().execute(async (on) => {
         const { numInsertedOrUpdatedRows } = await on
@@ -93,13 +95,13 @@ export function runRepository(db: Kysely<StoreSchema>) {
       return (await withItems(rows))[0] ?? null;
     },
 
-    /** Newest first, those after the page that ended with `before`. */
+    /** Returns runs newest first, starting after the cursor `before`. */
     async list(of: {
       readonly cluster?: string;
       readonly before?: number;
       readonly limit: number;
     }): Promise<RunPage> {
-      // By number, not by time: several runs may begin in one millisecond.
+      // Sort by ID, because several runs can start in the same millisecond.
       let query = db.selectFrom('intent_runs').selectAll().orderBy('id', 'desc').limit(of.limit);
       if (of.cluster !== undefined) query = query.where('cluster', '=', of.cluster);
       if (of.before !== undefined) query = query.where('id', '<', of.before);
@@ -109,8 +111,8 @@ export function runRepository(db: Kysely<StoreSchema>) {
     },
 
     /**
-     * Changes a run, and appends an event when one is given. Only for the owner; `false` when it no longer is, and then nothing was
-     * written.
+     * Updates a run and appends the event, if one is given. Returns `false` and writes nothing if the caller no
+     * longer owns the run.
      */
     change: (
       run: OwnRun,
@@ -123,7 +125,10 @@ export function runRepository(db: Kysely<StoreSchema>) {
         return isOwn;
       }),
 
-    /** Writes an item and appends its event. Only for the owner; `false` when it no longer is, or when the item has ended. */
+    /**
+     * Updates an item and appends its event. Returns `false` if the caller no longer owns the run or the item has
+     * ended.
+     */
     async saveItem(run: OwnRun, item: RunItemRecord, event: RunEvent): Promise<boolean> {
       const { run_uuid, item_index } = item;
       return db.transaction().execute(async (on) => {
@@ -132,14 +137,14 @@ export function runRepository(db: Kysely<StoreSchema>) {
           .updateTable('intent_run_items')
           .set(item)
           .where((eb) => eb.and({ run_uuid, item_index }))
-          // What has ended stays as it was written, whoever comes late.
+          // A finished item is never overwritten.
           .where('ended_at_ms', 'is', null)
           .executeTakeFirst();
         if (numUpdatedRows === 1n) {
           await addEvent(on, run_uuid, event);
           return true;
         }
-        // The answer to its writing may have been lost, and then it is written once more.
+        // This may be the retry of a write whose response was lost.
         const items = on.selectFrom('intent_run_items').selectAll();
         const written = await items.where((eb) => eb.and({ run_uuid, item_index })).executeTakeFirst();
         return isDeepStrictEqual(written, item);
@@ -157,7 +162,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
       return owner !== undefined;
     },
 
-    /** Events after a number, in order. */
+    /** Returns the events after a sequence number, in order. */
     events: (uuid: string, afterSeq: number): Promise<RunEventRow[]> =>
       db
         .selectFrom('intent_run_events')
@@ -167,7 +172,7 @@ export function runRepository(db: Kysely<StoreSchema>) {
         .orderBy('seq')
         .execute(),
 
-    /** Notes that a run is to begin nothing more, for good or for now. */
+    /** Sets the flags that cancel, pause or resume a run. */
     async note(
       uuid: string,
       wish: Partial<Pick<RunRecord, 'cancel_requested' | 'is_paused' | 'pause_reason' | 'active_at_ms'>>,
@@ -186,13 +191,13 @@ export function runRepository(db: Kysely<StoreSchema>) {
         .execute();
     },
 
-    /** Runs whose owner fell silent. */
+    /** Returns the running runs whose lease has expired. */
     async abandoned(nowMs: number): Promise<string[]> {
       const running = db.selectFrom('intent_runs').select('run_uuid').where('state', '=', 'running');
       return (await running.where(isLeaseOver(nowMs)).execute()).map(({ run_uuid: uuid }) => uuid);
     },
 
-    /** Makes a run whose lease ended the new owner's; `false` when somebody else was faster. */
+    /** Takes over a run whose lease has expired. Returns `false` if another process was first. */
     async takeOver(uuid: string, owner: string, nowMs: number, leaseUntilMs: number): Promise<boolean> {
       const { numUpdatedRows } = await db
         .updateTable('intent_runs')

@@ -6,6 +6,9 @@ import type { AuditJournal } from '../audit/auditJournal.ts';
 import { RefusedChange } from '../audit/refusedChange.ts';
 import type { EndpointSettingRow, StoreSchema } from '../database/schema.ts';
 import { storedJson } from './storedJson.ts';
+import { storeMessages } from './storeMessages.ts';
+
+/** Stores the settings that control write access and approvals. */
 
 const storedSchema = z.object({
   netbox_to_proxmox_enabled: z.boolean().catch(false),
@@ -16,10 +19,10 @@ const storedSchema = z.object({
 });
 type Stored = z.infer<typeof storedSchema>;
 
-/** The settings of the write side as they hold now, under their published names. */
+/** The current write settings, under their API names. */
 export type Settings = Awaited<ReturnType<typeof readSettings>>;
 
-/** A change of settings that is refused. `code` is stable. */
+/** A rejected settings change. `code` is stable. */
 export class SettingsRefusal extends RefusedChange {
   readonly code: 'typed_confirmation_missing' | 'self_approval_forbidden';
 
@@ -32,8 +35,9 @@ export class SettingsRefusal extends RefusedChange {
 export type SettingsRepository = ReturnType<typeof settingsRepository>;
 
 /**
- * Settings in the store, read fresh each time: several aggregators share them, and "off" must hold at once. Missing and
- * unreadable values are the safe ones: off, nobody approves their own request, no cluster may be written to.
+ * Creates the repository for a database. Settings are never cached, because aggregators share them and disabling
+ * writes must apply immediately. Missing or malformed values default to the safe choice: no writes and no
+ * self-approval.
  */
 export function settingsRepository(
   db: Kysely<StoreSchema>,
@@ -49,9 +53,10 @@ export function settingsRepository(
     read: (): Promise<Settings> => read(db),
 
     /**
-     * Changes what the patch names, in one transaction with its journal entry.
+     * Applies a patch, in one transaction with its journal entry.
      *
-     * @throws SettingsRefusal when the master switch is turned on without the phrase, or self-approval where it is forbidden.
+     * @throws SettingsChangeError if writes are enabled without the confirmation phrase, or self-approval while it is
+     * forbidden.
      */
     async change(
       patch: IntentSettingsPatch,
@@ -61,18 +66,15 @@ export function settingsRepository(
       const details = { to: named, was: valuesOf(await readSettings(db), named) };
       const action = { ...by, action: 'settings_change', target: 'settings:intent', details };
       return audit.change(action, async (on) => {
-        // A wrong phrase is refused even where none was needed: whoever typed it meant to switch something on.
+        // An incorrect phrase is rejected even if none is required, because the user intended to enable something.
         const isWrong = phrase !== undefined && phrase !== '' && phrase !== writesPhrase;
         if (isWrong || (named.netbox_to_proxmox_enabled === true && phrase !== writesPhrase))
           throw new SettingsRefusal(
             'typed_confirmation_missing',
-            `The typed phrase is missing or wrong. Type ${writesPhrase} to allow changes on Proxmox.`,
+            storeMessages.confirmationMissing({ phrase: writesPhrase }),
           );
         if (forbidsSelfApproval && named.intent_apply_authorization_self_approve_allowed === true)
-          throw new SettingsRefusal(
-            'self_approval_forbidden',
-            "Self-approval cannot be turned on, because approvals.strict is set in the aggregator's configuration file. Ask a second person to approve.",
-          );
+          throw new SettingsRefusal('self_approval_forbidden', storeMessages.selfApprovalForbidden());
         await write(on, named, { updated_at_ms: clock.now(), updated_by: by.actor });
         return read(on);
       });
@@ -89,7 +91,7 @@ async function readSettings(db: Kysely<StoreSchema>) {
   const latest = [...rows, ...endpoints].sort((a, b) => b.updated_at_ms - a.updated_at_ms)[0];
   return {
     ...stored,
-    // The switch is on only while the typed phrase is stored beside it.
+    // Writes are enabled only if the confirmation phrase is stored too.
     netbox_to_proxmox_enabled: stored.netbox_to_proxmox_enabled && phrase === writesPhrase,
     endpoints,
     updated_at_ms: latest?.updated_at_ms ?? null,
@@ -103,7 +105,7 @@ async function write(
   stamp: Pick<EndpointSettingRow, 'updated_at_ms' | 'updated_by'>,
 ): Promise<void> {
   const values: Partial<Stored> = { ...named };
-  // The phrase is stored with the switch and forgotten with it, so that neither works without the other.
+  // The phrase is stored and cleared with the flag, so that neither works alone.
   if (named.netbox_to_proxmox_enabled !== undefined)
     values.netbox_to_proxmox_typed_confirmation = named.netbox_to_proxmox_enabled ? writesPhrase : '';
   for (const [name, value] of Object.entries(values)) {
@@ -125,7 +127,7 @@ async function write(
   }
 }
 
-/** What the named settings were. */
+/** Returns the current values of the settings in a patch. */
 function valuesOf(settings: Settings, named: IntentSettingsPatch): Readonly<Record<string, unknown>> {
   const endpoints = (named.endpoints ?? []).map(({ cluster }) => ({
     cluster,

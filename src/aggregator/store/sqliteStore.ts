@@ -17,21 +17,23 @@ import {
 } from 'kysely';
 import type { StoreSchema } from '../database/schema.ts';
 import { StoreError } from './storeError.ts';
+import { storeMessages } from './storeMessages.ts';
 
-/** How long a statement waits for another process that is writing, and the pause between its tries, milliseconds. */
+/** Connects Kysely to Node's built-in SQLite. */
+
+/** How long a statement waits for another writing process, and the delay between attempts. */
 const patienceMs = 10_000;
 const pauseMs = 10;
 
-/** What the engine reports while another connection writes; its extended codes hold this one in their last byte. */
+/** SQLITE_BUSY. Extended result codes have it in their lowest byte. */
 const busyCode = 5;
 
 const maxPrepared = 200;
 
 /**
- * Opens a SQLite file with the engine built into Node, and makes file and folder when there are none. The file is
- * readable by its owner only.
+ * Opens a SQLite file, and creates the file and its folder if necessary. Only the owner can read the file.
  *
- * @throws StoreError when this Node has no SQLite or the file cannot be used.
+ * @throws StoreError if this Node version lacks SQLite or the file cannot be opened.
  */
 export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
   const sqlite = await loadSqlite();
@@ -39,30 +41,33 @@ export async function openSqlite(file: string): Promise<Kysely<StoreSchema>> {
   let database: DatabaseSync | null = null;
   try {
     makeFolder(path.dirname(absolute));
-    // SQLite gives its side files (-wal, -shm) the mode of the file itself.
+    // SQLite creates its -wal and -shm files with the mode of the main file.
     closeSync(openSync(absolute, 'a', 0o600));
     chmodSync(absolute, 0o600);
     const opening = new sqlite.DatabaseSync(absolute, { enableForeignKeyConstraints: true });
     database = opening;
-    // The first to open a file changes its mode, and the last to close it clears up: nobody else gets in meanwhile.
+    // The file is locked while the first process switches its journal mode or the last one cleans up.
     await patiently(async () => opening.exec('pragma journal_mode = wal; pragma synchronous = full'));
   } catch (error) {
     database?.close();
     throw new StoreError(
-      `the store ${absolute} cannot be opened (${error instanceof Error ? error.message : 'unknown error'}). Check that the file is a store and that this user may write it.`,
+      storeMessages.sqliteFailed({
+        file: absolute,
+        reason: error instanceof Error ? error.message : storeMessages.unknownError(),
+      }),
     );
   }
   return queriesOn(database);
 }
 
-/** The query layer over an open database of the built-in engine. */
+/** Creates a Kysely instance for an open database. */
 export function queriesOn(database: DatabaseSync): Kysely<StoreSchema> {
   return new Kysely<StoreSchema>({ dialect: new BuiltInSqliteDialect({ database: adapt(database) }) });
 }
 
 /**
- * Makes a folder and those above it. Node's own recursion never ends where a folder cannot be made although the one above is
- * there, as in /proc.
+ * Creates a folder and its parents. Node's recursive `mkdir` loops forever if the parent exists but the folder cannot
+ * be created, as in /proc.
  */
 function makeFolder(folder: string): void {
   if (existsSync(folder)) return;
@@ -70,7 +75,7 @@ function makeFolder(folder: string): void {
   try {
     mkdirSync(folder, { mode: 0o700 });
   } catch (error) {
-    // Another process may have made it meanwhile.
+    // Another process may have created it in the meantime.
     if (!existsSync(folder)) throw error;
   }
 }
@@ -80,21 +85,19 @@ async function loadSqlite(): Promise<typeof import('node:sqlite')> {
   try {
     sqlite = await import('node:sqlite');
   } catch {
-    // Told below, together with versions that have it only in part.
+    // Reported below, together with versions that have incomplete support.
   }
   if (sqlite !== undefined && 'columns' in sqlite.StatementSync.prototype) return sqlite;
-  throw new StoreError(
-    `a SQLite store needs Node 22.16 or newer, and this is Node ${process.versions.node}. Start the aggregator with a newer Node, or use a PostgreSQL store.`,
-  );
+  throw new StoreError(storeMessages.sqliteUnsupported({ version: process.versions.node }));
 }
 
-/** Presents the built-in engine as what Kysely's dialect expects. Prepared statements are kept. */
+/** Adapts the built-in database to the interface that Kysely expects, and caches prepared statements. */
 function adapt(database: DatabaseSync): SqliteDatabase {
   const prepared = new Map<string, SqliteStatement>();
   return {
     close: () => database.close(),
     prepare(sql) {
-      // Some versions of Node leave columns that came later out of the rows of a statement that was prepared before.
+      // In some Node versions, a statement prepared before a schema change omits the new columns.
       if (/^\s*(?:alter|create|drop)\b/i.test(sql)) prepared.clear();
       const known = prepared.get(sql);
       if (known !== undefined) return known;
@@ -110,11 +113,11 @@ function adaptStatement(statement: StatementSync): SqliteStatement {
   type Parameters = Parameters_<StatementSync['all']>;
   const namesNow = (): string[] => statement.columns().map(({ name }) => name);
   let names = namesNow();
-  // The engine's own row objects have no prototype, which sets them apart from every other object, and are slow to read.
+  // The built-in row objects have no prototype and are slow to read, so rows are built from arrays.
   statement.setReturnArrays(true);
   const toRow = (reported: unknown): Record<string, unknown> => {
     const values = reported as readonly unknown[];
-    // A table may have got another column since the statement was prepared.
+    // A column may have been added since the statement was prepared.
     if (values.length !== names.length) names = namesNow();
     const row: Record<string, unknown> = {};
     names.forEach((name, index) => {
@@ -135,9 +138,8 @@ function adaptStatement(statement: StatementSync): SqliteStatement {
 type Parameters_<F> = F extends (...rest: infer Rest) => unknown ? Rest : never;
 
 /**
- * SQLite's dialect with two differences: transactions take the write lock when they begin, because one that reads first
- * and writes later fails instead of waiting when another process wrote in between; and tables are changed inside
- * transactions, which SQLite can.
+ * The SQLite dialect with two changes. Transactions take the write lock immediately, because upgrading a read lock
+ * fails instead of waiting if another process has written. Schema changes run inside transactions.
  */
 class BuiltInSqliteDialect extends SqliteDialect implements Dialect {
   readonly #config: SqliteDialectConfig;
@@ -167,8 +169,8 @@ class ImmediateDriver extends SqliteDriver {
 }
 
 /**
- * Waits for a writer elsewhere without holding up this process: the engine's own waiting would stop everything else,
- * including whoever it waits for if that is in the same process.
+ * Retries asynchronously while the database is locked. SQLite's own busy timeout would block the event loop,
+ * including a lock holder in the same process.
  */
 class PatientConnection implements DatabaseConnection {
   readonly #connection: DatabaseConnection;

@@ -12,22 +12,24 @@ import type { PluginRepository } from './pluginRecord.ts';
 import type { SettingsRepository } from './settingsRepository.ts';
 import type { StoreClock } from './storeClock.ts';
 
-/** Where the store is, secrets resolved. */
+/** The interface of the aggregator's persistent store. */
+
+/** The location of the store, with secrets resolved. */
 export type ResolvedStore = (
   | { readonly kind: 'sqlite'; readonly file: string }
   | { readonly kind: 'postgres'; readonly url: string }
 ) & {
-  /** Whether a place without a store is refused instead of getting a new one. */
+  /** Whether to fail instead of creating a new store. */
   readonly mustExist?: boolean;
 };
 
-/** What outlives the process: keys, settings, journal, timeline, plans, runs and deletion requests. */
+/** The persistent data: API keys, settings, audit journal, timeline, plans, runs and approval requests. */
 export interface Store extends IntentStore {
   readonly dialect: Dialect;
   readonly db: Kysely<StoreSchema>;
-  /** Names this process in leases; new with every start. */
+  /** Identifies this process in leases. It changes with every start. */
   readonly processId: string;
-  /** The time of whatever is written here, and of whoever reads it. */
+  /** The clock for all stored timestamps and for comparisons with them. */
   readonly clock: StoreClock;
   readonly keys: KeyRepository;
   readonly settings: SettingsRepository;
@@ -39,11 +41,11 @@ export interface Store extends IntentStore {
 }
 
 export interface StoreOptions {
-  /** The machine's. */
+  /** The system clock. */
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Secrets of the configuration; removed by value from whatever is written to the journal. */
+  /** Secrets from the configuration, which are redacted from the journal. */
   readonly secrets: readonly string[];
-  /** Whether self-approval reads as off and cannot be turned on. Default: false. */
+  /** Whether self-approval is forced off. Default: false. */
   readonly forbidsSelfApproval?: boolean;
 }

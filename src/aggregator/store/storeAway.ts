@@ -1,27 +1,24 @@
 import type { Logger } from '../../base/logger.ts';
 
-/** The store's server does not answer, or ended a connection: a restart, an outage of the network. */
+/** The database server is not responding or has closed the connection, for example during a restart or network outage. */
 export class StoreAway extends Error {
   constructor(cause: unknown) {
-    super(
-      `the store's server does not answer (${cause instanceof Error ? cause.message : 'unknown failure'})`,
-      {
-        cause,
-      },
-    );
-    this.name = 'StoreAway';
+    super(`the database is unreachable (${cause instanceof Error ? cause.message : 'unknown error'})`, {
+      cause,
+    });
+    this.name = 'StoreUnreachableError';
   }
 }
 
-/** Whether something failed because the store's server did not answer. */
+/** Whether an error or one of its causes is an unreachable database. */
 export function isStoreAway(error: unknown): boolean {
   for (let at = error; at instanceof Error; at = at.cause) if (at instanceof StoreAway) return true;
   return false;
 }
 
 /**
- * A log in which an outage of the store is reported once, by whoever watches its connections. Everybody who meets it as well
- * (requests, keys, timeline, keeper) writes at level debug.
+ * Wraps a logger so that messages about an unreachable database are logged at debug level. The connection pool
+ * already logs each outage once.
  */
 export function withoutStoreOutages(logger: Logger): Logger {
   const lowered =

@@ -1,21 +1,20 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 
-/** An answer that took longer says too little about when it was true, milliseconds. */
+/** A slower response is too imprecise to synchronize with. */
 const slowMs = 2_000;
 
 /**
- * The time that everybody who shares a store goes by: that of its database. Leases, plans and keys end by a time that one
- * process wrote and another one reads, and the clocks of their machines may be minutes apart. Between two looks at the
- * database it goes on evenly, whoever sets the time of this machine. A store that lies in a file is used on one machine
- * only, whose own clock it is.
+ * A clock that follows the database server. Leases, plans and keys expire at times that one process writes and
+ * another reads, and their machines' clocks can differ by minutes. Between synchronizations it advances
+ * monotonically. With SQLite, which is local to one machine, it is the system clock.
  */
 export class StoreClock implements Clock {
   readonly #machine: Clock;
   readonly #ask: (() => Promise<number>) | null;
   #seen: { readonly timeMs: number; readonly atMs: number } | null = null;
 
-  /** @param ask tells the time of the database, milliseconds since the epoch; `null` for a file. */
+  /** @param readDatabaseTime returns the database's time in epoch milliseconds. `null` for SQLite. */
   constructor(machine: Clock, ask: (() => Promise<number>) | null) {
     this.#machine = machine;
     this.#ask = ask;
@@ -34,7 +33,7 @@ export class StoreClock implements Clock {
     return this.#machine.setTimeout(callback, delayMs);
   }
 
-  /** Looks at the database's time. Rejects when it does not answer; then the time goes on as before. */
+  /** Synchronizes with the database. If that fails, it rejects and the clock keeps running. */
   async renew(): Promise<void> {
     if (this.#ask === null) return;
     const askedMs = this.#machine.monotonicMs();

@@ -1,4 +1,4 @@
-/** A store that cannot be used; its text is for the person who runs the aggregator and holds no secret. */
+/** The store cannot be opened. The message is for the administrator and contains no secrets. */
 export class StoreError extends Error {
   constructor(message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });

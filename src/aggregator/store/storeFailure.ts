@@ -1,9 +1,12 @@
 import { isStoreAway } from './storeAway.ts';
 
-/** Classes of PostgreSQL's codes: resources, operator intervention, system, read-only, login, no such database. */
+/**
+ * PostgreSQL error classes: insufficient resources, operator intervention, system error, read-only, authorization and
+ * unknown database.
+ */
 const postgresClass = /^(53|57|58|25006|28|3D)/;
 
-/** Whether an error says that the store cannot be used, rather than that something in here is wrong. */
+/** Whether an error is a failure of the store rather than a bug in the aggregator. */
 export function isStoreFailure(error: unknown): boolean {
   if (isStoreAway(error)) return true;
   if (!(error instanceof Error)) return false;

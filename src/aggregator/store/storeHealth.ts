@@ -5,7 +5,7 @@ import { withLimit } from '../collect/withLimit.ts';
 import type { Store } from './store.ts';
 import { isStoreAway } from './storeAway.ts';
 
-/** `/health` needs no key, so callers must not be able to cause more than one write in this time. */
+/** `/health` requires no key, so callers must not be able to cause more than one write in this time. */
 const maxAgeMs = 5_000;
 /** NetBox's plugin waits five seconds for `/health`. */
 const timeoutMs = 3_000;
@@ -14,7 +14,7 @@ const smallProbeBytes = 8;
 /** A full store can still overwrite a few bytes in place. Recovery is proven by a write that needs new pages. */
 const largeProbeBytes = 128 * 1024;
 
-/** Finds out whether the store accepts writes, by writing to it. */
+/** Checks whether the store accepts writes, by writing to it. */
 export class StoreHealth {
   readonly #store: Pick<Store, 'db'>;
   readonly #clock: Clock;
@@ -27,7 +27,7 @@ export class StoreHealth {
     this.#clock = clock;
   }
 
-  /** Records that a request failed because of the store. The state stays bad until a probe succeeds. */
+  /** Records that a request failed because of the store. The state stays unhealthy until a probe succeeds. */
   noteFailure(error: unknown): void {
     this.#state = isStoreAway(error) ? 'unreachable' : 'unwritable';
   }

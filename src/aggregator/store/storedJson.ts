@@ -1,4 +1,4 @@
-/** What a column holds as JSON; `undefined` for nothing, and for what cannot be read. */
+/** Parses a JSON column. Returns `undefined` if it is null or malformed. */
 export function storedJson(text: string | null): unknown {
   try {
     return text === null ? undefined : JSON.parse(text);

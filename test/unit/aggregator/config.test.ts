@@ -7,6 +7,9 @@ import {
   resolveConfig,
   secretsOf,
 } from '../../../src/aggregator/config.ts';
+import { configFileMessages } from '../../../src/aggregator/configFileMessages.ts';
+import { configSchemaMessages } from '../../../src/contract/configSchemaMessages.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 
 const token = 'root@pam!console=11111111-2222-3333-4444-555555555555';
 const key = 'a-key-of-at-least-thirty-two-characters';
@@ -21,11 +24,15 @@ function findingsOf(work: () => unknown): readonly string[] {
   return assert.fail('was accepted');
 }
 
+/** Matches a problem that consists of exactly this path and schema message. */
+function schemaProblem(path: string, message: string): RegExp {
+  return new RegExp(`^${`${path}: ${message}`.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`);
+}
 function withEndpoint(endpoint: Record<string, unknown>): unknown {
   return { clusters: [{ name: 'lab', endpoints: [{ url: 'https://pve1:8006', token }, endpoint] }] };
 }
 
-describe('configuration of the aggregator', () => {
+describe('aggregator configuration', () => {
   const yaml = `
 # comments are fine
 clusters:
@@ -52,37 +59,41 @@ apiKeys:
     );
   });
 
-  it('reads files as editors of any system save them', () => {
+  it('reads UTF-8 and UTF-16 with any line endings', () => {
     const wanted = parseConfigText(yaml);
     const saved: Readonly<Record<string, Buffer>> = {
-      'UTF-8 with a mark': Buffer.from(`\ufeff${yaml}`),
+      'UTF-8 with a BOM': Buffer.from(`\ufeff${yaml}`),
       'UTF-16': Buffer.from(`\ufeff${yaml}`, 'utf16le'),
-      'UTF-16 without a mark': Buffer.from(yaml.trim(), 'utf16le'),
-      'UTF-16 the other way round': Buffer.from(`\ufeff${yaml}`, 'utf16le').swap16(),
-      'line ends of Windows': Buffer.from(yaml.replaceAll('\n', '\r\n')),
-      'line ends of old Macs': Buffer.from(yaml.replaceAll('\n', '\r')),
-      'tabs behind colons': Buffer.from(yaml.replaceAll(': ', ':\t')),
+      'UTF-16 without a BOM': Buffer.from(yaml.trim(), 'utf16le'),
+      'UTF-16 big-endian': Buffer.from(`\ufeff${yaml}`, 'utf16le').swap16(),
+      'CRLF line endings': Buffer.from(yaml.replaceAll('\n', '\r\n')),
+      'CR line endings': Buffer.from(yaml.replaceAll('\n', '\r')),
+      'tabs after colons': Buffer.from(yaml.replaceAll(': ', ':\t')),
       'Latin-1 in a comment': Buffer.from(yaml.replace('fine', 'schön'), 'latin1'),
-      'sections of comments alone': Buffer.from(`${yaml}store:\n  # sqlite: store.db\nhistory:\n`),
+      'comment-only sections': Buffer.from(`${yaml}store:\n  # sqlite: store.db\nhistory:\n`),
     };
     for (const [how, bytes] of Object.entries(saved))
       assert.deepEqual(parseConfigText(decodeConfig(bytes)), wanted, how);
   });
 
-  it('says what is wrong with a file that cannot be taken as it is', () => {
-    const faults: readonly (readonly [string, RegExp])[] = [
-      ['clusters:\n\t- name: lab', /^line 2, column 1: .*indented by a tab; use blanks$/],
-      ['clusters:\n  # - name: lab', /^clusters: is missing or empty/],
-      ['', /^clusters: is missing or empty/],
-      ['clusters:\n  - name: lab\n    endpoints:', /^clusters\[0\]\.endpoints: has no value/],
-      ['clusters: []\nclusters: []', /this key stands twice$/],
+  it('explains syntax errors and missing values', () => {
+    const tab = configFileMessages.syntaxError({ line: 2, column: 1, code: 'TAB_AS_INDENT' });
+    const duplicate = configFileMessages.syntaxError({ line: 2, column: 1, code: 'DUPLICATE_KEY' });
+    const cases: readonly (readonly [string, string])[] = [
+      ['clusters:\n\t- name: lab', `${tab} ${configFileMessages.tabIndent()}`],
+      ['clusters:\n  # - name: lab', configFileMessages.missingClusters()],
+      ['', configFileMessages.missingClusters()],
+      [
+        'clusters:\n  - name: lab\n    endpoints:',
+        configFileMessages.missingValue({ path: 'clusters[0].endpoints' }),
+      ],
+      ['clusters: []\nclusters: []', `${duplicate} ${configFileMessages.duplicateKey()}`],
     ];
-    for (const [text, message] of faults)
-      assert.match(findingsOf(() => parseConfigText(text))[0] ?? '', message);
+    for (const [text, message] of cases) assert.equal(findingsOf(() => parseConfigText(text))[0], message);
     const latin = Buffer.from('clusters: []\nstore: { sqlite: /srv/bücher.db }', 'latin1');
     assert.match(
       findingsOf(() => parseConfigText(decodeConfig(latin)))[0] ?? '',
-      /^store\.sqlite: .*Save the file/,
+      messagePattern(configFileMessages.notUtf8, { path: 'store.sqlite' }),
     );
   });
 
@@ -93,7 +104,7 @@ apiKeys:
     assert.equal(config.pollIntervalMs, 1_000);
   });
 
-  it('takes tokens of users whose name is a mail address, also from the environment', () => {
+  it('accepts tokens whose user name is an email address, also from the environment', () => {
     const mailToken = `jane.doe@example.com@entra!console=11111111-2222-3333-4444-555555555555`;
     const endpoints = [
       { url: 'https://pve1', token: mailToken },
@@ -111,7 +122,7 @@ apiKeys:
     );
   });
 
-  it('puts the named environment variables in place', () => {
+  it('substitutes environment variables', () => {
     const resolved = resolveConfig(parseConfigText(yaml), {
       LAB_TOKEN: token,
       LAB_PASSWORD: 'pass word',
@@ -149,7 +160,7 @@ apiKeys:
     );
   });
 
-  it('resolves the store, and counts its password among the secrets', () => {
+  it('resolves the store and treats its password as a secret', () => {
     const url = 'postgres://proxbox:hunt%40er2@db.example/proxbox';
     const shared = resolveConfig(parseConfig({ clusters: [], store: { postgresEnv: 'STORE' } }), {
       STORE: url,
@@ -160,11 +171,11 @@ apiKeys:
     assert.deepEqual(own.store, { kind: 'sqlite', file: './a.db' });
     assert.deepEqual(
       findingsOf(() => parseConfig({ clusters: [], store: { sqlite: './a.db', postgres: url } })),
-      ['store: give exactly one of sqlite, postgres or postgresEnv'],
+      [`store: ${configSchemaMessages.oneStore()}`],
     );
   });
 
-  it('names every variable that is missing, empty or unusable, with its path and without its value', () => {
+  it('reports every missing, empty or invalid variable without its value', () => {
     const config = parseConfig({
       clusters: [{ name: 'lab', endpoints: [{ url: 'https://a', tokenEnv: 'BAD_TOKEN' }] }],
       apiKeys: [{ keyEnv: 'SHORT_KEY' }, { keyEnv: 'EMPTY_KEY' }],
@@ -173,16 +184,19 @@ apiKeys:
       resolveConfig(config, { BAD_TOKEN: 'hunter2', SHORT_KEY: 'hunter2', EMPTY_KEY: '' }),
     );
     assert.deepEqual(findings, [
-      'clusters[0].endpoints[0].tokenEnv: environment variable BAD_TOKEN does not hold a token of the form user@realm!tokenid=secret',
-      'apiKeys[0].keyEnv: environment variable SHORT_KEY holds fewer than 32 characters',
-      'apiKeys[1].keyEnv: environment variable EMPTY_KEY is empty',
+      configFileMessages.variableNotToken({ path: 'clusters[0].endpoints[0].tokenEnv', name: 'BAD_TOKEN' }),
+      configFileMessages.variableTooShort({ path: 'apiKeys[0].keyEnv', name: 'SHORT_KEY' }),
+      configFileMessages.variableEmpty({ path: 'apiKeys[1].keyEnv', name: 'EMPTY_KEY' }),
     ]);
     assert.deepEqual(
       findingsOf(() => resolveConfig(parseConfigText(yaml), {})),
       [
-        'clusters[0].endpoints[0].tokenEnv: environment variable LAB_TOKEN is not set',
-        'clusters[0].endpoints[1].passwordEnv: environment variable LAB_PASSWORD is not set',
-        'apiKeys[0].keyEnv: environment variable CONSOLE_KEY is not set',
+        configFileMessages.variableNotSet({ path: 'clusters[0].endpoints[0].tokenEnv', name: 'LAB_TOKEN' }),
+        configFileMessages.variableNotSet({
+          path: 'clusters[0].endpoints[1].passwordEnv',
+          name: 'LAB_PASSWORD',
+        }),
+        configFileMessages.variableNotSet({ path: 'apiKeys[0].keyEnv', name: 'CONSOLE_KEY' }),
       ],
     );
   });
@@ -191,11 +205,15 @@ apiKeys:
     [
       'an unknown key of an endpoint',
       withEndpoint({ url: 'https://b', token, verifyTsl: true }),
-      /^clusters\[0\]\.endpoints\[1\]\.verifyTsl: unknown key$/,
+      messagePattern(configFileMessages.unknownKey, { path: 'clusters[0].endpoints[1].verifyTsl' }),
     ],
-    ['an unknown key at the top', { clusters: [], cluster: [] }, /^cluster: unknown key$/],
-    ['missing clusters', {}, /^clusters: /],
-    ['an empty file', null, /^clusters: /],
+    [
+      'an unknown top-level key',
+      { clusters: [], cluster: [] },
+      messagePattern(configFileMessages.unknownKey, { path: 'cluster' }),
+    ],
+    ['missing clusters', {}, messagePattern(configFileMessages.missingClusters)],
+    ['an empty file', null, messagePattern(configFileMessages.missingClusters)],
     ['a list instead of a map', [], /^configuration: /],
     [
       'a cluster without endpoints',
@@ -205,38 +223,38 @@ apiKeys:
     [
       'a name with a slash',
       { clusters: [{ name: 'a/b', endpoints: [] }] },
-      /^clusters\[0\]\.name: use letters/,
+      schemaProblem('clusters[0].name', configSchemaMessages.invalidClusterName()),
     ],
     [
       'two secrets',
       withEndpoint({ url: 'https://b', token, tokenEnv: 'X' }),
-      /endpoints\[1\]: give exactly one/,
+      schemaProblem('clusters[0].endpoints[1]', configSchemaMessages.oneCredential()),
     ],
     [
       'a user without password',
       withEndpoint({ url: 'https://b', username: 'a@pam' }),
-      /endpoints\[1\]: username goes/,
+      schemaProblem('clusters[0].endpoints[1]', configSchemaMessages.onePassword()),
     ],
-    ['an address of another kind', withEndpoint({ url: 'ftp://b', token }), /endpoints\[1\]\.url: /],
+    ['an unsupported URL scheme', withEndpoint({ url: 'ftp://b', token }), /endpoints\[1\]\.url: /],
     [
       'port 0',
       withEndpoint({ url: 'https://b:0', token }),
-      /endpoints\[1\]\.url: nothing listens on port 0$/,
+      schemaProblem('clusters[0].endpoints[1].url', configSchemaMessages.portZero()),
     ],
     [
       'a pinned certificate without TLS',
       withEndpoint({ url: 'http://b', token, fingerprint: 'AB'.repeat(32) }),
-      /endpoints\[1\]\.fingerprint: a certificate can only be pinned with https/,
+      schemaProblem('clusters[0].endpoints[1].fingerprint', configSchemaMessages.pinRequiresHttps()),
     ],
     ...['https://u:pw@b', 'https://u@b:8006/', 'https://b/path', 'https://b?x=1', 'https://b/#x'].map(
       (url): [string, unknown, RegExp] => [
-        `more than an address (${url.slice(8)})`,
+        `a URL with extra parts (${url.slice(8)})`,
         withEndpoint({ url, token }),
-        /^clusters\[0\]\.endpoints\[1\]\.url: give scheme, host and port only; [^@?#]*$/,
+        schemaProblem('clusters[0].endpoints[1].url', configSchemaMessages.urlNotOrigin()),
       ],
     ),
     ['a short key', { clusters: [], apiKeys: [{ key: 'short' }] }, /^apiKeys\[0\]\.key: /],
-    ['too quick polling', { clusters: [], pollIntervalMs: 1 }, /^pollIntervalMs: /],
+    ['a poll interval that is too short', { clusters: [], pollIntervalMs: 1 }, /^pollIntervalMs: /],
     [
       'a name used twice',
       {
@@ -245,11 +263,11 @@ apiKeys:
           { name: 'a', endpoints: [{ url: 'https://c', token }] },
         ],
       },
-      /^clusters\[1\]\.name: cluster names must differ, and clusters\[0\] has this one$/,
+      schemaProblem('clusters[1].name', configSchemaMessages.duplicateCluster({ index: 0 })),
     ],
   ];
   for (const [what, value, finding] of misfits) {
-    it(`refuses ${what} with its path`, () => {
+    it(`rejects ${what} with its path`, () => {
       const findings = findingsOf(() => parseConfig(value));
       assert.ok(
         findings.some((line) => finding.test(line)),
@@ -258,7 +276,7 @@ apiKeys:
     });
   }
 
-  it('echoes no value of a refused configuration', () => {
+  it('never echoes the values of a rejected configuration', () => {
     const secret = 'hunter2-secret';
     for (const value of [
       withEndpoint({ url: secret, token: secret, fingerprint: secret, verifyTls: secret }),
@@ -272,7 +290,7 @@ apiKeys:
     }
   });
 
-  it('tells where text is not readable without quoting it', () => {
+  it('reports the position of a syntax error without quoting the text', () => {
     for (const text of [
       'clusters: [\n  token: "hunter2',
       'a: hunter2\na: hunter2',
@@ -282,20 +300,20 @@ apiKeys:
       const findings = findingsOf(() => parseConfigText(text));
       assert.match(
         findings[0] ?? '',
-        /^line \d+, column \d+: not readable as YAML or JSON \([A-Z_]+\)(: [a-z ,]+)?$/,
+        messagePattern(configFileMessages.syntaxError, { line: /\d+/, column: /\d+/, code: /[A-Z_]+/ }),
       );
       assert.ok(!findings.join('\n').includes('hunter2'));
     }
   });
 
-  it('refuses aliases that would blow up', () => {
+  it('rejects exponentially expanding aliases', () => {
     const lines = ['a: &a [x, x, x, x, x, x, x, x, x, x]'];
     for (const [name, before] of ['ba', 'cb', 'dc', 'ed'].map((pair) => [...pair])) {
       lines.push(`${name}: &${name} [${Array.from({ length: 10 }, () => `*${before}`).join(', ')}]`);
     }
     assert.deepEqual(
       findingsOf(() => parseConfigText(lines.join('\n'))),
-      ['aliases in the file cannot be resolved'],
+      [configFileMessages.unresolvedAliases()],
     );
   });
 });

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { collectMessages } from '../../../src/aggregator/collect/collectMessages.ts';
+import { detailReadMessages } from '../../../src/aggregator/details/detailReadMessages.ts';
 import { readFailedTasks } from '../../../src/aggregator/details/failedTasks.ts';
 import { readGuestBackups } from '../../../src/aggregator/details/guestBackups.ts';
 import { readGuestFacts } from '../../../src/aggregator/details/guestFacts.ts';
@@ -7,6 +9,7 @@ import type { Guest } from '../../../src/contract/model/guest.ts';
 import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guestFacts.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildLostNode, buildNode } from '../../support/fleetBuilders.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { failure } from './collect/harness.ts';
 
 const nic = 'virtio=BC:24:11:00:00:01,bridge=vmbr0';
@@ -40,7 +43,7 @@ async function factsOf(answers: Readonly<Record<string, unknown>>, guest: Partia
   return { facts: schema.parse(JSON.parse(JSON.stringify(facts))), asked };
 }
 
-describe('facts of a guest', () => {
+describe('guest facts', () => {
   const base = '/nodes/pve1/qemu/101';
   const all = { '/': { 'Sys.Audit': 1 }, '/storage': { 'Datastore.Allocate': 1 } };
   const backup = (volid: string, ctime: number, vmid = 101) => ({
@@ -70,7 +73,7 @@ describe('facts of a guest', () => {
     ],
   };
 
-  it('are its addresses, what the agent tells, the newest backup and how replication goes', async () => {
+  it('include addresses, guest agent data, backups and replication', async () => {
     const { facts } = await factsOf(answers);
     assert.deepEqual(facts.nics, [{ name: 'net0', mac: 'BC:24:11:00:00:01', addresses: ['10.0.0.5/24'] }]);
     assert.deepEqual([facts.agent, facts.hostName, facts.osName], ['answering', 'db', 'Debian GNU/Linux 13']);
@@ -90,7 +93,7 @@ describe('facts of a guest', () => {
     );
   });
 
-  it('tell an agent that is silent from one that may not be asked, is off, or whose guest is off', async () => {
+  it('distinguish an unresponsive agent from a forbidden, disabled or stopped one', async () => {
     const agent = async (change: object, guest = {}) =>
       (await factsOf({ ...answers, ...change }, guest)).facts.agent;
     const interfaces = `${base}/agent/network-get-interfaces`;
@@ -101,7 +104,7 @@ describe('facts of a guest', () => {
     assert.equal(
       await agent({ [interfaces]: failure('nodeUnreachable', 'no route to host', 595) }),
       'unknown',
-      'the node is silent, not its guest',
+      'the node is unresponsive, not the guest',
     );
     assert.equal(
       await agent({ [interfaces]: failure('forbidden', 'Permission check failed', 403) }),
@@ -111,7 +114,7 @@ describe('facts of a guest', () => {
     assert.equal(await agent({}, { status: 'stopped' }), 'stopped');
   });
 
-  it('claim no backup to be the last where some may be hidden, and fail part by part', async () => {
+  it('mark backups as incomplete if some may be hidden, and fail independently', async () => {
     const { facts } = await factsOf({
       ...answers,
       '/access/permissions': {},
@@ -124,25 +127,25 @@ describe('facts of a guest', () => {
     assert.deepEqual([none.backups, none.replications, none.nics], [null, null, []]);
   });
 
-  it('say why there are none while its node is not known', async () => {
+  it("report an error while the guest's node is unknown", async () => {
     const { facts, asked } = await factsOf(answers, { node: null });
-    assert.match(facts.insideError?.message ?? '', /node .* not known/);
-    assert.match(facts.replicationError?.message ?? '', /node .* not known/);
+    assert.match(facts.insideError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
+    assert.match(facts.replicationError?.message ?? '', messagePattern(detailReadMessages.guestNodeUnknown));
     assert.ok(asked.every((path) => !path.includes('/nodes//')));
   });
 
-  it('are not asked for at a node that is off', async () => {
+  it('are not requested from an offline node', async () => {
     const { facts, asked } = await factsOf(answers, { node: 'pve2' });
     assert.deepEqual(
       [facts.insideError?.message, facts.replicationError?.message],
-      ['pve2 is offline.', 'pve2 is offline.'],
+      Array(2).fill(collectMessages.nodeOffline({ node: 'pve2' })),
     );
     assert.ok(asked.every((path) => !path.startsWith('/nodes/pve2')));
   });
 });
 
-describe('tasks that failed', () => {
-  it('are not said to be none where the answer is no list', async () => {
+describe('failed tasks', () => {
+  it('report a malformed response instead of an empty list', async () => {
     const records = { ...emptyRecords(), nodes: [buildNode('pve1'), buildNode('pve2')] };
     const get = async (path: string): Promise<unknown> =>
       path.startsWith('/nodes/pve1/') ? { data: [] } : [];

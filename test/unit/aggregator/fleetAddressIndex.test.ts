@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { GuestConfigCache } from '../../../src/aggregator/collect/guestConfigCache.ts';
 import { FleetAddressIndex } from '../../../src/aggregator/details/fleetAddressIndex.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../support/fleetBuilders.ts';
 
-/** A cluster of so many guests with fixed addresses 10.0.x.y, whose Proxmox counts what it is asked. */
+/** Creates an index over a cluster whose guests have the static addresses 10.0.x.y, and records all requests. */
 function open(count: number) {
   const clock = new FakeClock();
   const calls: string[] = [];
@@ -24,16 +25,11 @@ function open(count: number) {
       ipconfig0: `ip=10.0.${Math.floor(vmid / 250)}.${vmid % 250}/16,ip6=FD00:0::${vmid}/64`,
     };
   };
-  const connection = { paths: { key: 'prod', get } };
-  const books = new FleetAddressIndex(
-    {
-      records: (key) => (key === 'prod' ? records : null),
-      paths: () => connection.paths,
-      snapshot: () => assert.fail(),
-    },
-    clock,
-    () => 0.5,
-  );
+  const connection = { cache: new GuestConfigCache({ get, clock, random: () => 0.5 }) };
+  const books = new FleetAddressIndex({
+    records: (key) => (key === 'prod' ? records : null),
+    guestConfigCache: () => connection.cache,
+  });
   return {
     clock,
     calls,
@@ -44,8 +40,8 @@ function open(count: number) {
   };
 }
 
-describe('guests by their address', () => {
-  it('are read while somebody asks, up to a hundred a second, and found as soon as they were', async () => {
+describe('guest search by address', () => {
+  it('reads up to 100 guests per second and finds each as soon as it is read', async () => {
     const { clock, calls, books, find } = open(1_000);
     assert.deepEqual(await find('10.0.'), { hits: [], total: 0, guestsAsked: 1_000, guestsRead: 0 });
     await clock.advance(1_000);
@@ -60,7 +56,7 @@ describe('guests by their address', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('are read no more once nobody asks, and forgotten after an hour', async () => {
+  it('stops reading when searches stop, and drops the index after an hour', async () => {
     const { clock, calls, find, records } = open(10);
     await find('10.0.');
     await clock.advance(2 * 60_000);
@@ -75,7 +71,7 @@ describe('guests by their address', () => {
     assert.equal((await find('10.0.')).guestsRead, 0);
   });
 
-  it('are waited for by who needs them all, at that pace and not for ever', async () => {
+  it('waits for all guests at the throttled rate, up to a timeout', async () => {
     const { clock, calls, books } = open(300);
     const waits = { short: false, long: false };
     const book = books.open('prod');
@@ -93,7 +89,7 @@ describe('guests by their address', () => {
     books.dispose();
   });
 
-  it('are read anew over its own connections when the cluster was removed and added again', async () => {
+  it('rebuilds the index when the cluster is removed and added again', async () => {
     const { clock, connection, books, find } = open(10);
     await find('10.0.');
     await clock.advance(1_000);
@@ -103,7 +99,7 @@ describe('guests by their address', () => {
       asked += 1;
       return { digest: 'x' };
     };
-    connection.paths = { key: 'prod', get };
+    connection.cache = new GuestConfigCache({ get, clock, random: () => 0.5 });
     assert.equal((await find('10.0.')).guestsRead, 0);
     await clock.advance(1_000);
     assert.equal(asked, 10);
@@ -112,7 +108,7 @@ describe('guests by their address', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('are looked at again when they were started or stopped', async () => {
+  it('reads a guest again after it starts or stops', async () => {
     const { clock, calls, find, records } = open(3);
     await find('10.0.');
     await clock.advance(1_000);

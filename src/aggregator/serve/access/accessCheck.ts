@@ -14,10 +14,9 @@ export interface AccessCheckOptions {
 }
 
 /**
- * Decides whether a protected request may go on: rate limit, lockout, any key configured, key present, key valid. It
- * differs from the wire contract in one point: what others behind the same address do never counts against a right key.
- * So the key is looked at first; each right key has a rate of its own at
- * each address, and what comes without one shares the rate of its address.
+ * Authenticates protected requests, and applies the rate limit and the lockout. Unlike proxbox-api, it never lets
+ * other clients at the same address block a valid key. Each valid key has its own rate limit per address, and
+ * requests without one share the address's limit. The error texts follow proxbox-api, and clients match on them.
  */
 export class AccessCheck {
   readonly #keys: ApiKeyVerifier;
@@ -33,10 +32,10 @@ export class AccessCheck {
   }
 
   /**
-   * Returns whose key it is, or throws the 401 or 429.
+   * Returns the identity of the key, or throws a 401 or 429.
    *
-   * @param address of the client; rate limit and lockout count IPv6 clients by their /64.
-   * @param isChange whether the request changes something, for which a revoked key is void at once.
+   * @param address the client's address. IPv6 clients are grouped by their /64.
+   * @param isWrite whether the request changes something, in which case revocation is checked in the store.
    */
   async check(address: string, presented: string | undefined, isChange: boolean): Promise<KeyIdentity> {
     const client = clientGroup(address);
@@ -62,7 +61,8 @@ export class AccessCheck {
       throw ReplyError.detail(401, 'No API key configured. Add one to the configuration of the aggregator.');
     }
     const remaining = this.#lockout.fail(client);
-    if (remaining === 0) this.#logger.warn('locked a client address after wrong keys', { address, client });
+    if (remaining === 0)
+      this.#logger.warn('locked out a client address after repeated invalid keys', { address, client });
     const start = key === null ? 'API key required in header X-Proxbox-API-Key' : 'Invalid API key';
     throw ReplyError.detail(401, `${start}. ${remaining} attempts remaining before this address is locked.`);
   }

@@ -1,10 +1,10 @@
 import { isIPv6 } from 'node:net';
 
 /**
- * Whom an address is counted as. An IPv6 client commonly owns its whole /64 and may change addresses in it at will, so
- * the /64 counts as one; an IPv4 address counts by itself, in whichever form the socket tells it.
+ * Returns the group that an address counts toward for rate limiting. An IPv6 client usually owns a whole /64 and can
+ * change addresses within it, so the /64 is one group. An IPv4 address is its own group, even in IPv6-mapped form.
  *
- * @returns `10.0.0.1`, `2001:db8:0:7::/64`, or the text itself when it is no address.
+ * @returns `10.0.0.1`, `2001:db8:0:7::/64`, or the input if it is not an IP address.
  */
 export function clientGroup(address: string): string {
   const [bare = '', zone] = address.split('%');
@@ -17,11 +17,11 @@ export function clientGroup(address: string): string {
     .slice(0, 4)
     .map((group) => group.toString(16))
     .join(':');
-  // The same link-local network stands behind every interface; the zone tells them apart.
+  // Every interface has the same link-local prefix, so the zone distinguishes them.
   return `${prefix}::/64${zone === undefined ? '' : `%${zone}`}`;
 }
 
-/** The eight groups of a valid IPv6 address. */
+/** Returns the eight groups of a valid IPv6 address. */
 function groupsOf(address: string): number[] {
   const [head = '', tail] = address.split('::');
   const start = numbersOf(head);
@@ -30,7 +30,7 @@ function groupsOf(address: string): number[] {
   return [...start, ...Array.from({ length: 8 - start.length - end.length }, () => 0), ...end];
 }
 
-/** Groups in hexadecimal; the last two may stand as four decimal numbers. */
+/** Parses hexadecimal groups. The last two may be written as a dotted IPv4 address. */
 function numbersOf(part: string): number[] {
   if (part === '') return [];
   return part.split(':').flatMap((group) => {

@@ -5,8 +5,8 @@ const windowMs = 300_000;
 const maxAddresses = 10_000;
 
 /**
- * Counts wrong and missing keys per client, as `clientGroup` names it. Five within 300 s of the first lock the address until that time is
- * over; tries while locked neither count nor extend it.
+ * Counts invalid and missing API keys per client. Five failures within 300s of the first lock the client out until
+ * that window ends. Attempts during the lockout do not extend it.
  */
 export class Lockout {
   readonly #clock: Clock;
@@ -16,14 +16,14 @@ export class Lockout {
     this.#clock = clock;
   }
 
-  /** Whole seconds the address is still locked, `null` when it is not. */
+  /** Returns the remaining lockout in whole seconds, or `null` if the client is not locked out. */
   lockedForS(address: string): number | null {
     const failures = this.#current(address);
     if (failures === undefined || failures.count < threshold) return null;
     return Math.max(1, Math.ceil((failures.firstMs + windowMs - this.#clock.monotonicMs()) / 1000));
   }
 
-  /** Counts a failure and returns how many tries remain. */
+  /** Counts a failure and returns the number of remaining attempts. */
   fail(address: string): number {
     const failures = this.#current(address) ?? { count: 0, firstMs: this.#clock.monotonicMs() };
     failures.count += 1;
@@ -35,7 +35,7 @@ export class Lockout {
     return Math.max(0, threshold - failures.count);
   }
 
-  /** A right key clears the count, but not a lock: others behind the same address may have earned it. */
+  /** A valid key resets the count but not an active lockout, which other clients at the same address may have caused. */
   succeed(address: string): void {
     if (this.lockedForS(address) === null) this.#failures.delete(address);
   }

@@ -2,14 +2,14 @@ import type { Clock } from '../../../base/clock.ts';
 
 const windowMs = 60_000;
 
-/** Addresses that are remembered at once; beyond that the one that asked longest ago is forgotten. */
+/** The maximum number of tracked clients. The least recently seen one is evicted. */
 const maxAddresses = 10_000;
 
-/** Requests per client, as `clientGroup` names it, in a sliding minute. Refused requests are not counted. */
+/** Limits the requests per client in a sliding one-minute window. Rejected requests are not counted. */
 export class RateLimit {
   readonly #clock: Clock;
   readonly #perMinute: number;
-  /** Times of counted requests, oldest first; addresses in order of their latest request. */
+  /** The request times of each client, oldest first. Clients are ordered by their latest request. */
   readonly #times = new Map<string, number[]>();
 
   constructor(clock: Clock, perMinute: number) {
@@ -17,7 +17,7 @@ export class RateLimit {
     this.#perMinute = perMinute;
   }
 
-  /** Counts a request. Returns `null` when it may go on, else the whole seconds until the next one may. */
+  /** Counts a request. Returns `null` if it is allowed, otherwise the seconds until the next one will be. */
   take(address: string): number | null {
     const now = this.#clock.monotonicMs();
     const times = (this.#times.get(address) ?? []).filter((time) => time > now - windowMs);

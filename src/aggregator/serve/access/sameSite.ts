@@ -1,24 +1,27 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIPv6 } from 'node:net';
+import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { ReplyError } from '../replyError.ts';
 
-/** Names under which a loopback listener may be addressed. */
+/** Host and Origin checks, which protect against DNS rebinding and cross-site requests. */
+
+/** The host names that a loopback listener accepts. */
 export const loopbackHosts: readonly string[] = ['localhost', '127.0.0.1', '[::1]'];
 
-/** Under which names a server is asked for. */
+/** The names under which the aggregator accepts requests. */
 export interface SiteNames {
-  /** Host names without port, `null` when the listener is reachable under names it does not know. */
+  /** Host names without ports. `null` accepts any name. */
   readonly hosts: readonly string[] | null;
-  /** Origin of the address that a proxy answers for, which may pass another Host on; `null` without a proxy. */
+  /** The origin of the reverse proxy, which may forward a different Host header. `null` without a proxy. */
   readonly publicOrigin: string | null;
 }
 
 /**
- * The names of a listener.
+ * Returns the names that a listener accepts. A non-loopback listener without a public URL or extra hosts accepts any
+ * name.
  *
- * @param host it listens on; `isLoopback` tells whether only this machine reaches it.
- * @param publicUrl address of the proxy in front, and `others` further host names. With neither, a listener that others
- *   reach answers to any name.
+ * @param host the address that it listens on.
+ * @param publicUrl the URL of the reverse proxy.
  */
 export function siteNamesOf(
   host: string,
@@ -32,27 +35,24 @@ export function siteNamesOf(
   return { hosts: hosts?.map(inHostHeader) ?? null, publicOrigin: url?.origin ?? null };
 }
 
-/** A host as the Host header has it, where an address of IPv6 stands in brackets. */
+/** Formats a host as in the Host header, with IPv6 addresses in brackets. */
 function inHostHeader(host: string): string {
   return isIPv6(host) ? new URL(`http://[${host.replace(/%.*$/, '')}]`).hostname : host.toLowerCase();
 }
 
 /**
- * Refuses requests that a web page could have made. A name that merely resolves to this machine (DNS rebinding) shows in
- * the Host header, a page of another origin in the Origin header; programs send neither wrongly. A request without Host is
- * no browser's; balancers ask so whether a server is up.
+ * Rejects requests that a foreign web page could have sent. DNS rebinding shows in the Host header, and a
+ * cross-origin page in the Origin header. Requests without Host are allowed, because browsers always send it and load
+ * balancer health checks may not.
  */
 export function refuseForeignSites(headers: IncomingHttpHeaders, names: SiteNames): void {
   const { host, origin } = headers;
   if (host !== undefined && names.hosts !== null && !names.hosts.includes(withoutPort(host))) {
-    throw ReplyError.detail(
-      403,
-      'This server does not answer under that host name. If it is the name of a proxy in front, give it as publicUrl in the configuration.',
-    );
+    throw ReplyError.detail(403, apiErrorMessages.hostNotAllowed());
   }
   const own = [`http://${host}`, `https://${host}`, names.publicOrigin];
   if (origin !== undefined && !own.includes(origin)) {
-    throw ReplyError.detail(403, 'Requests of web pages from other origins are refused.');
+    throw ReplyError.detail(403, apiErrorMessages.crossOrigin());
   }
 }
 

@@ -8,7 +8,7 @@ interface Entry {
   readonly frame: Buffer;
 }
 
-/** The latest deltas as frames, in sequence without gaps, bounded by count and bytes. */
+/** A ring buffer of the latest consecutive delta frames, limited by count and size. */
 export class DeltaRing {
   readonly #limits: DeltaRingLimits;
   #entries: Entry[] = [];
@@ -26,7 +26,7 @@ export class DeltaRing {
     return this.#entries.length;
   }
 
-  /** Adds the delta that leads to `seq`. A jump in the numbers forgets what came before. */
+  /** Adds the delta with this sequence number. A gap in the numbers clears the buffer. */
   push(seq: number, frame: Buffer): void {
     const last = this.#entries.at(-1);
     if (last !== undefined && last.seq + 1 !== seq) this.clear();
@@ -43,13 +43,13 @@ export class DeltaRing {
     if (surplus > 0) this.#entries = this.#entries.slice(surplus);
   }
 
-  /** The delta that leads to `seq`, `undefined` when it is no longer (or not yet) here. */
+  /** Returns the delta with this sequence number, or `undefined` if it is not in the buffer. */
   at(seq: number): Buffer | undefined {
     const first = this.#entries[0];
     return first === undefined ? undefined : this.#entries[seq - first.seq]?.frame;
   }
 
-  /** True when every delta after `fromSeq` up to `toSeq` is here. */
+  /** Whether the buffer has every delta after `fromSeq` up to `toSeq`. */
   covers(fromSeq: number, toSeq: number): boolean {
     if (fromSeq === toSeq) return true;
     return fromSeq < toSeq && this.at(fromSeq + 1) !== undefined && this.at(toSeq) !== undefined;

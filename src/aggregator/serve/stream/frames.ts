@@ -6,29 +6,31 @@ import {
 } from '../../../contract/stream.ts';
 import { snapshotText } from '../snapshotText.ts';
 
-/** One server-sent event, ready to be written to any number of sockets. */
+/** Encodes the server-sent events of the fleet stream. */
+
+/** Encodes one event as a buffer that can be written to any number of sockets. */
 export function eventFrame<Name extends FleetStreamEventName>(
   name: Name,
   data: FleetStreamEvents[Name],
 ): Buffer {
-  // JSON text has no line breaks of its own, so one data line always suffices.
+  // Serialized JSON contains no line breaks, so one data line is enough.
   return Buffer.from(`${eventHead(name, data)}${JSON.stringify(data)}\n\n`);
 }
 
-/** The event `snapshot` in pieces that make one event together: nothing else may be written in between. */
+/** Yields the `snapshot` event in chunks. Nothing else may be written between them. */
 export function* snapshotFrames(snapshot: FleetSnapshot): Generator<Buffer, void> {
   yield Buffer.from(eventHead('snapshot', snapshot));
   for (const text of snapshotText(snapshot)) yield Buffer.from(text);
   yield Buffer.from('\n\n');
 }
 
-/** Records in one event `part`, about 100 kB, so that neither side stands still over one. */
+/** The number of records per `part` event, about 100 kB, so that neither side blocks on one. */
 const recordsPerPart = 200;
 
-/** Lists in the order in which a client can make use of them; the cluster itself comes last. */
+/** The lists in the order in which a client can use them. The cluster record comes last. */
 const memberLists = ['nodes', 'groups', 'rules', 'resources', 'storages', 'guests'] as const;
 
-/** All records of one cluster as events `part`. */
+/** Yields all records of one cluster as `part` events. */
 export function* partFrames(
   position: { readonly epoch: string; readonly seq: number },
   cluster: string,
@@ -57,7 +59,7 @@ export function* partFrames(
   });
 }
 
-/** How long a client should wait before it reconnects, milliseconds. */
+/** Encodes how many milliseconds a client should wait before reconnecting. */
 export function retryFrame(retryMs: number): Buffer {
   return Buffer.from(`retry: ${retryMs}\n\n`);
 }

@@ -2,14 +2,14 @@ import type { ServerResponse } from 'node:http';
 import type { IntentService } from '../../changes/intentService.ts';
 import { watchRun } from './watchRun.ts';
 
-/** A migration, and the run that began it. */
+/** A migration and the run that started it. */
 export interface StreamedMigration {
   readonly uuid: string;
   readonly vmid: number;
   readonly upid: string;
 }
 
-/** The events of a migration as NetBox's plugin reads them, until it has ended. */
+/** Streams the progress of a migration in the event format of the NetBox plugin, until it ends. */
 export function streamMigration(
   reply: ServerResponse,
   intent: IntentService,

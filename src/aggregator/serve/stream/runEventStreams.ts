@@ -12,11 +12,11 @@ export interface RunEventStreamsOptions {
   readonly maxStreams: number;
 }
 
-/** A run may be at work in another process, whose changes are seen by looking, milliseconds. */
+/** Another process may be executing the run, so the store is also polled. */
 const lookEveryMs = 1_000;
 const heartbeatEveryLooks = 10;
 
-/** Streams of run events. They read what the store holds, so that a client can resume after any break. */
+/** Streams run events to clients. Events are read from the store, so a client can resume after any interruption. */
 export class RunEventStreams implements Disposable {
   readonly #options: RunEventStreamsOptions;
   readonly #open = new Set<RunStream>();
@@ -33,7 +33,7 @@ export class RunEventStreams implements Disposable {
     return this.#open.size >= this.#options.maxStreams;
   }
 
-  /** Writes the events after `afterSeq` and what follows, and ends the reply after `done`. */
+  /** Streams the events after `afterSeq`, and ends the response after the `done` event. */
   open(reply: ServerResponse, keyId: string, uuid: string, afterSeq: number): void {
     const stream = new RunStream(reply, keyId, uuid, afterSeq, this.#options, () =>
       this.#open.delete(stream),
@@ -104,7 +104,7 @@ class RunStream {
     this.#timer?.dispose();
     void this.#look()
       .catch((error: unknown) => {
-        this.#options.logger.error('events of a run cannot be read', { run: this.uuid, error });
+        this.#options.logger.error('could not read the events of a run', { run: this.uuid, error });
         this.end();
       })
       .finally(() => {
@@ -128,11 +128,11 @@ class RunStream {
   async #look(): Promise<void> {
     const events = await this.#options.intent.store.runs.events(this.uuid, this.#seq);
     this.#looks += 1;
-    if (events.length === 0 && this.#looks % heartbeatEveryLooks === 0) this.#reply.write(': still here\n\n');
+    if (events.length === 0 && this.#looks % heartbeatEveryLooks === 0) this.#reply.write(': keepalive\n\n');
     for (const event of events) {
       if (this.#isEnded) return;
       this.#seq = event.seq;
-      // JSON text has no line breaks of its own, so one data line always suffices.
+      // Serialized JSON contains no line breaks, so one data line is enough.
       this.#reply.write(`id: ${event.seq}\nevent: ${event.name}\ndata: ${event.data_json}\n\n`);
       if (event.name === 'done') this.end();
     }

@@ -1,4 +1,4 @@
-/** Frames that are made one by one while the first client takes them, and kept for others who take them too. */
+/** Generates frames lazily for the first client, and caches them for the other clients. */
 export class SharedFrames {
   readonly #source: Iterator<Buffer, void>;
   readonly #made: Buffer[] = [];
@@ -7,7 +7,7 @@ export class SharedFrames {
     this.#source = source;
   }
 
-  /** The frame at a place, from 0; `undefined` after the last. */
+  /** Returns the frame at an index, or `undefined` after the last one. */
   at(place: number): Buffer | undefined {
     while (this.#made.length <= place) {
       const next = this.#source.next();

@@ -1,30 +1,35 @@
 import type { ServerResponse } from 'node:http';
 import type { Clock } from '../../../base/clock.ts';
-import { plural } from '../../../base/format.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
+import { stageStreamMessages } from './stageStreamMessages.ts';
 
-/** What a stage of an update has written. */
+/** Streams the progress of a sync stage to the NetBox plugin. */
+
+/** The result of one sync stage. */
 export interface StageResult {
   readonly created: number;
   readonly updated: number;
   readonly deleted: number;
-  /** What NetBox refused, a sentence each. */
+  /** One message for each object that NetBox rejected. */
   readonly failed: readonly string[];
-  /** True when nothing could be written: for want of rights, or because NetBox takes no object of that kind. */
+  /**
+   * Whether nothing could be written, because of missing permissions or because NetBox does not accept this object
+   * type.
+   */
   readonly hasFailed: boolean;
-  /** What was left out for another reason, and what people should know. */
+  /** Messages about objects that were skipped for other reasons, and other warnings. */
   readonly warnings: readonly string[];
 }
 
-/** Proxies and the plugin give up on a silent stream, milliseconds. */
+/** Proxies and the plugin close a stream that stays idle. */
 const keepAliveMs = 15_000;
 
-/** Objects that are named one by one; the summary counts them all. */
+/** How many objects are listed individually. The summary counts all of them. */
 const maxDetails = 100;
 
 /**
- * The events of one stage as the plugin reads them. It looks for `event:` and one `data:` line alone: any other line between them
- * makes it lose the event, and with it the failure that it reported.
+ * Writes the server-sent events of one stage. The plugin expects an `event:` line followed by exactly one `data:`
+ * line. Any other line between them makes it drop the event, even if that reports a failure.
  */
 export class StageStream implements Disposable {
   readonly #reply: ServerResponse;
@@ -34,7 +39,7 @@ export class StageStream implements Disposable {
   #timer: Disposable | null = null;
   #lastMessage = '';
 
-  /** @param warningEvent name of the events that carry warnings */
+  /** @param warningEvent the event name to use for warnings. */
   constructor(reply: ServerResponse, stage: string, clock: Clock, warningEvent: 'error' | 'step' = 'error') {
     this.#warningEvent = warningEvent;
     this.#reply = reply;
@@ -49,7 +54,7 @@ export class StageStream implements Disposable {
     this.#beat();
   }
 
-  /** A line of the job's log. Said again it is left out. */
+  /** Adds a line to the job log, unless it repeats the previous line. */
   step(status: 'started' | 'progress' | 'completed', message: string): void {
     if (message === this.#lastMessage) return;
     this.#lastMessage = message;
@@ -57,16 +62,17 @@ export class StageStream implements Disposable {
   }
 
   /**
-   * Ends the stream with what was written. A stage that has failed ends the whole job of the plugin, so an object that NetBox refuses
-   * each time must not make it fail.
+   * Ends the stream with the result. A failed stage aborts the plugin's whole job, so a single rejected object must
+   * not fail it.
    *
-   * @param leftOut why clusters were left out, a sentence for each
+   * @param skippedClusters one message for each cluster that was skipped.
    */
   complete(result: StageResult, leftOut: readonly string[]): void {
     const { created, updated, deleted, failed, warnings } = result;
     const done = created + updated + deleted;
     const all = [...leftOut, ...failed, ...warnings];
-    // The job's log takes every event of this name, and of others one in 1.5 s. How the stage ended is told by `complete` alone.
+    // The job log keeps every event of this name, but only one other event per 1.5s. Only `complete` determines the
+    // stage's result.
     for (const message of all.slice(0, maxDetails))
       this.#send(this.#warningEvent, { step: this.#stage, status: 'warning', message });
     const counts = {
@@ -78,9 +84,9 @@ export class StageStream implements Disposable {
       total: done + failed.length,
     };
     const message = [
-      `${created} new, ${updated} changed, ${deleted} removed`,
-      ...(failed.length > 0 ? [`${failed.length} refused by NetBox`] : []),
-      ...(leftOut.length > 0 ? [`${plural(leftOut.length, 'cluster')} left out`] : []),
+      stageStreamMessages.counts({ created, updated, deleted }),
+      ...(failed.length > 0 ? [stageStreamMessages.rejected({ count: failed.length })] : []),
+      ...(leftOut.length > 0 ? [stageStreamMessages.skippedClusters({ count: leftOut.length })] : []),
     ].join(', ');
     this.#send('phase_summary', {
       event: 'phase_summary',
@@ -90,7 +96,9 @@ export class StageStream implements Disposable {
       result: counts,
     });
     if (result.hasFailed && done === 0) {
-      this.fail(`NetBox took nothing of ${this.#stage}: ${failed.slice(0, 3).join('; ')}`);
+      this.fail(
+        stageStreamMessages.allRejected({ stage: this.#stage, errors: failed.slice(0, 3).join('; ') }),
+      );
       return;
     }
     this.step('completed', message);

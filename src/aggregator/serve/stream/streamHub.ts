@@ -11,12 +11,14 @@ import { DeltaRing, type DeltaRingLimits } from './deltaRing.ts';
 import { eventFrame, partFrames, retryFrame, snapshotFrames } from './frames.ts';
 import { SharedFrames } from './sharedFrames.ts';
 
+/** Broadcasts the fleet stream (`GET /fleet/stream`) to its clients. */
+
 export interface StreamLimits extends DeltaRingLimits {
   readonly heartbeatMs: number;
-  /** A client that takes no bytes for this long is dropped; more than the interval of heartbeats. */
+  /** A client that reads nothing for this long is disconnected. It must exceed the heartbeat interval. */
   readonly stalledMs: number;
   readonly maxStreams: number;
-  /** Sent to clients as their reconnection time. */
+  /** The reconnection delay that is sent to clients. */
   readonly retryMs: number;
 }
 
@@ -29,7 +31,7 @@ export const defaultStreamLimits: StreamLimits = {
   maxBytes: 8 * 1024 * 1024,
 };
 
-/** For how long one serialised snapshot serves all who ask; short, because it carries the server's time. */
+/** How long clients share one serialized snapshot. It is short because the snapshot includes the server time. */
 const snapshotShareMs = 200;
 
 export interface StreamHubOptions {
@@ -39,20 +41,20 @@ export interface StreamHubOptions {
   readonly limits?: Partial<StreamLimits>;
 }
 
-/** How a client comes to a stream. */
+/** The parameters of a client's stream request. */
 export interface StreamOpening {
-  /** Whose key it came with. */
+  /** The ID of the client's API key. */
   readonly keyId: string;
   readonly lastEventId: string | undefined;
-  /** It takes a snapshot cluster by cluster. */
+  /** Whether the client accepts the snapshot one cluster at a time. */
   readonly takesParts: boolean;
 }
 
 /**
- * Writes the fleet stream to any number of clients. Each event is serialised once. A client is a position in the shared
- * ring of deltas, never a queue of its own: one that reads slowly falls behind in the ring and, when it fell out of it,
- * gets a new snapshot. So memory does not grow with slow clients, and none holds up another. Snapshots are made in pieces
- * while they are taken, so that one of a large fleet holds up nobody either.
+ * Writes the fleet stream to any number of clients, serializing each event once. A client has a position in a shared
+ * ring buffer instead of its own queue, and gets a new snapshot if it falls out of the buffer. Slow clients therefore
+ * neither use extra memory nor delay others. Snapshots are serialized lazily in chunks, so a large fleet does not
+ * block the event loop.
  */
 export class StreamHub implements Disposable {
   readonly #collector: FleetCollector;
@@ -64,7 +66,7 @@ export class StreamHub implements Disposable {
   readonly #owned = new DisposableStore();
   #heartbeat: Disposable | null = null;
   #snapshot: { readonly frames: SharedFrames; readonly seq: number; readonly atMs: number } | null = null;
-  /** Clusters as they were written last, for clients that take the same. */
+  /** The last serialized records of each cluster, shared between clients. */
   readonly #parts = new Map<string, { readonly records: FleetRecords; readonly frames: SharedFrames }>();
   #position: { epoch: string; seq: number } | null = null;
 
@@ -82,15 +84,15 @@ export class StreamHub implements Disposable {
   }
 
   /**
-   * Takes over a response and writes the stream to it until the client goes, its key is revoked or the hub ends. Polling
-   * goes on for as long as a stream is open.
+   * Streams to a response until the client disconnects, its key is revoked or the hub is disposed of. Clusters are
+   * polled while any stream is open.
    */
   open(response: ServerResponse, opening: StreamOpening): void {
     try {
       if (this.#owned.isDisposed) response.destroy();
       else this.#start(response, opening);
     } catch (error) {
-      // The framework no longer answers for this response, so nobody else would end it.
+      // The response was hijacked from Fastify, so it must be closed here.
       response.destroy();
       this.#logger.error('could not open a stream', { cause: error instanceof Error ? error.message : '' });
     }
@@ -101,7 +103,7 @@ export class StreamHub implements Disposable {
       'content-type': 'text/event-stream; charset=utf-8',
       'cache-control': 'no-store',
       'x-content-type-options': 'nosniff',
-      // Asks reverse proxies not to hold events back.
+      // Disables buffering in reverse proxies.
       'x-accel-buffering': 'no',
     });
     const client = new StreamClient(response, keyId, takesParts);
@@ -112,10 +114,10 @@ export class StreamHub implements Disposable {
       if (this.#clients.size === 0) this.#stopHeartbeat();
     };
     client.onDidDrain = () => this.#pump(client);
-    // The socket counts any byte that leaves as progress, so a slow line stays and one that stands still goes. Heartbeats
-    // keep it alive while nothing changes.
+    // Any sent byte resets this timeout, so only a stalled client is disconnected. Heartbeats keep an idle stream
+    // alive.
     response.setTimeout(this.#limits.stalledMs, () => {
-      this.#logger.warn('dropped a stream client that takes no data');
+      this.#logger.warn('disconnected a stalled stream client');
       client.destroy();
     });
     this.#clients.add(client);
@@ -129,7 +131,8 @@ export class StreamHub implements Disposable {
     if (isResumable) {
       client.sentSeq = last.seq;
       this.#pump(client);
-      // Old deltas carry old times; this tells the present one, and that the client is up to date.
+      // Replayed deltas have old timestamps. A heartbeat provides the current time and shows that the client has
+      // caught up.
       if (!client.isCongested) client.write(this.#heartbeatFrame());
     } else {
       this.#pump(client);
@@ -168,7 +171,7 @@ export class StreamHub implements Disposable {
     for (const client of [...this.#clients]) this.#pump(client);
   }
 
-  /** Writes what the client lacks, until it is up to date or its socket is full; the socket calls again when free. */
+  /** Writes frames until the client has caught up or its socket is full. The `drain` event resumes writing. */
   #pump(client: StreamClient): void {
     while (!client.isCongested) {
       const frame = client.nextFrame() ?? this.#nextEvent(client);
@@ -177,7 +180,7 @@ export class StreamHub implements Disposable {
     }
   }
 
-  /** The next change, else the next cluster that the client waits for; `undefined` when it lacks nothing. */
+  /** Returns the next delta, or otherwise the next pending cluster. `undefined` if the client has caught up. */
   #nextEvent(client: StreamClient): Buffer | undefined {
     const { seq: target } = this.#currentPosition();
     if (client.sentSeq !== null && client.sentSeq < target) {
@@ -231,7 +234,7 @@ export class StreamHub implements Disposable {
     return this.#snapshot;
   }
 
-  /** The parts of a cluster as it is now. */
+  /** Returns the `part` frames for a cluster's current records. */
   #partsOf(key: string): SharedFrames | null {
     const records = this.#collector.records(key);
     if (records === null) return null;
@@ -268,21 +271,21 @@ export class StreamHub implements Disposable {
   }
 }
 
-/** One open response. */
+/** One open stream response. */
 class StreamClient {
   readonly keyId: string;
-  /** Sequence number the client has reached, `null` before its first snapshot. */
+  /** The last sequence number sent, or `null` before the first snapshot. */
   sentSeq: number | null = null;
-  /** Whether it takes a snapshot cluster by cluster. */
+  /** Whether the client accepts the snapshot one cluster at a time. */
   readonly takesParts: boolean;
-  /** Keys of clusters of which it has not got the records yet. */
+  /** The keys of the clusters that have not been sent yet. */
   awaited: string[] = [];
   onDidClose: () => void = () => undefined;
   onDidDrain: () => void = () => undefined;
   readonly #response: ServerResponse;
   #isCongested = false;
   #isClosed = false;
-  /** Frames that are under way, which nothing else may come between. */
+  /** The frame sequence being written, which must not be interrupted. */
   #frames: SharedFrames | null = null;
   #place = 0;
 
@@ -290,7 +293,7 @@ class StreamClient {
     this.#response = response;
     this.keyId = keyId;
     this.takesParts = takesParts;
-    // In a turn of its own: a quick client would take one piece after the other, and nobody else had a turn.
+    // Defer, so that a fast client cannot monopolize the event loop.
     response.on('drain', () => setImmediate(() => this.#drained()));
     response.on('close', () => this.#close());
     response.on('error', () => this.#close());
@@ -300,18 +303,18 @@ class StreamClient {
     return this.#isCongested || this.#isClosed;
   }
 
-  /** Whether only a part of what belongs together was written. */
+  /** Whether a frame sequence is partly written. */
   get isWithinEvent(): boolean {
     return this.#frames !== null;
   }
 
-  /** Begins with frames that belong together. */
+  /** Starts writing a frame sequence. */
   take(frames: SharedFrames): void {
     this.#frames = frames;
     this.#place = 0;
   }
 
-  /** The next of the frames that were begun; `undefined` when there is none. */
+  /** Returns the next frame of the current sequence, or `undefined` at its end. */
   nextFrame(): Buffer | undefined {
     const frame = this.#frames?.at(this.#place);
     this.#place += 1;
@@ -327,7 +330,7 @@ class StreamClient {
   end(): void {
     if (this.#isClosed) return;
     this.#response.end();
-    // A client that does not read would keep the connection half open for ever.
+    // A client that does not read would keep the connection half open forever.
     if (this.#isCongested) this.#response.destroy();
     this.#close();
   }

@@ -2,12 +2,12 @@ import { type Clock, systemClock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 
-/** How often a run is looked at that another process works on, milliseconds. */
+/** How often a run is polled while another process is executing it. */
 const lookEveryMs = 1_000;
 
 /**
- * Looks at a run now and after each of its changes. This process tells of its own at once; of those of another one that shares
- * the store nobody reports, so a run that it works on is looked at every second.
+ * Calls `check` now and whenever a run may have changed. Changes in this process are reported immediately. A run in
+ * another process that shares the store is polled every second.
  */
 export function watchRun(
   { onDidChangeRun, runs }: Pick<IntentService, 'onDidChangeRun' | 'runs'>,

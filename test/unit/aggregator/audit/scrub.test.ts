@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { scrub, scrubText } from '../../../../src/aggregator/audit/scrub.ts';
 
-describe('the scrubber', () => {
+describe('secret scrubbing', () => {
   const leaks: readonly (readonly [string, string, RegExp])[] = [
     ['a pass phrase of several words', 'password: correct horse battery', /correct|horse|battery/],
     ['a pass phrase behind an equals sign', 'password=correct horse battery', /correct|horse|battery/],
@@ -29,14 +29,14 @@ describe('the scrubber', () => {
     ['a private key that was cut off', '-----BEGIN PRIVATE KEY-----\nb3Blb', /b3Blb/],
   ];
   for (const [what, text, secret] of leaks)
-    it(`takes out ${what}`, () => {
+    it(`masks ${what}`, () => {
       const clean = scrubText(text);
       assert.doesNotMatch(clean, secret);
       assert.match(clean, /\*\*\*|redacted/);
       if (text.includes('next: kept')) assert.match(clean, /next: kept/);
     });
 
-  it('leaves sentences and settings as they are', () => {
+  it('leaves ordinary sentences and settings unchanged', () => {
     for (const text of [
       'Deletion request 4 waits for a second person.',
       'The user data holds a readable password (users[0].passwd). Use a hash or a public key.',
@@ -47,7 +47,7 @@ describe('the scrubber', () => {
       assert.equal(scrubText(text), text);
   });
 
-  it('keeps of a program for the first start only its hash', () => {
+  it('replaces cloud-init data with its hash', () => {
     const userData = '#cloud-config\nruncmd:\n  - curl -u me:topsecret99 https://x\n';
     const one = scrub({ cloud_init: { user_data: userData, user: 'ops' } });
     assert.match(one.cloud_init.user_data, /^sha256:[0-9a-f]{64}$/);
@@ -58,7 +58,7 @@ describe('the scrubber', () => {
     assert.match(JSON.stringify(other), /"vendor_data":null/);
   });
 
-  it('takes a name beside the value for the name of the value', () => {
+  it('masks a value whose sibling field names a secret', () => {
     for (const field of ['key', 'slot', 'name'])
       assert.deepEqual(scrub({ disks: [{ [field]: 'cipassword', value: 'hunter2secret' }] }), {
         disks: [{ [field]: 'cipassword', value: '***' }],

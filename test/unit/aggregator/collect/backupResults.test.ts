@@ -19,7 +19,7 @@ const locked = (vmid: number): string => `ERROR: Backup of VM ${vmid} failed - V
 
 const begun = (options: string): string => `INFO: starting new backup job: vzdump ${options}`;
 
-describe('results of backups', () => {
+describe('backup failure tracking', () => {
   let logs: Map<string, string[]>;
   let jobs: object[];
   let guests: { vmid: number; node: string; pool: string | null }[];
@@ -52,7 +52,7 @@ describe('results of backups', () => {
     logs.set(seen.upid, lines);
     return seen;
   };
-  /** What is open after a list of tasks: guests, or the node where these are not known. */
+  /** Returns the unresolved failures after a task list: their guests, or the node if the guests are unknown. */
   const openAfter = async (...tasks: SeenTask[]) => {
     await results.take(tasks);
     return results.failed?.map(
@@ -60,9 +60,9 @@ describe('results of backups', () => {
     );
   };
 
-  it('are not known before a list was read', () => assert.equal(results.failed, null));
+  it('reports nothing before the first task list', () => assert.equal(results.failed, null));
 
-  it('hold what failed or ended with warnings until it works, also when Proxmox has forgotten the task', async () => {
+  it('keeps failures and warnings until a backup succeeds, even after the task leaves the list', async () => {
     await openAfter(
       task({ endMs: 2_000, status: 'job errors' }),
       task({ node: 'pve2', endMs: 2_000, status: 'WARNINGS: 1' }),
@@ -75,14 +75,14 @@ describe('results of backups', () => {
     assert.deepEqual(await openAfter(task({ endMs: 3_000 })), ['pve2']);
   });
 
-  it('go by the newest, whatever the order of the list', async () => {
+  it('orders jobs by end time, not by list position', async () => {
     assert.deepEqual(
       await openAfter(job(3_000, 'OK', [saved(101)]), job(2_000, 'job errors', [locked(101)])),
       [],
     );
   });
 
-  it('name the guests that a job failed for, from however far down in its log, which is read once', async () => {
+  it('reads the whole log once to find the failed guests', async () => {
     const failed = job(2_000, 'job errors', [saved(101), ...Array(6_000).fill('INFO: 1%'), locked(102)]);
     await openAfter(failed);
     await openAfter(failed);
@@ -90,7 +90,7 @@ describe('results of backups', () => {
     assert.equal(calls, 2);
   });
 
-  it('are not made up for by a job over other guests of the same node', async () => {
+  it('does not clear a failure after a job for other guests on the same node', async () => {
     const own = task({ vmid: 105, endMs: 1_500, status: 'command failed' });
     const failed = job(2_000, 'job errors', [locked(101), locked(102)]);
     assert.deepEqual(await openAfter(own, failed, job(3_000, 'OK', [saved(103)])), [105, [101, 102]]);
@@ -98,12 +98,12 @@ describe('results of backups', () => {
     assert.deepEqual(await openAfter(task({ vmid: 102, node: 'pve2', endMs: 5_000 })), []);
   });
 
-  it('name a guest that fails every night once, and one that is gone until the next job', async () => {
+  it('reports a repeatedly failing guest once, and a deleted guest until the next job', async () => {
     assert.deepEqual(await openAfter(job(2_000, 'job errors', [locked(101), locked(999)])), [[101, 999]]);
     assert.deepEqual(await openAfter(job(3_000, 'job errors', [locked(101)])), [[101]]);
   });
 
-  it('do not take the log of a job that was cut short for all of its guests', async () => {
+  it('does not treat the log of an aborted job as complete', async () => {
     assert.deepEqual(await openAfter(job(2_000, 'interrupted by signal', [locked(101)])), ['pve1']);
   });
 
@@ -112,7 +112,7 @@ describe('results of backups', () => {
     ["--mode snapshot --exclude 103,201 --all 1 --notes-template '{{guestname}} 7'", [102, 105]],
     ['--quiet 1 --pool web', [103]],
   ] as const)
-    it(`name the guests that a job did not get to: vzdump ${options}`, async () => {
+    it(`reports the guests that an aborted job did not reach: vzdump ${options}`, async () => {
       const broken = job(2_000, 'interrupted by signal', [begun(options), saved(101)]);
       assert.deepEqual(await openAfter(broken), [missed]);
       assert.equal(results.failed?.[0]?.mayBeFewer, false);
@@ -120,7 +120,7 @@ describe('results of backups', () => {
       assert.deepEqual(await openAfter(job(4_000, 'OK', missed.map(saved))), []);
     });
 
-  it('take a job that could not reach its storage for one of those that save there', async () => {
+  it('attributes a storage failure to the jobs scheduled for that storage', async () => {
     jobs = [
       { id: 'nightly', storage: 'pbs', vmid: '101,102,201' },
       { id: 'off', storage: 'pbs', enabled: 0, all: 1 },
@@ -134,7 +134,7 @@ describe('results of backups', () => {
     assert.deepEqual(await openAfter(job(5_000, 'OK', [saved(101), saved(102)])), []);
   });
 
-  it('keep a job that broke off until the guests of the cluster were read', async () => {
+  it('keeps an aborted job until the guest list is available', async () => {
     const listed = guests;
     guests = [];
     await openAfter(job(2_000, 'unexpected status', [begun('--pool web')]), job(3_000, 'OK', [saved(101)]));
@@ -142,14 +142,14 @@ describe('results of backups', () => {
     assert.deepEqual(await openAfter(), [[103]]);
   });
 
-  it('ask for no log while none has failed, and three times for one that does not come', async () => {
+  it('requests no log without a failure, and an unavailable log three times', async () => {
     await openAfter(task({ endMs: 500, status: 'WARNINGS: 1' }), task({ endMs: 1_000 }));
     assert.equal(calls, 0);
     for (let list = 0; list < 5; list += 1) await openAfter(task({ endMs: 2_000, status: 'job errors' }));
     assert.equal(calls, 3);
   });
 
-  it('say nothing of backups that run, nor of other tasks', async () => {
+  it('ignores running backups and other tasks', async () => {
     assert.deepEqual(
       await openAfter(task({ endMs: null, status: null }), task({ type: 'qmstart', status: 'no' })),
       [],

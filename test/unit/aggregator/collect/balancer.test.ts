@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { CollectedCluster, FakeProxmox, healthyLists, rowsOf } from './harness.ts';
 
 type Lists = ReturnType<typeof healthyLists>;
 
-/** The same cluster as another of its nodes sees it. */
+/** Returns the same cluster as another node reports it. */
 function seenBy(node: string, quorate: 0 | 1): Lists {
   const lists = healthyLists();
   for (const row of rowsOf(lists['/cluster/status'])) {
@@ -16,7 +18,7 @@ function seenBy(node: string, quorate: 0 | 1): Lists {
   return lists;
 }
 
-/** One address whose answers come from these in turn, and what each round says of its cluster. */
+/** Polls one address that rotates through these responses, and returns the cluster state after each round. */
 async function inTurn(pictures: readonly Lists[], rounds: number) {
   const cluster = new CollectedCluster(new FakeProxmox());
   const said: string[] = [];
@@ -29,8 +31,8 @@ async function inTurn(pictures: readonly Lists[], rounds: number) {
   return { cluster, said };
 }
 
-describe('a balancer at the one address of a cluster', () => {
-  it('shows both sides of a split as one split view that stays', async () => {
+describe('a load balancer in front of a cluster', () => {
+  it('reports both sides of a partition as a stable split', async () => {
     const { cluster, said } = await inTurn([seenBy('n1', 1), seenBy('n3', 0)], 8);
     assert.deepEqual(said, ['quorate', ...new Array<string>(7).fill('split')]);
     assert.deepEqual(cluster.cluster.quorum.views.map(({ node, quorate }) => `${node} ${quorate}`).sort(), [
@@ -40,7 +42,7 @@ describe('a balancer at the one address of a cluster', () => {
     assert.equal(cluster.cluster.quorum.answeringNode, null);
   });
 
-  it('is nothing to tell of while its nodes agree, nor long after they did not', async () => {
+  it('reports no split while the nodes agree, or once they agree again', async () => {
     const { said } = await inTurn([seenBy('n1', 1), seenBy('n2', 1)], 6);
     assert.deepEqual(new Set(said), new Set(['quorate']));
     const healed = await inTurn([seenBy('n1', 1), seenBy('n3', 0)], 4);
@@ -51,12 +53,15 @@ describe('a balancer at the one address of a cluster', () => {
     assert.equal(healed.cluster.cluster.quorum.state, 'quorate');
   });
 
-  it('before two clusters is one lasting failure that names both', async () => {
+  it('reports a persistent failure that names both clusters behind it', async () => {
     const { cluster, said } = await inTurn([healthyLists(), healthyLists('OTHER', ['o1', 'o2'])], 10);
     assert.deepEqual(new Set(said.slice(3)), new Set(['quorate failing']));
     assert.match(
       cluster.cluster.freshness.error?.message ?? '',
-      /different clusters in turn: "c1" with n1, n2, n3, "OTHER" with o1, o2\. Enter the addresses of the nodes/,
+      messagePattern(collectMessages.alternatingClusters, {
+        expected: collectMessages.clusterWithNodes({ name: 'c1', nodes: 'n1, n2, n3' }),
+        other: collectMessages.clusterWithNodes({ name: 'OTHER', nodes: 'o1, o2' }),
+      }),
     );
     for (let round = 0; round < 31; round += 1) {
       cluster.proxmox.lists = healthyLists();
@@ -65,7 +70,7 @@ describe('a balancer at the one address of a cluster', () => {
     assert.equal(cluster.cluster.freshness.error, null);
   });
 
-  it('before two sites of equal names is told by their guests', async () => {
+  it('distinguishes two identically named clusters by their guests', async () => {
     const site = (name: string): Lists => {
       const lists = healthyLists();
       for (const row of rowsOf(lists['/cluster/resources'])) if (row.type === 'qemu') row.name = name;
@@ -73,8 +78,8 @@ describe('a balancer at the one address of a cluster', () => {
     };
     const { cluster, said } = await inTurn([site('till-north'), site('till-south')], 8);
     assert.deepEqual(new Set(said.slice(2)), new Set(['quorate failing']));
-    assert.match(cluster.cluster.freshness.error?.message ?? '', /guests of one number change their names/);
-    // The same answer for five minutes, in which nothing at all changes.
+    assert.equal(cluster.cluster.freshness.error?.message, collectMessages.alternatingGuests());
+    // Five minutes of identical responses.
     cluster.proxmox.lists = site('till-south');
     for (let round = 0; round < 152; round += 1) await cluster.round();
     assert.equal(cluster.cluster.freshness.error, null);
@@ -84,7 +89,7 @@ describe('a balancer at the one address of a cluster', () => {
     assert.equal(renamed.cluster.cluster.freshness.error, null);
   });
 
-  it('is not seen in a node that has just started, nor in guests that are made anew', async () => {
+  it('is not assumed after a node restart or when guests are recreated', async () => {
     const named = (name: (vmid: unknown) => string | undefined): Lists => {
       const lists = healthyLists();
       for (const row of rowsOf(lists['/cluster/resources']))

@@ -7,7 +7,7 @@ import { FakeProxmox, failure, type ListPath, never, readerOver, rowsOf } from '
 const summary = ['haStatus', 'haResources', 'haGroups', 'haRules'] as const;
 const resourcesPath = '/cluster/ha/resources';
 
-/** A cluster with rounds of 5 s if not said otherwise, which are on or off. */
+/** Creates a cached reader over a cluster that is polled every 5s by default. */
 function cluster({ isWatched = false, intervalMs = 5_000 } = {}) {
   const clock = new FakeClock();
   const proxmox = new FakeProxmox();
@@ -22,13 +22,13 @@ function cluster({ isWatched = false, intervalMs = 5_000 } = {}) {
     raw,
     reader,
     proxmox,
-    /** What a round reads of it. */
+    /** Simulates a polling round. */
     round: () => Promise.all((['status', 'resources', ...summary] as const).map((list) => raw.read(list))),
     ask: (lists: readonly ClusterList[] = summary) => Promise.all(lists.map((list) => reader.read(list))),
-    /** Calls since the last look. */
+    /** Returns the requests since the last call. */
     calls: () => proxmox.calls.splice(0),
     setState(state: string) {
-      // Answers of before keep their rows.
+      // Copy the rows, so that earlier responses are unaffected.
       proxmox.lists[resourcesPath] = rowsOf(proxmox.lists[resourcesPath]).map((row) => ({ ...row, state }));
     },
   };
@@ -37,8 +37,8 @@ function cluster({ isWatched = false, intervalMs = 5_000 } = {}) {
 const stateOf = (reading: Reading | undefined): unknown =>
   reading?.state === 'read' ? reading.rows[0]?.state : reading?.state;
 
-describe('a cluster that is asked for again', () => {
-  it('answers from the last round, groups that became rules included, without a call', async () => {
+describe('CachedReader', () => {
+  it('serves the last round without a request, including migrated groups', async () => {
     const { clock, ask, round, calls } = cluster({ isWatched: true });
     await ask();
     for (let rounds = 0; rounds < 12; rounds += 1) {
@@ -54,7 +54,7 @@ describe('a cluster that is asked for again', () => {
     }
   });
 
-  it('is read ahead for a minute, so that a pause costs nobody anything, and then left alone', async () => {
+  it('prefetches for one minute after a request and then stops', async () => {
     const { clock, ask, calls, setState, reader } = cluster();
     await ask();
     setState('disabled');
@@ -75,7 +75,7 @@ describe('a cluster that is asked for again', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('is not read twice while rounds read it', async () => {
+  it('does not prefetch lists that polling reads', async () => {
     const { clock, ask, calls } = cluster({ isWatched: true });
     await ask([...summary, 'nodes']);
     calls();
@@ -86,7 +86,7 @@ describe('a cluster that is asked for again', () => {
     );
   });
 
-  it('is asked when the last answer is older than a round, and when somebody wants it so', async () => {
+  it('sends a request when the cache is older than a round or is bypassed', async () => {
     const { clock, reader, setState } = cluster({ isWatched: true });
     const state = async (isAnew?: boolean) => stateOf(await reader.read('haResources', isAnew));
     assert.equal(await state(), 'started');
@@ -99,7 +99,7 @@ describe('a cluster that is asked for again', () => {
     assert.equal(await state(), 'ignored');
   });
 
-  it('gives no answer older than ten seconds, however seldom rounds read it, and is not read ahead in vain', async () => {
+  it('serves nothing older than ten seconds, and does not prefetch at long intervals', async () => {
     const { clock, ask, calls } = cluster({ intervalMs: 60_000 });
     await ask();
     calls();
@@ -113,7 +113,7 @@ describe('a cluster that is asked for again', () => {
     assert.deepEqual(calls(), []);
   });
 
-  it('shows a change that was made through us at once, also when a call from before is still out', async () => {
+  it('reflects a write immediately, even while an earlier request is in flight', async () => {
     const { clock, raw, reader, proxmox, setState, ask } = cluster();
     await ask();
     await clock.advance(100);
@@ -135,7 +135,7 @@ describe('a cluster that is asked for again', () => {
   });
 
   const troubles: readonly [string, (proxmox: FakeProxmox) => void, string][] = [
-    ['refuses the list', ({ lists }) => fail(lists, failure('httpError', 'broken', 500)), 'failed'],
+    ['returns an error', ({ lists }) => fail(lists, failure('httpError', 'broken', 500)), 'failed'],
     [
       'cannot be reached',
       (proxmox) => {
@@ -143,10 +143,10 @@ describe('a cluster that is asked for again', () => {
       },
       'failed',
     ],
-    ['sends rows that are none', ({ lists }) => rowsOf(lists[resourcesPath]).push(null as never), 'read'],
+    ['sends malformed rows', ({ lists }) => rowsOf(lists[resourcesPath]).push(null as never), 'read'],
   ];
   for (const [what, begin, state] of troubles) {
-    it(`is asked each time once it ${what}, and not read ahead`, async () => {
+    it(`stops caching once the cluster ${what}`, async () => {
       const { clock, proxmox, raw, reader, calls } = cluster();
       await reader.read('haResources');
       await clock.advance(100);
@@ -161,7 +161,7 @@ describe('a cluster that is asked for again', () => {
     });
   }
 
-  it('does not answer from before while the list hangs', async () => {
+  it('does not serve cached data while the list hangs', async () => {
     const { clock, proxmox, raw, reader } = cluster();
     await reader.read('haResources');
     fail(proxmox.lists, never);
@@ -176,7 +176,7 @@ describe('a cluster that is asked for again', () => {
     assert.equal(isAnswered, false);
   });
 
-  it('lets nobody wait longer for groups that became rules than for the rules', async () => {
+  it('reports the timing of the rules for migrated groups', async () => {
     const { clock, reader } = cluster();
     for (const _ of [1, 2]) {
       await Promise.all(summary.map((list) => reader.read(list, true)));
@@ -186,7 +186,7 @@ describe('a cluster that is asked for again', () => {
     assert.equal(reader.pace('haGroups').usualMs, 0);
   });
 
-  it('is asked each time while the node that answers has no quorum', async () => {
+  it('does not cache while the responding node has no quorum', async () => {
     const { clock, proxmox, ask, round, calls } = cluster({ isWatched: true });
     await ask();
     for (const row of rowsOf(proxmox.lists['/cluster/status'])) if (row.type === 'cluster') row.quorate = 0;

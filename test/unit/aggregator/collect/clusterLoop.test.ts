@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { ClusterLoop, type RoundOutcome } from '../../../../src/aggregator/collect/clusterLoop.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-/** Pauses between the rounds of ten minutes that all end alike, milliseconds. */
+/** Returns the intervals between ten minutes of rounds with the same outcome. */
 async function pausesOf(outcome: RoundOutcome, random: number, intervalMs = 2_000): Promise<number[]> {
   const clock = new FakeClock();
   const begunMs: number[] = [];
@@ -22,16 +22,16 @@ async function pausesOf(outcome: RoundOutcome, random: number, intervalMs = 2_00
   return begunMs.slice(1).map((atMs, index) => atMs - Number(begunMs[index]));
 }
 
-describe('the rounds of a cluster that fails', () => {
-  it('find its return within ten seconds, however long it was away', async () => {
+describe('polling a failing cluster', () => {
+  it('retries at least every ten seconds', async () => {
     assert.equal(Math.max(...(await pausesOf('failed', 1))), 10_000);
   });
 
-  it('are never more frequent than those of a good one', async () => {
+  it('never polls more often than a healthy cluster', async () => {
     assert.equal(Math.min(...(await pausesOf('failed', 0, 30_000))), 30_000);
   });
 
-  it('are rare from the first refusal of the credential on', async () => {
+  it('backs off after the first rejected credential', async () => {
     assert.equal(Math.min(...(await pausesOf('refused', 0))), 30_000);
   });
 });

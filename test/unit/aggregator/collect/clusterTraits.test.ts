@@ -7,7 +7,7 @@ import { FakeProxmox, readerOver } from './harness.ts';
 
 const minuteMs = 60_000;
 
-/** Clusters that are watched, with what is known of the rights at the first of them. */
+/** Creates a collector, with helpers for the privileges of its first cluster. */
 async function watched(count = 1) {
   const clock = new FakeClock();
   const proxmoxes = Array.from({ length: count }, () => new FakeProxmox());
@@ -33,8 +33,8 @@ async function watched(count = 1) {
 
 const auditor = { 'VM.Audit': 1, 'Sys.Audit': 1, 'Datastore.Audit': 1, 'Pool.Audit': 1 } as const;
 
-describe('the rights of a credential', () => {
-  it('are known with the first picture, read rarely, and show a change within some minutes', async () => {
+describe("a credential's privileges", () => {
+  it('are read in the first round and then every few minutes', async () => {
     const { clock, collector, give, missing, callsOf } = await watched();
     const { 'VM.Audit': _, ...blind } = auditor;
     give(auditor);
@@ -52,7 +52,7 @@ describe('the rights of a credential', () => {
     assert.ok(callsOf('/nodes/n1/certificates/info') <= 3);
   });
 
-  it('are read anew at a refresh', async () => {
+  it('are read again on refresh', async () => {
     const { collector, give, missing } = await watched();
     give({ ...auditor });
     await collector.refresh();
@@ -61,13 +61,13 @@ describe('the rights of a credential', () => {
     assert.deepEqual(missing(), ['guests', 'storages', 'pools']);
   });
 
-  it('are unknown where they cannot be read, which is not the same as complete', async () => {
+  it('are unknown if they cannot be read', async () => {
     const { collector, missing } = await watched();
     await collector.refresh();
     assert.equal(missing(), null);
   });
 
-  it('decide what a list of tasks says: without those of others nobody knows how backups ended', async () => {
+  it("leave backup results unknown if other users' tasks are hidden", async () => {
     const { collector, give, first } = await watched();
     const failed = () => collector.snapshot().clusters[0]?.failedBackups;
     const read = async (): Promise<void> => {
@@ -85,14 +85,14 @@ describe('the rights of a credential', () => {
   });
 });
 
-describe('the certificate of a cluster', () => {
+describe('certificate expiration', () => {
   const info = (clock: FakeClock, leftDays: number) => ({
     '/nodes/n1/certificates/info': [
       { filename: 'pve-ssl.pem', notafter: clock.now() / 1000 + leftDays * 24 * 3_600 },
     ],
   });
 
-  it('is read again soon once it has run out, so that nobody hears of one that was renewed', async () => {
+  it('is rechecked soon after expiring, so that a renewal is noticed', async () => {
     const { clock, collector, first, give } = await watched();
     const leftDays = () =>
       Math.round(
@@ -113,7 +113,7 @@ describe('the certificate of a cluster', () => {
     assert.equal(leftDays(), 5);
   });
 
-  it('is that of the node whose certificate runs out first', async () => {
+  it('reports the node whose certificate expires first', async () => {
     const { clock, collector, first, give } = await watched();
     give(auditor);
     const nodes = ['n1', 'n2', 'n3'].map((node) => ({ node, status: node === 'n3' ? 'offline' : 'online' }));
@@ -125,6 +125,6 @@ describe('the certificate of a cluster', () => {
     const [cluster] = collector.snapshot().clusters;
     assert.equal(cluster?.certificateNode, 'n2');
     assert.equal(cluster?.certificateEndMs, clock.now() + 2 * 24 * 60 * minuteMs);
-    assert.ok(!first.calls.includes('/nodes/n3/certificates/info'), 'nobody asks a node that is off');
+    assert.ok(!first.calls.includes('/nodes/n3/certificates/info'), 'offline nodes are skipped');
   });
 });

@@ -5,8 +5,8 @@ import type { FleetDelta } from '../../../../src/contract/model/fleet.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, healthyLists, readerOver } from './harness.ts';
 
-describe('a collector whose clusters come and go', () => {
-  it('tells of a cluster that is added, reads it while somebody watches, and forgets one that is removed', async () => {
+describe('adding and removing clusters at runtime', () => {
+  it('publishes and polls an added cluster until it is removed', async () => {
     const clock = new FakeClock();
     const collector = createFleetCollector({
       readers: [readerOver([new FakeProxmox()], clock, 'first')],
@@ -46,7 +46,7 @@ describe('a collector whose clusters come and go', () => {
     collector.dispose();
   });
 
-  it('no longer likens a cluster to one that was removed', async () => {
+  it('clears the duplicate mark when the original is removed', async () => {
     const clock = new FakeClock();
     const collector = createFleetCollector({
       readers: [],

@@ -8,8 +8,8 @@ const task = (type: string, vmid: number | '', endtime?: number, start = 1_700_0
   ...(endtime === undefined ? {} : { endtime, status: 'OK' }),
 });
 
-describe('tasks that change configurations', () => {
-  it('are told once, when they have ended, of the lists after the first', () => {
+describe('configuration change detection', () => {
+  it('reports each finished task once, except those in the first list', () => {
     const tasks = new ConfigTasks();
     const old = task('qmconfig', 101, 1_700_000_001);
     const started = task('qmmove', 102);
@@ -19,7 +19,7 @@ describe('tasks that change configurations', () => {
     assert.deepEqual(tasks.take([old, ended]), []);
   });
 
-  it('are those of configuration, disks and copies, not those of running', () => {
+  it('reports configuration, disk and restore tasks, but not power tasks', () => {
     const tasks = new ConfigTasks();
     tasks.take([]);
     const types = ['qmconfig', 'resize', 'move_volume', 'qmrestore', 'vzrestore', 'qmrollback', 'qmsuspend'];

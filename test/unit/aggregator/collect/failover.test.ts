@@ -13,7 +13,7 @@ import {
   rowsOf,
 } from './harness.ts';
 
-/** One address of a cluster for each of its nodes. */
+/** Returns one address for each node of a cluster. */
 function nodes(): [FakeProxmox, FakeProxmox, FakeProxmox] {
   const of = (name: string): FakeProxmox => {
     const lists = healthyLists();
@@ -32,9 +32,9 @@ function answer(proxmox: FakeProxmox, with_: unknown, paths?: readonly ListPath[
   for (const path of paths ?? (Object.keys(proxmox.lists) as ListPath[])) proxmox.lists[path] = with_;
 }
 
-/** What becomes of a call some time after it was sent. */
+/** Returns a response that fails after a delay. */
 const late = (clock: FakeClock, delayMs: number, error: Error): PromiseLike<never> => ({
-  // Awaited anew for each call, so that each takes its time.
+  // Each request awaits it again and gets its own delay.
   // biome-ignore lint/suspicious/noThenProperty: the harness awaits what it answers.
   then: (_resolve, reject) => {
     clock.setTimeout(() => reject?.(error), delayMs);
@@ -44,42 +44,39 @@ const late = (clock: FakeClock, delayMs: number, error: Error): PromiseLike<neve
 
 const roundMs = 5_000;
 
-describe('the loss of the address that a cluster is read from', () => {
+describe('failure of the preferred address', () => {
   const ways: readonly (readonly [string, (first: FakeProxmox, clock: FakeClock) => void])[] = [
-    ['it has no power, so that nothing answers', (first) => answer(first, never)],
+    ['it is powered off', (first) => answer(first, never)],
     [
       'it refuses connections',
       (first) => {
         first.dead = failure('connectionRefused');
       },
     ],
-    ['its cluster file system is dead: every call is a 500', (first) => answer(first, defect(500))],
+    ['its cluster file system is down and every request returns 500', (first) => answer(first, defect(500))],
     [
-      'it was set up anew and does not know the token',
+      'it was reinstalled and rejects the token',
       (first) => {
         first.dead = failure('unauthorized', 'no such token', 401);
       },
     ],
-    ['the same, each after 3 s', (first, clock) => answer(first, late(clock, 3_000, defect(500)))],
+    ['every request returns 500 after 3s', (first, clock) => answer(first, late(clock, 3_000, defect(500)))],
     [
-      'its API daemon is dead: a 595 for what it answers itself',
+      'its API daemon is down and local requests return 595',
       (first) => answer(first, defect(595), ['/cluster/status', '/cluster/config/nodes']),
     ],
     [
       'its API daemon hangs',
       (first) => answer(first, never, ['/cluster/status', '/cluster/ha/status/current']),
     ],
+    ['another service responds with malformed data', (first) => answer(first, [{ type: 7, name: {} }])],
     [
-      'something else answers there, in a form that nobody understands',
-      (first) => answer(first, [{ type: 7, name: {} }]),
-    ],
-    [
-      'only HA cannot be told any more',
+      'only the HA status fails',
       (first) => answer(first, defect(500, 'ipcc_send_rec failed'), ['/cluster/ha/status/current']),
     ],
   ];
   for (const [way, die] of ways) {
-    it(`is made up for within a round and a second: ${way}`, async () => {
+    it(`fails over within one round and one second when ${way}`, async () => {
       const clock = new FakeClock();
       const [first, second] = nodes();
       const collector = createFleetCollector({
@@ -109,7 +106,7 @@ describe('the loss of the address that a cluster is read from', () => {
   }
 });
 
-describe('a credential that is refused', () => {
+describe('a rejected credential', () => {
   const refused = async (locksOut: boolean) => {
     const clock = new FakeClock();
     const addresses = nodes();
@@ -132,21 +129,21 @@ describe('a credential that is refused', () => {
     return { code: error?.code, calls: addresses.map(({ calls }) => calls.length) };
   };
 
-  it('is not tried at other addresses where that may lock the account', async () => {
+  it('is not tried at other addresses if that could lock the account', async () => {
     const { code, calls } = await refused(true);
     assert.equal(code, 'unauthorized');
     assert.deepEqual(calls.slice(1), [0, 0]);
   });
 
-  it('is tried at the others now and then where nobody is locked out', async () => {
+  it('is tried occasionally at other addresses if it cannot lock the account', async () => {
     const { code, calls } = await refused(false);
     assert.equal(code, 'unauthorized');
     for (const count of calls.slice(1)) assert.ok(count >= 2 && count <= 25, calls.join());
   });
 });
 
-describe('an address that fails at one call', () => {
-  it('stays when no other answers it, and the others are asked for it now and then only', async () => {
+describe('an address that fails for one path', () => {
+  it('stays preferred if the path fails everywhere, and backs off from the others', async () => {
     const all = nodes();
     const cluster = new CollectedCluster(...all);
     await cluster.round();
@@ -163,7 +160,7 @@ describe('an address that fails at one call', () => {
     assert.equal(cluster.cluster.freshness.error, null);
   });
 
-  it('does not take turns with one that fails at another', async () => {
+  it('does not flap with an address that fails for another path', async () => {
     const [first, second] = nodes();
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
@@ -174,11 +171,11 @@ describe('an address that fails at one call', () => {
       await cluster.round();
       answering.push(cluster.cluster.quorum.answeringNode);
     }
-    // The first of these rounds began with the address that it then left.
+    // The first round started at the original address.
     assert.deepEqual(new Set(answering.slice(1)), new Set(['n2']));
   });
 
-  it('does not leave for one that merely has no such list', async () => {
+  it('does not fail over to an address that lacks the list', async () => {
     const [first, second] = nodes();
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
@@ -188,7 +185,7 @@ describe('an address that fails at one call', () => {
     assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
   });
 
-  it('is one again that may take over once it answers', async () => {
+  it('returns to standby once the path works again', async () => {
     const [first, second] = nodes();
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
@@ -205,8 +202,8 @@ describe('an address that fails at one call', () => {
   });
 });
 
-describe('a call about a node that is dead', () => {
-  it('goes to another address when the one that was asked is silent itself', async () => {
+describe('a request for an unresponsive node', () => {
+  it('fails over if the address itself is unresponsive', async () => {
     const [first, second] = nodes();
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
@@ -221,7 +218,7 @@ describe('a call about a node that is dead', () => {
   });
 
   for (const error of [defect(595), failure('timeout'), defect(500)]) {
-    it(`says nothing about the address that it was sent to (${error.code} ${error.httpStatus ?? ''})`, async () => {
+    it(`does not affect the health of the address (${error.code} ${error.httpStatus ?? ''})`, async () => {
       const [first, second] = nodes();
       const cluster = new CollectedCluster(first, second);
       await cluster.round();

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
 import { readGuestDetail } from '../../../../src/aggregator/collect/guestDetail.ts';
+import { clusterRecordMessages } from '../../../../src/aggregator/model/clusterRecordMessages.ts';
 import { CollectedCluster, failure, rowsOf } from './harness.ts';
 
 const task = (node: string, startS: number, change: object = {}) => ({
@@ -13,7 +15,7 @@ const task = (node: string, startS: number, change: object = {}) => ({
   ...change,
 });
 
-/** A guest on n1 in a cluster of three nodes; `answers` stand for paths below `/nodes`. */
+/** Reads a guest on n1 in a three-node cluster. `answers` holds the responses for paths under `/nodes`. */
 async function guestOn(answers: Readonly<Record<string, unknown>>, offline: readonly string[] = []) {
   const cluster = new CollectedCluster();
   const { proxmox, collector, clock } = cluster;
@@ -29,8 +31,8 @@ async function guestOn(answers: Readonly<Record<string, unknown>>, offline: read
 
 const tasksOf = (node: string): string => `/nodes/${node}/tasks?vmid=100&source=all&limit=25`;
 
-describe('the details of a guest', () => {
-  it('hold its tasks from all nodes, the newest first, and one that runs has no result yet', async () => {
+describe('guest details', () => {
+  it('include tasks from all nodes, newest first, without a result for a running task', async () => {
     const { detail } = await guestOn({
       [tasksOf('n1')]: [task('n1', 300, { endtime: undefined, status: 'RUNNING', type: 'qmigrate' })],
       [tasksOf('n2')]: [task('n2', 100), task('n2', 200)],
@@ -46,15 +48,18 @@ describe('the details of a guest', () => {
     assert.equal(detail.tasksError, null);
   });
 
-  it('are not asked for at a node that is offline, which they name', async () => {
+  it('skip an offline node and name it in the errors', async () => {
     const { detail, calls } = await guestOn({ [tasksOf('n2')]: [task('n2', 100)] }, ['n1']);
     assert.deepEqual(calls.sort(), [tasksOf('n2'), tasksOf('n3')]);
     for (const error of [detail.configError, detail.statusError, detail.loadError, detail.tasksError])
-      assert.deepEqual([error?.code, error?.message], ['nodeUnreachable', 'n1 is offline.']);
+      assert.deepEqual(
+        [error?.code, error?.message],
+        ['nodeUnreachable', collectMessages.nodeOffline({ node: 'n1' })],
+      );
     assert.equal(detail.tasks.length, 1);
   });
 
-  it('show the settings that are in force, and beside them what waits for the next start', async () => {
+  it('include the current and the pending settings', async () => {
     const { detail } = await guestOn({
       '/nodes/n1/qemu/100/pending': [
         { key: 'memory', value: '64', pending: '48' },
@@ -72,7 +77,11 @@ describe('the details of a guest', () => {
     assert.deepEqual(detail.pending, [
       { key: 'memory', now: '64', next: '48' },
       { key: 'net1', now: 'virtio=BC:24:11:00:00:01,bridge=vmbr0', next: null },
-      { key: 'cipassword', now: 'set (hidden)', next: 'set (hidden)' },
+      {
+        key: 'cipassword',
+        now: clusterRecordMessages.hiddenValue(),
+        next: clusterRecordMessages.hiddenValue(),
+      },
     ]);
   });
 
@@ -80,11 +89,11 @@ describe('the details of a guest', () => {
     failure('timeout', 'no answer within 5 s'),
     failure('nodeUnreachable', 'No route to host', 595),
   ]) {
-    it(`say which node does not answer (${error.code}), and the address that was asked is none the worse`, async () => {
+    it(`name an unresponsive node (${error.code}) without failing the address`, async () => {
       const { detail, cluster } = await guestOn({ '/nodes/n1/qemu/100/pending': error });
       assert.deepEqual(
         [detail.configError?.code, detail.configError?.message],
-        ['nodeUnreachable', `n1 does not answer: ${error.message}`],
+        ['nodeUnreachable', collectMessages.nodeNotResponding({ node: 'n1', reason: error.message })],
       );
       assert.equal(cluster.collector.reader.endpoints.describe()[0]?.state, 'answering');
     });

@@ -4,7 +4,7 @@ import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, failure, never, readerOver } from './harness.ts';
 
-/** A healthy cluster and one that never answers anything from the moment it hangs. */
+/** Creates a healthy cluster and one that stops responding when `hang` is called. */
 function fleet() {
   const clock = new FakeClock();
   const [good, bad] = [new FakeProxmox(), new FakeProxmox()];
@@ -18,7 +18,7 @@ function fleet() {
   const hang = (): void => {
     for (const path of Object.keys(bad.lists) as (keyof typeof bad.lists)[]) bad.lists[path] = never;
   };
-  /** How long one wait for a fresh picture lasts. */
+  /** Returns how long `ensureFresh` waits. */
   const waitedMs = async (clusterKey?: string): Promise<number> => {
     const startedMs = clock.now();
     let endedMs = Number.NaN;
@@ -33,7 +33,7 @@ function fleet() {
 }
 
 describe('a cluster that hangs', () => {
-  it('costs the fleet picture 400 ms when it begins to, and nothing afterwards', async () => {
+  it('delays the fleet snapshot by 400ms once', async () => {
     const { clock, collector, hang, waitedMs } = fleet();
     assert.equal(await waitedMs(), 0);
     hang();
@@ -44,14 +44,14 @@ describe('a cluster that hangs', () => {
     collector.dispose();
   });
 
-  it('costs it one second when nothing was ever read of it', async () => {
+  it('delays it by one second if the cluster was never read', async () => {
     const { collector, hang, waitedMs } = fleet();
     hang();
     assert.equal(await waitedMs(), 1_000);
     collector.dispose();
   });
 
-  it('costs the picture of another cluster nothing', async () => {
+  it('does not delay another cluster', async () => {
     const { collector, hang, waitedMs } = fleet();
     hang();
     assert.equal(await waitedMs('good'), 0);
@@ -61,7 +61,7 @@ describe('a cluster that hangs', () => {
 });
 
 describe('a refresh', () => {
-  it('asks once more when it was answered by a call that had been sent before', async () => {
+  it('retries if it shared a failed request that was sent earlier', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
     const reader = readerOver([proxmox], clock);
@@ -89,8 +89,8 @@ describe('a refresh', () => {
   });
 });
 
-describe('a refresh of a cluster that is back', () => {
-  it('asks anew for a list of which the call from before still hangs', async () => {
+describe('a refresh of a recovered cluster', () => {
+  it('retries a list whose earlier request was still hanging', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
     const collector = createFleetCollector({
@@ -119,8 +119,8 @@ describe('a refresh of a cluster that is back', () => {
   });
 });
 
-describe('the pace of a list', () => {
-  it('tells how long it usually takes, how long it is under way, and what it failed with slowly', async () => {
+describe('list timing', () => {
+  it('reports the typical duration, the time in flight and slow failures', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
     const reader = readerOver([proxmox], clock);
@@ -152,7 +152,7 @@ describe('the pace of a list', () => {
     assert.equal(reader.pace('status').slowFailure, null);
   });
 
-  it('stays that of a quick list when one answer takes long, and follows when more do', async () => {
+  it('discounts one slow response, but follows repeated ones', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
     const reader = readerOver([proxmox], clock);
@@ -175,7 +175,7 @@ describe('the pace of a list', () => {
     assert.equal(await usualAfter(20), 20);
   });
 
-  it('does not count the first answers, for which connections are made', async () => {
+  it('ignores the first responses, which include connection setup', async () => {
     const reader = readerOver([new FakeProxmox()]);
     await Promise.all([reader.read('status'), reader.read('nodes')]);
     assert.deepEqual([reader.pace('status').usualMs, reader.pace('nodes').usualMs], [null, null]);
@@ -183,7 +183,7 @@ describe('the pace of a list', () => {
     assert.equal(reader.pace('nodes').usualMs, 0);
   });
 
-  it('does not count the time until another endpoint took over', async () => {
+  it('ignores the time of a failover', async () => {
     const clock = new FakeClock();
     const [first, second] = [new FakeProxmox(), new FakeProxmox()];
     const reader = readerOver([first, second], clock);
@@ -200,7 +200,7 @@ describe('the pace of a list', () => {
     assert.equal(reader.pace('haRules').usualMs, 0);
   });
 
-  it('is that of the cluster where nobody asked for a list yet, and forgotten once the cluster is back', async () => {
+  it('applies a cluster failure to unrequested lists until the cluster recovers', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
     const reader = readerOver([proxmox], clock);

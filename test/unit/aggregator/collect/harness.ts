@@ -7,12 +7,14 @@ import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { type PveEndpoint, sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-/** Data of a reply, a failure, or a promise that the test settles when it likes. */
+/** A fake Proxmox API and helpers for the collector tests. */
+
+/** Response data, an error, or a promise that the test settles. */
 type Answer = unknown;
 
 export const never = new Promise<never>(() => undefined);
 
-/** What a healthy cluster of three nodes answers, by path. Each call makes new lists, which a test may change. */
+/** Returns the responses of a healthy three-node cluster by path. Tests may modify the result. */
 export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n2', 'n3']) {
   const nowS = Math.floor(new FakeClock().now() / 1000);
   return {
@@ -101,12 +103,12 @@ export function healthyLists(name = 'c1', members: readonly string[] = ['n1', 'n
 
 export type ListPath = keyof ReturnType<typeof healthyLists>;
 
-/** One address of a cluster; its answers are what the test puts into `lists`. */
+/** One address of a cluster. It responds with the contents of `lists`. */
 export class FakeProxmox implements PveEndpoint {
   readonly endpoint: string;
   readonly calls: string[] = [];
   lists: ReturnType<typeof healthyLists>;
-  /** Stands for every call while set, as for an address that nobody answers at. */
+  /** While set, every request fails with this error. */
   dead: HttpFailure | null = null;
 
   constructor(lists = healthyLists(), endpoint = 'n1:8006') {
@@ -123,19 +125,19 @@ export class FakeProxmox implements PveEndpoint {
   }
 
   write(): Promise<unknown> {
-    return Promise.reject(new Error('reading writes nothing'));
+    return Promise.reject(new Error('the collector must not write'));
   }
 
   openConsole(): Promise<never> {
-    return Promise.reject(new Error('reading opens no console'));
+    return Promise.reject(new Error('the collector must not open consoles'));
   }
 
   [sendDestroy](): Promise<unknown> {
-    return Promise.reject(new Error('reading destroys nothing'));
+    return Promise.reject(new Error('the collector must not destroy guests'));
   }
 
   dispose(): void {
-    // Holds no socket.
+    // There is no socket to close.
   }
 }
 
@@ -161,7 +163,7 @@ export function readerOver(
   return new PveClusterReader({ key, addresses, endpoints: endpointSet, clock, callDeadlineMs: 5_000 });
 }
 
-/** The collector of one cluster, round by round. */
+/** A cluster collector whose rounds the test runs manually. */
 export class CollectedCluster {
   readonly clock = new FakeClock();
   readonly proxmox: FakeProxmox;
@@ -177,7 +179,7 @@ export class CollectedCluster {
     return this.proxmox.lists;
   }
 
-  /** One round, two seconds after the one before. */
+  /** Advances the clock by two seconds and runs one round. */
   async round(): Promise<RoundResult> {
     await this.clock.advance(2_000);
     return this.collector.round();
@@ -189,7 +191,7 @@ export class CollectedCluster {
 
   get cluster(): Cluster {
     const [cluster] = this.records.clusters;
-    if (cluster === undefined) throw new Error('a collector has a cluster record from the start');
+    if (cluster === undefined) throw new Error('the collector has no cluster record');
     return cluster;
   }
 
@@ -198,14 +200,14 @@ export class CollectedCluster {
   }
 }
 
-/** The rows of a list that a test is about to change. */
+/** Casts a list to mutable rows. */
 export function rowsOf(list: unknown): Record<string, unknown>[] {
   return list as Record<string, unknown>[];
 }
 
 export function failure(
   code: ConstructorParameters<typeof HttpFailure>[0],
-  message = 'as the test wants',
+  message = 'simulated failure',
   httpStatus?: number,
 ): HttpFailure {
   return new HttpFailure(code, 'n1:8006', message, httpStatus === undefined ? {} : { httpStatus });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { CollectedCluster, rowsOf } from './harness.ts';
 
-describe('a record of which a round tells nothing new', () => {
-  it('stays the same object, whatever figures Proxmox counts on', async () => {
+describe('record reuse across rounds', () => {
+  it('keeps the same objects when only counters change', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const before = cluster.records;
@@ -15,7 +15,7 @@ describe('a record of which a round tells nothing new', () => {
     assert.equal(resources[0], before.resources[0]);
   });
 
-  it('is another one than that of a guest that changed', async () => {
+  it('replaces only the guest that changed', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const before = cluster.records.guests;
@@ -27,7 +27,7 @@ describe('a record of which a round tells nothing new', () => {
     assert.deepEqual(changed, { ...before[1], node: 'n2' });
   });
 
-  it('is left alone, and the list of it, when somebody asks what ties guests to nodes', async () => {
+  it('keeps other records when local resources are read', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const before = cluster.records;

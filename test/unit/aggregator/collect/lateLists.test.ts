@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, failure, never, readerOver, rowsOf } from './harness.ts';
 
-/** A fleet of one cluster that somebody watches, read every two seconds. */
+/** Creates a collector for one cluster with a two-second poll interval. */
 function watched() {
   const clock = new FakeClock();
   const proxmox = new FakeProxmox();
@@ -30,13 +31,13 @@ function loseQuorum(lists: FakeProxmox['lists']): void {
   for (const row of rowsOf(lists['/cluster/ha/status/current'])) if (row.type === 'quorum') row.quorate = 0;
 }
 
-describe('a list that is late', () => {
+describe('a late list', () => {
   for (const late of [
     ['/cluster/ha/rules', '/cluster/config/qdevice'],
     ['/cluster/resources'],
     ['/cluster/ha/resources', '/cluster/config/nodes'],
   ] as const) {
-    it(`(${late.join(', ')}) does not hold back the loss of quorum`, async () => {
+    it(`does not delay reporting a loss of quorum (${late.join(', ')})`, async () => {
       const { clock, lists, collector, cluster } = watched();
       collector.watch();
       await clock.advance(0);
@@ -50,7 +51,7 @@ describe('a list that is late', () => {
     });
   }
 
-  it('does not delay the rounds after it, nor is it asked for again while it is under way', async () => {
+  it('neither delays later rounds nor is requested twice', async () => {
     const { clock, proxmox, lists, collector } = watched();
     collector.watch();
     await clock.advance(0);
@@ -63,7 +64,7 @@ describe('a list that is late', () => {
     collector.dispose();
   });
 
-  it('is taken when it comes', async () => {
+  it('is applied when it arrives', async () => {
     const { clock, lists, collector, cluster } = watched();
     collector.watch();
     await clock.advance(0);
@@ -80,7 +81,7 @@ describe('a list that is late', () => {
     collector.dispose();
   });
 
-  it('costs the guests their news only: they are memories, once it failed or after 15 s, and the rest is current', async () => {
+  it('makes only the guests stale, after a failure or 15s', async () => {
     const { clock, lists, collector, cluster } = watched();
     collector.watch();
     await clock.advance(0);
@@ -94,7 +95,7 @@ describe('a list that is late', () => {
     await clock.advance(14_000);
     const guests = cluster().sections.resources;
     assert.deepEqual([guests.state, guests.readAtMs], ['failed', guestsMs]);
-    assert.match(guests.error?.message ?? '', /more than 15 s/);
+    assert.equal(guests.error?.message, collectMessages.listOverdue({ seconds: 15 }));
     fail(failure('httpError', 'out of memory', 500));
     await clock.advance(0);
     assert.equal(cluster().sections.resources.error?.httpStatus, 500);
@@ -104,7 +105,7 @@ describe('a list that is late', () => {
     collector.dispose();
   });
 
-  it('costs a quick cluster nothing: one change per round', async () => {
+  it('is not assumed for a fast cluster, which emits one delta per round', async () => {
     const { clock, collector, deltas } = watched();
     collector.watch();
     await clock.advance(6_000);

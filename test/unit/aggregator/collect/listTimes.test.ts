@@ -3,7 +3,7 @@ import { ListTimes } from '../../../../src/aggregator/collect/listTimes.ts';
 import { fleetError } from '../../../../src/contract/model/plainFleetError.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-/** Calls for the guests of a cluster whose deadline is configured as five seconds. */
+/** Simulates requests for the guest list with a configured timeout of five seconds. */
 function guestList() {
   const clock = new FakeClock();
   const times = new ListTimes(clock, 5_000);
@@ -18,13 +18,13 @@ function guestList() {
   return { times, call };
 }
 
-describe('the deadline of a list', () => {
-  it('is the configured one for a list that is quick, and the longer the longer its answers take', async () => {
+describe('the timeout of a list', () => {
+  it('starts at the configured value and grows with the response time', async () => {
     const { call } = guestList();
     assert.deepEqual([await call(50), await call(1_500), await call(3_000)], [5, 5, 9]);
   });
 
-  it('grows while the list is late and others are answered, until the list is read, to six deadlines at most', async () => {
+  it('grows up to sixfold while only this list times out', async () => {
     const slow = guestList();
     assert.deepEqual([await slow.call(7_000), await slow.call(7_000), await slow.call(7_000)], [10, 21, 21]);
     const stuck = guestList();
@@ -33,14 +33,14 @@ describe('the deadline of a list', () => {
     assert.deepEqual(grown, [10, 20, 30, 30]);
   });
 
-  it('comes back step by step once the list is quick again', async () => {
+  it('shrinks gradually once the list is fast again', async () => {
     const { call } = guestList();
     await call(7_000);
     await call(7_000);
     assert.deepEqual([await call(100), await call(100), await call(100)], [10.5, 5.25, 5]);
   });
 
-  it('grows to twice the configured one where nothing is answered at all, after the second time', async () => {
+  it('doubles at most, after two timeouts, if the whole cluster is unresponsive', async () => {
     const { call } = guestList();
     const never = Number.POSITIVE_INFINITY;
     assert.deepEqual(
@@ -49,13 +49,13 @@ describe('the deadline of a list', () => {
     );
   });
 
-  it('is a whole number of milliseconds, as timers want it', async () => {
+  it('is a whole number of milliseconds', async () => {
     const { times, call } = guestList();
     await call(2_000.123);
     assert.equal(times.deadlineMs('resources'), 6_001);
   });
 
-  it('is never more than 30 s, unless more is configured', async () => {
+  it('exceeds 30s only if configured', async () => {
     const clock = new FakeClock();
     const times = new ListTimes(clock, 60_000);
     times.start('resources');
@@ -65,7 +65,7 @@ describe('the deadline of a list', () => {
     assert.equal(times.deadlineMs('resources'), 60_000);
   });
 
-  it('is that of the list alone', async () => {
+  it('does not affect other lists', async () => {
     const { times, call } = guestList();
     await call(7_000);
     assert.equal(times.deadlineMs('status'), 5_000);

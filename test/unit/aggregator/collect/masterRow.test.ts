@@ -7,8 +7,8 @@ function without(cluster: CollectedCluster, type: string): void {
   cluster.lists[path] = rowsOf(cluster.lists[path]).filter((row) => row.type !== type);
 }
 
-describe('master and fencing of the HA stack', () => {
-  it('were never there when the whole status was read and has no such rows', async () => {
+describe('HA master and fencing states', () => {
+  it('are absent if a complete status has no such rows', async () => {
     const cluster = new CollectedCluster();
     without(cluster, 'master');
     without(cluster, 'fencing');
@@ -17,14 +17,14 @@ describe('master and fencing of the HA stack', () => {
   });
 
   for (const type of ['master', 'fencing'] as const) {
-    it(`are not told when the ${type} row may be the one that could not be understood`, async () => {
+    it(`are unknown if the ${type} row may be the malformed one`, async () => {
       const cluster = new CollectedCluster();
       for (const row of rowsOf(cluster.lists[path])) if (row.type === type) row.type = 7;
       await cluster.round();
       assert.equal(cluster.cluster[type].state, 'unknown');
     });
 
-    it(`are not told without the quorum row, which Proxmox never leaves out beside the ${type} row`, async () => {
+    it(`are unknown if both the quorum row and the ${type} row are missing`, async () => {
       const cluster = new CollectedCluster();
       without(cluster, type);
       without(cluster, 'quorum');
@@ -33,7 +33,7 @@ describe('master and fencing of the HA stack', () => {
     });
   }
 
-  it('tell since when HA is disarmed only if that was seen', async () => {
+  it('include when HA was last armed only if that was observed', async () => {
     const disarm = (cluster: CollectedCluster): void => {
       const row = rowsOf(cluster.lists[path]).find(({ type }) => type === 'fencing');
       Object.assign(row ?? {}, { 'armed-state': 'disarmed' });
@@ -53,7 +53,7 @@ describe('master and fencing of the HA stack', () => {
     assert.deepEqual([sinceMs, lastArmedMs], [armedMs + 2_000, armedMs]);
   });
 
-  it('are not told when entries of the status were no rows at all', async () => {
+  it('are unknown if the status has entries that are not objects', async () => {
     const cluster = new CollectedCluster();
     without(cluster, 'master');
     rowsOf(cluster.lists[path]).push('master' as unknown as Record<string, unknown>);

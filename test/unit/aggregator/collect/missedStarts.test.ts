@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigCache.ts';
 import { MissedStarts } from '../../../../src/aggregator/collect/missedStarts.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
@@ -9,7 +10,7 @@ import { failure } from './harness.ts';
 
 const off = { status: 'stopped', haManaged: 'notManaged', node: 'pve1' } as const;
 
-/** Both nodes started an hour ago. `tasks` are types with the minutes since, by node. */
+/** Runs the detector on two nodes that booted an hour ago. `tasks` lists each node's task types and their age. */
 async function missed(
   tasks: Readonly<Record<string, readonly (readonly [type: string, minutesAgo: number])[]>>,
   {
@@ -30,10 +31,9 @@ async function missed(
 ) {
   const clock = new FakeClock();
   const calls: string[] = [];
-  const starts = new MissedStarts({
+  const cache = new GuestConfigCache({
     clock,
     random: () => 0.5,
-    changed: () => undefined,
     get: async (path) => {
       calls.push(path);
       if (path.endsWith('/config')) return { digest: 'x', ...config };
@@ -48,7 +48,8 @@ async function missed(
       }));
     },
   });
-  starts.setOn(true);
+  const starts = new MissedStarts(cache);
+  cache.setEnabled(true);
   starts.note({
     ...emptyRecords(),
     clusters: [buildCluster('prod', { missingRights })],
@@ -57,12 +58,12 @@ async function missed(
   });
   await clock.advance(5_000);
   const found = starts.list;
-  starts.dispose();
+  cache.dispose();
   return { found, calls };
 }
 
-describe('guests that should have started with their node', () => {
-  it('are those that nobody stopped since it started', async () => {
+describe('missed start detection', () => {
+  it('reports guests that no task has stopped since the node booted', async () => {
     assert.deepEqual((await missed({ pve1: [['qmstart', 3_000]] })).found, [101]);
     assert.deepEqual((await missed({ pve1: [['qmshutdown', 65]] })).found, [101]);
     assert.deepEqual((await missed({ pve1: [['qmstart', 55]] })).found, [101]);
@@ -79,12 +80,12 @@ describe('guests that should have started with their node', () => {
     );
   });
 
-  it('are also those that were backed up since', async () => {
+  it('ignores backup tasks', async () => {
     const backups = Array.from({ length: 40 }, (_, day) => ['vzdump', day + 1] as const);
     assert.deepEqual((await missed({ pve1: [...backups, ['qmstart', 3_000]] })).found, [101]);
   });
 
-  it('are not called so while another node does not tell its tasks, which costs this guest alone', async () => {
+  it('reports nothing while another node is not responding, and still checks the other guests', async () => {
     const { found, calls } = await missed(
       { pve1: [['qmstart', 3_000]] },
       { silent: 'pve2', guests: [101, 102, 103] },
@@ -93,24 +94,24 @@ describe('guests that should have started with their node', () => {
     assert.equal(calls.filter((path) => path.endsWith('/config')).length, 3);
   });
 
-  it('are not known to a token that sees its own tasks only', async () => {
+  it('checks nothing if the token sees only its own tasks', async () => {
     const right = { part: 'load', extent: 'all', privilege: 'Sys.Audit', path: '/nodes' } as const;
     const { found, calls } = await missed({ pve1: [['qmstart', 3_000]] }, { missingRights: [right] });
     assert.deepEqual([found, calls], [[], []]);
   });
 
-  it('are looked for once, and again when their node has started anew', async () => {
+  it('checks a guest once, and again after its node reboots', async () => {
     const clock = new FakeClock();
     const calls: string[] = [];
-    const starts = new MissedStarts({
+    const cache = new GuestConfigCache({
       clock,
       random: () => 0.5,
-      changed: () => undefined,
       get: (path) => {
         calls.push(path);
         return Promise.resolve({ digest: 'x' });
       },
     });
+    const starts = new MissedStarts(cache);
     const see = (uptimeS: number): void =>
       starts.note({
         ...emptyRecords(),
@@ -118,7 +119,7 @@ describe('guests that should have started with their node', () => {
         nodes: [buildNode('pve1', { uptimeS })],
         guests: [buildGuest(101, off)],
       });
-    starts.setOn(true);
+    cache.setEnabled(true);
     see(1_000_000);
     await clock.advance(3 * 60 * 60_000);
     see(1_000_000 + 3 * 3_600 + 9);
@@ -127,10 +128,10 @@ describe('guests that should have started with their node', () => {
     see(700);
     await clock.advance(5_000);
     assert.equal(calls.length, 2);
-    starts.dispose();
+    cache.dispose();
   });
 
-  it('are none that were stopped on another node and moved then', async () => {
+  it('ignores a guest that was stopped on another node and then migrated', async () => {
     assert.deepEqual(
       (
         await missed({
@@ -145,13 +146,13 @@ describe('guests that should have started with their node', () => {
     );
   });
 
-  it('are none where the log of tasks tells nothing, and none without the setting', async () => {
+  it('ignores a guest without start or stop tasks, or without onboot', async () => {
     assert.deepEqual((await missed({ pve1: [['vncproxy', 10]] })).found, []);
     const { found, calls } = await missed({ pve1: [['qmstart', 3_000]] }, { config: {} });
     assert.deepEqual([found, calls], [[], ['/nodes/pve1/qemu/101/config']]);
   });
 
-  it('are looked for among guests that are off, without HA, on nodes that had time to start them', async () => {
+  it('checks only stopped, unmanaged guests on nodes that have finished booting', async () => {
     for (const guest of [
       { status: 'running' },
       { template: true },

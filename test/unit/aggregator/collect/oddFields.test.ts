@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
+import { pveMessages } from '../../../../src/pve/pveMessages.ts';
 import { CollectedCluster, rowsOf } from './harness.ts';
 
-describe('one odd field', () => {
-  it('of the manager status costs the HA state of that node only', async () => {
+describe('a malformed field', () => {
+  it('in the manager status affects only that node', async () => {
     const cluster = new CollectedCluster();
     cluster.lists['/version'] = { version: '8.1.4' };
     for (const row of rowsOf(cluster.lists['/cluster/resources']))
@@ -20,7 +21,7 @@ describe('one odd field', () => {
   });
 
   for (const answer of [{}, { manager_status: 'x' }, { manager_status: { node_status: [] } }]) {
-    it(`of the manager status keeps the states of before when all are gone: ${JSON.stringify(answer)}`, async () => {
+    it(`that invalidates the whole manager status keeps the previous states: ${JSON.stringify(answer)}`, async () => {
       const cluster = new CollectedCluster();
       cluster.lists['/version'] = { version: '8.1.4' };
       for (const row of rowsOf(cluster.lists['/cluster/resources']))
@@ -36,18 +37,19 @@ describe('one odd field', () => {
     });
   }
 
+  const unreadable = pveMessages.unreadableRuleConflict();
   const errors: readonly (readonly [what: string, reported: unknown, read: Record<string, string[]>])[] = [
-    ['a list', ['bad', 5], { rule: ['bad', 'conflict not readable'] }],
+    ['a list', ['bad', 5], { rule: ['bad', unreadable] }],
     ['a text', 'bad', { rule: ['bad'] }],
-    ['a number', 7, { rule: ['conflict not readable'] }],
-    ['one odd entry', { resources: 7, nodes: ['x'] }, { resources: ['conflict not readable'], nodes: ['x'] }],
+    ['a number', 7, { rule: [unreadable] }],
+    ['one malformed entry', { resources: 7, nodes: ['x'] }, { resources: [unreadable], nodes: ['x'] }],
     ['a text by field', { nodes: 'x' }, { nodes: ['x'] }],
-    ['empty lists', { nodes: [] }, { nodes: ['conflict not readable'] }],
+    ['empty lists', { nodes: [] }, { nodes: [unreadable] }],
     ['nothing', {}, {}],
     ['null', null, {}],
   ];
   for (const [what, reported, read] of errors) {
-    it(`of a rule's errors (${what}) is kept as a conflict`, async () => {
+    it(`in a rule's errors (${what}) still counts as a conflict`, async () => {
       const cluster = new CollectedCluster();
       const [rule] = rowsOf(cluster.lists['/cluster/ha/rules']);
       if (rule !== undefined) rule.errors = reported;
@@ -56,7 +58,7 @@ describe('one odd field', () => {
     });
   }
 
-  it('of a node rule that may say whether it is strict is not taken for no', async () => {
+  it("in a node rule's strict flag is unknown, not false", async () => {
     const strictOf = async (rule: object): Promise<unknown> => {
       const cluster = new CollectedCluster();
       cluster.lists['/cluster/ha/rules'] = [
@@ -65,12 +67,12 @@ describe('one odd field', () => {
       await cluster.round();
       return cluster.records.rules[0]?.strict;
     };
-    // What the manager makes of a group has the flag only where it is set.
+    // Rules that were migrated from groups have the flag only if it is set.
     assert.deepEqual([await strictOf({}), await strictOf({ strict: null })], [false, false]);
     assert.deepEqual([await strictOf({ strict: 1 }), await strictOf({ strict: 'maybe' })], [true, null]);
   });
 
-  it('of a group that may be a limit or its failback is not taken for no', async () => {
+  it("in a group's restricted or nofailback flag is unknown, not false", async () => {
     const flagsOf = async (group: object): Promise<unknown> => {
       const cluster = new CollectedCluster();
       cluster.lists['/cluster/ha/groups'] = [{ group: 'db', nodes: 'n1:2,n2', ...group }];
@@ -83,7 +85,7 @@ describe('one odd field', () => {
     assert.deepEqual(await flagsOf({ restricted: 'banana', nofailback: { odd: 1 } }), [null, null]);
   });
 
-  it('of a resource is not taken for its default, wherever it stands', async () => {
+  it("in a resource's configuration or status is unknown, not the default", async () => {
     const settingsOf = async (config: object, row: object = {}, groups?: object[]): Promise<unknown> => {
       const cluster = new CollectedCluster();
       cluster.lists['/cluster/ha/resources'] = [{ sid: 'vm:100', type: 'vm', ...config }];
@@ -111,7 +113,7 @@ describe('one odd field', () => {
     );
   });
 
-  it('of a list of resources makes none of them one that is being removed', async () => {
+  it('in the resource list does not mark a resource as removed', async () => {
     const configuredIn = async (...rows: object[]): Promise<unknown> => {
       const cluster = new CollectedCluster();
       cluster.lists['/cluster/ha/resources'] = rows;
@@ -123,7 +125,7 @@ describe('one odd field', () => {
     assert.equal(await configuredIn(other, { sid: { odd: true }, type: 'vm' }), null);
   });
 
-  it('of a node list that is no priority is none, in whatever form the list comes', async () => {
+  it('in a node priority is unknown, with any separator', async () => {
     const cluster = new CollectedCluster();
     cluster.lists['/cluster/ha/rules'] = [
       {
@@ -142,7 +144,7 @@ describe('one odd field', () => {
     assert.deepEqual(rule?.resources, ['vm:100', 'ct:200']);
   });
 
-  it('of a rule that may be its switch makes a rule nobody can call in force', async () => {
+  it("in a rule's disable flag is unknown", async () => {
     const cluster = new CollectedCluster();
     const [rule] = rowsOf(cluster.lists['/cluster/ha/rules']);
     if (rule !== undefined) rule.disable = 'yes';

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
 import { EndpointSet } from '../../../../src/aggregator/collect/endpointSet.ts';
 import { markedCluster } from '../../../../src/aggregator/model/duplicates.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { CollectedCluster, FakeProxmox, failure, healthyLists, rowsOf } from './harness.ts';
 
 function other(): FakeProxmox {
@@ -12,19 +14,22 @@ function other(): FakeProxmox {
 }
 
 describe('an address of another cluster', () => {
-  it('is a failing one that says which cluster it leads to', async () => {
+  it('fails with an error that names both clusters', async () => {
     const cluster = new CollectedCluster(new FakeProxmox(), other());
     await cluster.round();
     const [first, second] = cluster.cluster.endpoints;
     assert.deepEqual([first?.state, second?.state], ['answering', 'failing']);
     assert.match(
       second?.error?.message ?? '',
-      /another cluster.*"OTHER" with o1, o2, not "c1".*restart the aggregator/,
+      messagePattern(collectMessages.wrongCluster, {
+        actual: collectMessages.clusterWithNodes({ name: 'OTHER', nodes: 'o1, o2' }),
+        expected: collectMessages.clusterWithNodes({ name: 'c1', nodes: 'n1, n2, n3' }),
+      }),
     );
     assert.equal(cluster.cluster.quorum.state, 'quorate');
   });
 
-  it('does not take over when the right one dies', async () => {
+  it('does not take over when the correct address fails', async () => {
     const cluster = new CollectedCluster(new FakeProxmox(), other());
     await cluster.round();
     cluster.proxmox.dead = failure('connectionRefused');
@@ -40,7 +45,7 @@ describe('an address of another cluster', () => {
     assert.equal(cluster.cluster.freshness.error, null);
   });
 
-  it('is told by its members when the names are the same, and by their addresses when those are too', async () => {
+  it('is detected by node names, and then by node addresses', async () => {
     const members = new FakeProxmox(healthyLists('c1', ['a1', 'a2']));
     const addresses = new FakeProxmox(healthyLists());
     for (const row of rowsOf(addresses.lists['/cluster/status']))
@@ -53,7 +58,7 @@ describe('an address of another cluster', () => {
     );
   });
 
-  it('is not seen in a cluster that grows, is renamed, or tells only a part of itself', async () => {
+  it('is not assumed when a cluster grows, is renamed or sends a partial status', async () => {
     const [first, second] = [new FakeProxmox(), new FakeProxmox()];
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
@@ -68,14 +73,17 @@ describe('an address of another cluster', () => {
     );
   });
 
-  it('brings nothing into the picture when the only one leads there from one round to the next', async () => {
+  it('adds no records when the only address switches clusters', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const { lists } = cluster.proxmox;
     for (let round = 0; round < 3; round += 1) {
       cluster.proxmox.lists = other().lists;
       await cluster.round();
-      assert.match(cluster.cluster.freshness.error?.message ?? '', /another cluster/);
+      assert.match(
+        cluster.cluster.freshness.error?.message ?? '',
+        messagePattern(collectMessages.wrongCluster),
+      );
       assert.equal(cluster.cluster.quorum.answeringNode, 'n1');
       assert.deepEqual(
         cluster.records.guests.map(({ vmid, node }) => [vmid, node]),
@@ -90,7 +98,7 @@ describe('an address of another cluster', () => {
     assert.equal(cluster.cluster.freshness.error, null);
   });
 
-  it('brings nothing either by a list that comes after the others', async () => {
+  it('adds no records from a late list', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const theirs = other().lists;
@@ -112,7 +120,7 @@ describe('an address of another cluster', () => {
     );
   });
 
-  it('is given another try, and counts again once it leads to this cluster', async () => {
+  it('is used again once it leads to the right cluster', async () => {
     const second = other();
     const cluster = new CollectedCluster(new FakeProxmox(), second);
     await cluster.round();
@@ -121,7 +129,7 @@ describe('an address of another cluster', () => {
     assert.equal(cluster.cluster.endpoints[1]?.state, 'standby');
   });
 
-  it('does not make its cluster a duplicate of that other one', async () => {
+  it('does not mark its cluster as a duplicate', async () => {
     const theirs = new CollectedCluster(other());
     const ours = new CollectedCluster(new FakeProxmox(), other());
     await Promise.all([theirs.round(), ours.round()]);
@@ -152,7 +160,7 @@ describe('an address of another cluster', () => {
   });
 });
 
-/** A cluster of another site that was set up alike: the same names and addresses, other guests. */
+/** Returns an identically configured cluster with other guests and another CA. */
 function twin(): FakeProxmox {
   const lists = healthyLists();
   rowsOf(lists['/cluster/resources']).push({
@@ -172,8 +180,8 @@ function withAuthority(proxmox: FakeProxmox, fingerprint: string): FakeProxmox {
   return proxmox;
 }
 
-describe('an address of a cluster that was set up alike', () => {
-  it('is a failing one, and does not take over when the right one dies', async () => {
+describe('an address of an identically configured cluster', () => {
+  it('fails and does not take over', async () => {
     const cluster = new CollectedCluster(withAuthority(new FakeProxmox(), 'AA:01'), twin());
     await cluster.round();
     assert.deepEqual(
@@ -182,7 +190,7 @@ describe('an address of a cluster that was set up alike', () => {
     );
     assert.match(
       cluster.cluster.endpoints[1]?.error?.message ?? '',
-      /another cluster with the same names and addresses.*cluster of its own/,
+      messagePattern(collectMessages.differentCa),
     );
     cluster.proxmox.dead = failure('connectionRefused');
     for (let round = 0; round < 3; round += 1) await cluster.round();
@@ -193,7 +201,7 @@ describe('an address of a cluster that was set up alike', () => {
     );
   });
 
-  it('is not seen in one that gets a new authority, nor in one that does not tell its authority', async () => {
+  it('is not assumed when the CA is replaced or not reported', async () => {
     const [first, second] = [withAuthority(new FakeProxmox(), 'AA:01'), new FakeProxmox()];
     second.dead = failure('connectionRefused');
     const cluster = new CollectedCluster(first, second);

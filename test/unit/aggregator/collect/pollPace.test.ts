@@ -5,8 +5,8 @@ import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeProxmox, readerOver } from './harness.ts';
 
-describe('the pause between readings', () => {
-  /** Intervals after each of some rounds, in which the process is at work for this part of the time. */
+describe('the poll interval', () => {
+  /** Returns the interval after each round, given the CPU load during it. */
   async function intervals(shares: readonly number[]): Promise<number[]> {
     const clock = new FakeClock();
     let busyMs = 0;
@@ -22,16 +22,16 @@ describe('the pause between readings', () => {
     return seen;
   }
 
-  it('is the configured one while there is time to spare', async () => {
+  it('stays at the configured value under low load', async () => {
     assert.deepEqual(await intervals([0.1, 0.5, 0.6]), [5_000, 5_000, 5_000]);
   });
 
-  it('grows with the work until there is time again, never beyond a minute, and shrinks with it', async () => {
+  it('follows the load, up to one minute', async () => {
     assert.deepEqual(await intervals([1, 1, 0.66, 0.3, 0.3]), [7_500, 11_250, 13_000, 7_000, 5_000]);
     assert.equal((await intervals(Array.from({ length: 20 }, () => 1))).at(-1), 60_000);
   });
 
-  it('stays where nobody knows how much there is to do', async () => {
+  it('stays constant if the load is unknown', async () => {
     const clock = new FakeClock();
     const pace = new PollPace({ clock, intervalMs: 5_000, busyMs: null });
     await clock.advance(60_000);
@@ -41,7 +41,7 @@ describe('the pause between readings', () => {
 });
 
 describe('many clusters', () => {
-  it('begin one after the other, so that they are no burst', async () => {
+  it('start polling at staggered times', async () => {
     const clock = new FakeClock();
     const proxmoxes = Array.from({ length: 20 }, () => new FakeProxmox());
     const collector = createFleetCollector({
@@ -64,8 +64,8 @@ describe('many clusters', () => {
   });
 });
 
-describe('clusters that turn out to be one', () => {
-  it('are announced once, not with every reading', async () => {
+describe('duplicate clusters', () => {
+  it('are published once, not in every round', async () => {
     const clock = new FakeClock();
     const collector = createFleetCollector({
       // Both have the same address.

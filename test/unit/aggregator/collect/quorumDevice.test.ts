@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { CollectedCluster, rowsOf } from './harness.ts';
 
 describe('a quorum device', () => {
-  it('is looked for when the cluster configuration has changed, not only now and then', async () => {
+  it('is read as soon as the cluster configuration changes', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     await cluster.round();

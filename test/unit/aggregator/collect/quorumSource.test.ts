@@ -8,12 +8,12 @@ function setQuorate(cluster: CollectedCluster, path: ListPath, quorate: 0 | 1): 
     if (row.type === 'cluster' || row.type === 'quorum') row.quorate = quorate;
 }
 
-describe('quorum of which one part cannot be read', () => {
+describe('quorum while a status list is failing', () => {
   for (const [failing, telling] of [
     ['status', 'haStatus'],
     ['haStatus', 'status'],
   ] as const) {
-    it(`comes from ${telling} alone while ${failing} fails, and says so`, async () => {
+    it(`comes from ${telling} while ${failing} fails`, async () => {
       const cluster = new CollectedCluster();
       setQuorate(cluster, paths[failing], 0);
       await cluster.round();
@@ -26,7 +26,7 @@ describe('quorum of which one part cannot be read', () => {
       assert.ok((sections[failing].readAtMs ?? 0) < cluster.clock.now());
     });
 
-    it(`is lost when ${telling} says so, however good ${failing} was before it failed`, async () => {
+    it(`is lost if ${telling} reports it, regardless of the stale ${failing}`, async () => {
       const cluster = new CollectedCluster();
       await cluster.round();
       cluster.lists[paths[failing]] = failure('timeout');
@@ -37,7 +37,7 @@ describe('quorum of which one part cannot be read', () => {
     });
   }
 
-  it('has no margin while the members are those of before', async () => {
+  it('has no margin while the membership is stale', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     assert.equal(cluster.cluster.quorum.margin, 1);
@@ -47,7 +47,7 @@ describe('quorum of which one part cannot be read', () => {
     assert.deepEqual([state, votes, margin], ['quorate', null, null]);
   });
 
-  it('keeps what both parts told last when neither can be read', async () => {
+  it('keeps its last value if both lists fail', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     cluster.proxmox.dead = failure('connectionRefused');
@@ -57,7 +57,7 @@ describe('quorum of which one part cannot be read', () => {
     assert.equal(cluster.cluster.freshness.error?.code, 'connectionRefused');
   });
 
-  it('is read with the time of its own parts, while guests are as old as their list', async () => {
+  it('stays current while the guest list is stale', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const beforeMs = cluster.clock.now();
@@ -72,7 +72,7 @@ describe('quorum of which one part cannot be read', () => {
     );
   });
 
-  it('is lost when the row says so in words only, and not there when its words are good', async () => {
+  it('trusts the status text for a loss of quorum, but not for its presence', async () => {
     for (const [words, statusFlag, expected] of [
       ["No quorum on node 'n1'!", 1, 'notQuorate'],
       ['OK', 1, 'quorate'],

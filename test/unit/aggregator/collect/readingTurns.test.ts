@@ -3,8 +3,8 @@ import { GuestPace } from '../../../../src/aggregator/collect/guestPace.ts';
 import { createReadingTurns, GuestReader } from '../../../../src/aggregator/collect/guestReader.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-describe('two readers of guests in one cluster', () => {
-  it('take turns, so that one connection serves both and is never idle for long', async () => {
+describe('two guest configuration views of one cluster', () => {
+  it('alternate their reads, so that they share one connection', async () => {
     const clock = new FakeClock();
     const turns = createReadingTurns();
     const starts: { readonly who: string; readonly atMs: number }[] = [];
@@ -38,8 +38,8 @@ describe('two readers of guests in one cluster', () => {
   });
 });
 
-describe('a reader of guests in a large fleet', () => {
-  /** When guests are begun with, milliseconds, while lists of the cluster are read in a span of that time. */
+describe('a guest configuration view in a large fleet', () => {
+  /** Returns the start times of guest reads while a polling request is in flight during the given period. */
   const startsBeside = async (busyFromMs: number, busyUntilMs: number): Promise<number[]> => {
     const clock = new FakeClock(0);
     const starts: number[] = [];
@@ -60,11 +60,11 @@ describe('a reader of guests in a large fleet', () => {
     return starts;
   };
 
-  it('leaves the connection to a round that is under way', async () => {
+  it('waits while a round is using the connection', async () => {
     assert.deepEqual(await startsBeside(900, 1_100), [0, 1_250, 2_250]);
   });
 
-  it('goes on at half its pace beside a list that hangs', async () => {
+  it('continues at half its rate while a list hangs', async () => {
     assert.deepEqual(await startsBeside(900, 60_000), [0, 2_000, 4_000]);
   });
 });

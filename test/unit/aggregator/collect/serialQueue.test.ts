@@ -3,8 +3,8 @@ import { SerialQueue } from '../../../../src/aggregator/collect/serialQueue.ts';
 import { delay } from '../../../../src/base/clock.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-describe('calls that share a connection', () => {
-  it('go out one after the other', async () => {
+describe('SerialQueue', () => {
+  it('sends requests one at a time', async () => {
     const clock = new FakeClock();
     const gate = new SerialQueue(100, clock);
     let out = 0;
@@ -22,7 +22,7 @@ describe('calls that share a connection', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('wait only a moment for one that hangs, and not at all once one has failed', async () => {
+  it('waits only briefly for a hanging request, and not for a failed one', async () => {
     const clock = new FakeClock();
     const gate = new SerialQueue(100, clock);
     const answered: string[] = [];
@@ -41,7 +41,7 @@ describe('calls that share a connection', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('wait for one that takes its time as always, and for each before them in turn', async () => {
+  it('waits longer for a request that is typically slow', async () => {
     const clock = new FakeClock();
     const gate = new SerialQueue(100, clock);
     const sent: number[] = [];

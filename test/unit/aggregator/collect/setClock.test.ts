@@ -26,8 +26,8 @@ function fleet() {
   return { clock, proxmox, reader, collector, look };
 }
 
-describe('a machine whose time is set back by an hour', () => {
-  it('does not take an old picture for a fresh one', async () => {
+describe('after the system clock is set back by an hour, the collector', () => {
+  it('does not treat old data as fresh', async () => {
     const { clock, proxmox, collector, look } = fleet();
     await look();
     await clock.advance(60_000);
@@ -38,7 +38,7 @@ describe('a machine whose time is set back by an hour', () => {
     collector.dispose();
   });
 
-  it('tries a cluster that failed again after the usual pause', async () => {
+  it('retries a failed cluster after the normal backoff', async () => {
     const { clock, proxmox, collector, look } = fleet();
     proxmox.dead = failure('hostNotFound');
     assert.equal((await look())?.error?.code, 'hostNotFound');
@@ -50,7 +50,7 @@ describe('a machine whose time is set back by an hour', () => {
     collector.dispose();
   });
 
-  it('looks at an endpoint that failed again after the usual pause', async () => {
+  it('probes a failed endpoint after the normal backoff', async () => {
     const clock = new FakeClock();
     const [first, second] = [new FakeProxmox(), new FakeProxmox()];
     const { endpoints } = readerOver([first, second], clock);
@@ -65,8 +65,8 @@ describe('a machine whose time is set back by an hour', () => {
   });
 });
 
-describe('what lasts while the time is set back by an hour', () => {
-  it('goes on from where it was: a lost node, the way of its guest, a list that fails', async () => {
+describe('durations after the system clock is set back by an hour', () => {
+  it('stay correct for an offline node, an HA resource and a failing list', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const lost = rowsOf(cluster.lists['/cluster/status']).find(({ name }) => name === 'n3');
@@ -96,7 +96,7 @@ describe('what lasts while the time is set back by an hour', () => {
     );
   });
 
-  it('does so while the cluster answers nothing', async () => {
+  it('stay correct while the cluster is unreachable', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     cluster.proxmox.dead = failure('connectionRefused');
@@ -111,11 +111,11 @@ describe('what lasts while the time is set back by an hour', () => {
   });
 });
 
-describe('a machine that slept', () => {
-  it('does not take the picture from before for a fresh one', async () => {
+describe('after the machine sleeps, the collector', () => {
+  it('does not treat old data as fresh', async () => {
     const { clock, proxmox, collector, look } = fleet();
     await look();
-    // The monotonic clock stands still meanwhile.
+    // The monotonic clock stops during sleep.
     clock.set(hourMs);
     proxmox.calls.length = 0;
     await look();

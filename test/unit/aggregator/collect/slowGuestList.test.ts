@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { clusterRecordMessages } from '../../../../src/aggregator/model/clusterRecordMessages.ts';
 import { CollectedCluster, FakeProxmox, failure, healthyLists, never, rowsOf } from './harness.ts';
 
-/** The node dies, as the others tell it. */
+/** Makes the other nodes report this node as offline and fenced. */
 function loseNode(lists: ReturnType<typeof healthyLists>, name: string): void {
   for (const row of rowsOf(lists['/cluster/status'])) if (row.name === name) row.online = 0;
   lists['/cluster/ha/status/manager_status'] = {
@@ -9,12 +10,12 @@ function loseNode(lists: ReturnType<typeof healthyLists>, name: string): void {
   };
 }
 
-describe('a cluster whose list of guests cannot be read', () => {
+describe('a cluster whose guest list cannot be read', () => {
   for (const [how, answer] of [
     ['fails', failure('timeout')],
     ['hangs', never],
   ] as const) {
-    it(`is live, and tells the loss of a node and its fencing as any other (the list ${how})`, async () => {
+    it(`still reports a node failure and its fencing (the list ${how})`, async () => {
       const cluster = new CollectedCluster();
       await cluster.round();
       cluster.lists['/cluster/resources'] = answer;
@@ -39,8 +40,8 @@ describe('a cluster whose list of guests cannot be read', () => {
   }
 });
 
-describe('an upgrade of a cluster node by node', () => {
-  it('keeps the rules while a node answers that does not know them yet, and drops them when they are deleted', async () => {
+describe('a rolling upgrade', () => {
+  it('keeps the rules while an older node responds, and drops them when they are deleted', async () => {
     const [newer, older] = [new FakeProxmox(), new FakeProxmox(healthyLists(), 'n2:8006')];
     older.lists['/version'] = { version: '8.4.14' };
     older.lists['/cluster/ha/rules'] = failure('httpError', 'not implemented', 501);
@@ -53,7 +54,7 @@ describe('an upgrade of a cluster node by node', () => {
     assert.equal(cluster.cluster.pveVersion, '8.4.14');
     assert.equal(cluster.records.rules.length, 1);
     assert.equal(cluster.section('haRules').state, 'failed');
-    assert.match(cluster.section('haRules').error?.message ?? '', /older version/);
+    assert.equal(cluster.section('haRules').error?.message, clusterRecordMessages.olderNode());
     assert.equal(cluster.cluster.freshness.error, null);
     older.lists['/cluster/ha/rules'] = [];
     await cluster.round();

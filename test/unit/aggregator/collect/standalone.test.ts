@@ -5,8 +5,8 @@ import { CollectedCluster, failure, rowsOf } from './harness.ts';
 const lone = { type: 'node', id: 'node/n1', name: 'n1', nodeid: 0, ip: '10.0.0.1', local: 1, online: 1 };
 const row = { version: null, quorate: null, level: null, id: null, ip: null, online: true, nodes: null };
 
-describe('a node that stands alone', () => {
-  it('is known by node id 0, as the local one, with nothing left out', async () => {
+describe('a standalone node', () => {
+  it('is recognized by a single local row with node ID 0', async () => {
     const cluster = new CollectedCluster();
     cluster.lists['/cluster/status'] = [lone];
     await cluster.round();
@@ -16,7 +16,7 @@ describe('a node that stands alone', () => {
     );
   });
 
-  it('has no failure left of votes and device, which are asked for before it is known to stand alone', async () => {
+  it('clears earlier failures of the votes and quorum device lists', async () => {
     const cluster = new CollectedCluster();
     cluster.lists['/cluster/status'] = [lone];
     cluster.lists['/cluster/config/nodes'] = failure('timeout');
@@ -34,13 +34,13 @@ describe('a node that stands alone', () => {
 
   const partial: readonly (readonly [what: string, rows: readonly unknown[]])[] = [
     ['lacks its node id', [{ ...lone, nodeid: undefined }]],
-    ['has the node id of a member', [{ ...lone, nodeid: 3 }]],
-    ['is not said to be local', [{ ...lone, local: undefined }]],
-    ['came with rows that are no objects', [lone, 'x', 'y']],
-    ['came with a row that cannot be understood', [lone, { type: 5 }]],
+    ['has a nonzero node ID', [{ ...lone, nodeid: 3 }]],
+    ['is not marked as local', [{ ...lone, local: undefined }]],
+    ['comes with entries that are not objects', [lone, 'x', 'y']],
+    ['comes with a malformed row', [lone, { type: 5 }]],
   ];
   for (const [what, rows] of partial) {
-    it(`is not seen in a lone row that ${what}`, async () => {
+    it(`is not assumed for a single row that ${what}`, async () => {
       const cluster = new CollectedCluster();
       cluster.lists['/cluster/status'] = rows;
       const status = rowsOf(cluster.lists['/cluster/ha/status/current']);
@@ -50,7 +50,7 @@ describe('a node that stands alone', () => {
     });
   }
 
-  it('does not stand for a cluster that was seen before, by one odd reply', async () => {
+  it('does not replace a known cluster after one response', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const whole = cluster.lists['/cluster/status'];
@@ -64,7 +64,7 @@ describe('a node that stands alone', () => {
     assert.equal(cluster.cluster.freshness.error, null);
   });
 
-  it('is believed when it goes on saying so, because a node can leave its cluster', async () => {
+  it('is accepted after repeated responses, because a node can leave its cluster', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     cluster.lists['/cluster/status'] = [lone];
@@ -75,7 +75,7 @@ describe('a node that stands alone', () => {
     assert.deepEqual([cluster.cluster.mode, cluster.records.nodes.length], ['standalone', 1]);
   });
 
-  it('is never made of a cluster by rows that are missing, however often', async () => {
+  it('is never inferred from an incomplete status', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     cluster.lists['/cluster/status'] = [{ ...lone, nodeid: 1 }];
@@ -88,7 +88,7 @@ describe('a node that stands alone', () => {
 describe('the mode badge', () => {
   const node = (name: string, nodeid = 1) => ({ ...row, type: 'node', name, nodeid, local: true });
   const named = { ...row, type: 'cluster', name: 'c', nodeid: null, local: null };
-  it('says standalone for a cluster of one node, which still has a quorum of its own', async () => {
+  it('is standalone for a single-node cluster, which still has quorum', async () => {
     assert.equal(clusterBadge([named, node('a')], 0), 'standalone');
     assert.equal(isStandalone([named, node('a')], 0), false);
     const cluster = new CollectedCluster();
@@ -100,7 +100,7 @@ describe('the mode badge', () => {
     assert.deepEqual([mode, quorum.state, quorum.expectedVotes], ['standalone', 'notQuorate', 1]);
   });
 
-  it('says undefined for several nodes without a cluster, and cluster when one of its rows was left out', () => {
+  it('is undefined for several nodes without a cluster row, and cluster if a node row is missing', () => {
     assert.equal(clusterBadge([node('a'), node('b', 2)], 0), 'undefined');
     assert.equal(clusterBadge([named, node('a')], 1), 'cluster');
     assert.equal(clusterBadge([{ ...named, nodes: 3 }, node('a')], 0), 'cluster');

@@ -4,7 +4,7 @@ import type { HttpFailureCode } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { CollectedCluster, FakeProxmox, failure, type ListPath, readerOver, rowsOf } from './harness.ts';
 
-/** Failures that may be of one list alone, as of a proxy rule or a defect behind it. */
+/** Failures that can affect a single list, for example through a proxy rule. */
 const ofOneList: readonly HttpFailureCode[] = [
   'timeout',
   'connectionReset',
@@ -27,7 +27,7 @@ async function turns(): Promise<void> {
 
 describe('a list that fails', () => {
   for (const code of ofOneList) {
-    it(`with ${code} leaves the other lists of its cluster alone`, async () => {
+    it(`with ${code} does not affect the other lists`, async () => {
       const proxmox = new FakeProxmox();
       const reader = readerOver([proxmox]);
       proxmox.lists['/cluster/ha/rules'] = failure(code);
@@ -40,7 +40,7 @@ describe('a list that fails', () => {
       assert.equal((await reader.read('status')).state, 'read');
     });
 
-    it(`with ${code} stands for the cluster when another one fails as well`, async () => {
+    it(`with ${code} fails the cluster if another list fails too`, async () => {
       const proxmox = new FakeProxmox();
       const reader = readerOver([proxmox]);
       proxmox.dead = failure(code);
@@ -51,7 +51,7 @@ describe('a list that fails', () => {
   }
 
   for (const code of ofTheAddress) {
-    it(`with ${code} stands for the cluster at once`, async () => {
+    it(`with ${code} fails the cluster immediately`, async () => {
       const proxmox = new FakeProxmox();
       const reader = readerOver([proxmox]);
       proxmox.dead = failure(code);
@@ -61,7 +61,7 @@ describe('a list that fails', () => {
     });
   }
 
-  it('stands for nothing any more once a list was answered', async () => {
+  it('no longer fails the cluster after any response', async () => {
     const proxmox = new FakeProxmox();
     const reader = readerOver([proxmox]);
     proxmox.dead = failure('timeout');
@@ -72,7 +72,7 @@ describe('a list that fails', () => {
     assert.equal(reader.standingFailure, null);
   });
 
-  it('with a refused credential stands for the cluster only when status or version is refused too', async () => {
+  it('with a rejected credential fails the cluster only if the status or version is rejected too', async () => {
     const proxmox = new FakeProxmox();
     const reader = readerOver([proxmox]);
     for (const path of ['/cluster/ha/rules', '/cluster/ha/groups'] as const satisfies ListPath[])
@@ -86,7 +86,7 @@ describe('a list that fails', () => {
     assert.equal((reader.standingFailure as FleetError | null)?.code, 'unauthorized');
   });
 
-  it('with a refused credential does not make its cluster one that is read rarely', async () => {
+  it('with a rejected credential does not trigger the long backoff by itself', async () => {
     const cluster = new CollectedCluster();
     cluster.lists['/cluster/ha/status/current'] = failure('unauthorized', 'no', 401);
     assert.equal((await cluster.round()).outcome, 'partial');
@@ -94,7 +94,7 @@ describe('a list that fails', () => {
     assert.equal((await cluster.round()).outcome, 'refused');
   });
 
-  it('leaves no failure behind once nobody needs it, as the manager status after a maintenance', async () => {
+  it('leaves no error once the list is no longer needed', async () => {
     const cluster = new CollectedCluster();
     const [node] = rowsOf(cluster.lists['/cluster/resources']);
     if (node !== undefined) node.hastate = 'maintenance';
@@ -108,7 +108,7 @@ describe('a list that fails', () => {
     assert.equal(cluster.section('managerStatus').error, null);
   });
 
-  it('is counted in the picture of the very round that failed, so that nobody sees an error beside no failure', async () => {
+  it('increments the failure count in the same round', async () => {
     const cluster = new CollectedCluster();
     assert.equal((await cluster.round()).outcome, 'good');
     cluster.proxmox.dead = failure('unauthorized', 'no', 401);

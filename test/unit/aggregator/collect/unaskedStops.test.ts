@@ -16,7 +16,7 @@ const task = (type: string, vmid: number | null, over: Partial<SeenTask> = {}): 
   ...over,
 });
 
-/** Two guests run, and 101 is off a moment later. */
+/** Returns a detector that saw two running guests, of which 101 then stopped. */
 function stopped(): UnaskedStops {
   const stops = new UnaskedStops();
   const other = buildGuest(102);
@@ -25,14 +25,14 @@ function stopped(): UnaskedStops {
   return stops;
 }
 
-describe('guests that went off by themselves', () => {
+describe('unexpected stops', () => {
   const foundWith = (...tasks: SeenTask[]) => {
     const stops = stopped();
     stops.judge(tasks, stopMs + 20_000);
     return stops.list.map(({ vmid }) => vmid);
   };
 
-  it('are known once the tasks were read that may explain it', () => {
+  it('are reported once a stop task would have been listed', () => {
     const stops = stopped();
     assert.deepEqual(stops.list, []);
     stops.judge([], stopMs + 1_000);
@@ -41,7 +41,7 @@ describe('guests that went off by themselves', () => {
     assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs }]);
   });
 
-  it('are known as soon when the time is set back meanwhile', () => {
+  it('are not delayed when the clock is set back', () => {
     const stops = stopped();
     const hourMs = 3_600_000;
     stops.move(-hourMs);
@@ -49,7 +49,7 @@ describe('guests that went off by themselves', () => {
     assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs - hourMs }]);
   });
 
-  it('are none that a task stopped, alone or with its node', () => {
+  it('exclude guests that a task stopped, individually or with their node', () => {
     assert.deepEqual(foundWith(task('qmshutdown', 101)), []);
     assert.deepEqual(foundWith(task('stopall', null)), []);
     assert.deepEqual(foundWith(task('qmstart', 101)), [101]);
@@ -58,7 +58,7 @@ describe('guests that went off by themselves', () => {
     assert.deepEqual(foundWith(task('qmstop', 101, { startMs: 1, endMs: 2 })), [101]);
   });
 
-  it('are none of a node that was shut down, however long it took to come back', () => {
+  it('exclude guests of a node that was shut down, however long it was offline', () => {
     const minuteMs = 60_000;
     const stops = new UnaskedStops();
     const see = (status: string, agoMs: number): void =>
@@ -73,7 +73,7 @@ describe('guests that went off by themselves', () => {
     assert.deepEqual(stops.list, []);
   });
 
-  describe('during a backup job of their node', () => {
+  describe("during a backup job on the guest's node", () => {
     const job = task('vzdump', null, { startMs: stopMs - 3_600_000, endMs: null });
     let stops: UnaskedStops;
     beforeEach(() => {
@@ -86,14 +86,14 @@ describe('guests that went off by themselves', () => {
       return stops.list.length;
     };
 
-    it('are known after a minute, while the job goes on', () => {
+    it('are reported after a minute, while the job continues', () => {
       assert.deepEqual(
         [see(-7_200, 'running'), see(0, 'stopped'), see(59, 'stopped'), see(60, 'stopped')],
         [0, 0, 0, 1],
       );
     });
 
-    it('are none that it holds, until it has let go of one without starting it', () => {
+    it('exclude a locked guest until the job releases it without starting it', () => {
       see(-7_200, 'running');
       assert.deepEqual(
         [
@@ -106,7 +106,7 @@ describe('guests that went off by themselves', () => {
       );
     });
 
-    it('are none that ran only to be read', () => {
+    it('exclude a guest that ran only for the backup', () => {
       assert.deepEqual(
         [see(-7_200, 'stopped'), see(-100, 'running'), see(0, 'stopped'), see(900, 'stopped')],
         [0, 0, 0, 0],
@@ -114,7 +114,7 @@ describe('guests that went off by themselves', () => {
     });
   });
 
-  describe('while nobody looked', () => {
+  describe('during a gap in polling', () => {
     const hourMs = 3_600_000;
     const night = (...tasks: SeenTask[]) => {
       const stops = new UnaskedStops();
@@ -125,12 +125,12 @@ describe('guests that went off by themselves', () => {
     };
     const at = (agoMs: number) => ({ startMs: stopMs - agoMs, endMs: stopMs - agoMs + 1_000 });
 
-    it('are none that a task of that time stopped', () => {
+    it('exclude guests that a task stopped during the gap', () => {
       assert.deepEqual(night(task('qmshutdown', 101, at(4 * hourMs))), []);
       assert.deepEqual(night(task('qmshutdown', 101, at(10 * hourMs))), [101]);
     });
 
-    it('are not known where the list of tasks does not reach back that far', () => {
+    it('are not reported if the task list does not cover the gap', () => {
       const busy = Array.from({ length: 25 }, (_, index) => task('qmstart', 200 + index, at(hourMs)));
       assert.deepEqual(night(...busy), []);
       assert.deepEqual(night(...busy, task('qmstart', 300, at(10 * hourMs))), [101]);
@@ -138,7 +138,7 @@ describe('guests that went off by themselves', () => {
     });
   });
 
-  it('are those of a node that came back without them, and none that were off before', () => {
+  it('include guests that did not return with their node, but not those that were already stopped', () => {
     const stops = new UnaskedStops();
     const off = buildGuest(102, { status: 'stopped' });
     stops.look([buildGuest(101), off], 0, 0);
@@ -153,7 +153,7 @@ describe('guests that went off by themselves', () => {
     assert.deepEqual(stops.list, []);
   });
 
-  it('are forgotten with the guest', () => {
+  it('are dropped when the guest is deleted', () => {
     const stops = stopped();
     stops.judge([], stopMs + 20_000);
     stops.look([buildGuest(102)], stopMs + 30_000, stopMs + 30_000);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { CollectedCluster, type ListPath } from './harness.ts';
 
-/** Rows whose identity is no text, so that nothing can be made of them. */
+/** Rows without a valid type, which cannot be parsed. */
 const unreadable = [{ type: 7 }, { type: [] }, 'text', null];
 
-describe('an answer of which nothing can be understood', () => {
+describe('a response with only malformed rows', () => {
   const lists = [
     ['/cluster/status', 'status', 'nodes', 3],
     ['/cluster/resources', 'resources', 'guests', 2],
@@ -13,7 +13,7 @@ describe('an answer of which nothing can be understood', () => {
     ['/cluster/ha/rules', 'haRules', 'rules', 1],
   ] as const satisfies readonly (readonly [ListPath, ...unknown[]])[];
   for (const [path, section, list, count] of lists) {
-    it(`of ${path} is a failure that keeps the rows of before`, async () => {
+    it(`from ${path} is a failure that keeps the previous rows`, async () => {
       const cluster = new CollectedCluster();
       await cluster.round();
       const { readAtMs } = cluster.section(section);
@@ -26,7 +26,7 @@ describe('an answer of which nothing can be understood', () => {
     });
   }
 
-  it('of a vital list is no good read of the cluster', async () => {
+  it('from a quorum list does not count as a successful poll', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     const { lastSuccessMs } = cluster.cluster.freshness;
@@ -41,7 +41,7 @@ describe('an answer of which nothing can be understood', () => {
     ['/cluster/resources', 'resources'],
     ['/cluster/ha/status/current', 'haStatus'],
   ] as const) {
-    it(`is an empty ${path} as well, because Proxmox always lists its own node there`, async () => {
+    it(`includes an empty ${path}, because Proxmox always lists the responding node`, async () => {
       const cluster = new CollectedCluster();
       await cluster.round();
       cluster.lists[path] = [];
@@ -52,7 +52,7 @@ describe('an answer of which nothing can be understood', () => {
     });
   }
 
-  it('is none when a list that may be empty is empty', async () => {
+  it('does not include a legitimately empty list', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     cluster.lists['/cluster/ha/rules'] = [];
@@ -61,7 +61,7 @@ describe('an answer of which nothing can be understood', () => {
     assert.deepEqual(cluster.records.rules, []);
   });
 
-  it('costs the guests their news only, when the nodes beside them can be read', async () => {
+  it('for guests still updates the nodes', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     cluster.lists['/cluster/resources'] = [
@@ -74,7 +74,7 @@ describe('an answer of which nothing can be understood', () => {
     assert.equal(cluster.records.nodes.find(({ name }) => name === 'n2')?.haState, 'fence');
   });
 
-  it('counts rows that do not say what they are about as left out', async () => {
+  it('counts rows without a valid ID as dropped', async () => {
     const cluster = new CollectedCluster();
     cluster.lists['/cluster/ha/status/current'] = [
       { id: 'quorum', type: 'quorum', node: 'n1', quorate: 1 },

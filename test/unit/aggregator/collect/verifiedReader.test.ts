@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
 import { VerifiedReader } from '../../../../src/aggregator/collect/verifiedReader.ts';
 import type { Reading } from '../../../../src/aggregator/collector.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { FakeProxmox, failure, healthyLists, never, readerOver, rowsOf } from './harness.ts';
 
-/** One endpoint per node of a cluster, and a reader that nothing else reads beside. */
+/** Creates a reader over a cluster with one endpoint per node and no polling. */
 function cluster() {
   const clock = new FakeClock();
   const nodes = ['n1', 'n2', 'n3'].map((name) => {
@@ -25,8 +27,8 @@ function cutOff(proxmox: FakeProxmox | undefined): void {
 const toldBy = (reading: Reading): unknown =>
   reading.state === 'read' ? reading.rows[0]?.told_by : reading.state;
 
-describe('a cluster that is only asked now and then', () => {
-  it('is read from a node with quorum when the preferred one has none', async () => {
+describe('VerifiedReader', () => {
+  it('switches to a node with quorum if the preferred one has none', async () => {
     const { clock, nodes, reader } = cluster();
     assert.equal(toldBy(await reader.read('nodes')), 'n1');
     cutOff(nodes[0]);
@@ -35,16 +37,16 @@ describe('a cluster that is only asked now and then', () => {
     assert.equal(toldBy(await reader.read('nodes')), 'n2');
   });
 
-  it('is read from the node that answered when none has quorum', async () => {
+  it('keeps the preferred node if none has quorum', async () => {
     const { nodes, reader } = cluster();
     for (const node of nodes) cutOff(node);
     assert.equal(toldBy(await reader.read('nodes')), 'n1');
   });
 
-  it('costs one call more for all lists of a request together, and of those that follow at once', async () => {
+  it('adds one verification request for concurrent and consecutive reads', async () => {
     const { nodes, reader } = cluster();
     await Promise.all([reader.read('haStatus'), reader.read('haResources'), reader.read('nodes')]);
-    // Once ever there is a call for the cluster's authority, which tells its addresses from those of others.
+    // There is also a one-time request for the cluster's CA.
     assert.deepEqual(
       nodes.map(({ calls }) => calls.length),
       [5, 0, 0],
@@ -53,7 +55,7 @@ describe('a cluster that is only asked now and then', () => {
     assert.equal(nodes[0]?.calls.length, 6);
   });
 
-  it('costs three calls for a summary, also after a pause: the HA status judges as well as the status does', async () => {
+  it('needs only three requests for a summary, because the HA status verifies the cluster', async () => {
     const { clock, nodes, reader } = cluster();
     const lists = ['haStatus', 'haResources', 'haGroups', 'haRules'] as const;
     const summary = () => Promise.all(lists.map((list) => reader.read(list)));
@@ -76,7 +78,7 @@ describe('a cluster that is only asked now and then', () => {
     assert.equal(toldBy(await reader.read('nodes')), 'n2');
   });
 
-  it('tells its rules at once when it was upgraded meanwhile', async () => {
+  it('returns the rules immediately after an upgrade', async () => {
     const { clock, nodes, reader } = cluster();
     const lists = ['haGroups', 'haRules'] as const;
     for (const node of nodes) {
@@ -92,7 +94,7 @@ describe('a cluster that is only asked now and then', () => {
     assert.deepEqual(await states(), ['movedToRules', 'read']);
   });
 
-  it('is asked for groups that have become rules only now and then, and at once when it failed meanwhile', async () => {
+  it('rechecks migrated groups only occasionally, or after a failure', async () => {
     const { clock, nodes, reader } = cluster();
     const asked = (): number => nodes[0]?.calls.filter((path) => path === '/cluster/ha/groups').length ?? 0;
     for (const _ of [1, 2]) assert.equal((await reader.read('haGroups')).state, 'movedToRules');
@@ -105,7 +107,7 @@ describe('a cluster that is only asked now and then', () => {
     assert.equal((await reader.read('haGroups')).state, 'failed');
   });
 
-  it('has its new name after five minutes', async () => {
+  it('picks up a new cluster name after five minutes', async () => {
     const { clock, nodes, raw, reader } = cluster();
     assert.equal(await raw.name(), 'c1');
     await clock.advance(5 * 60_000);
@@ -114,7 +116,7 @@ describe('a cluster that is only asked now and then', () => {
     assert.equal(await raw.name(), 'renamed');
   });
 
-  it('is not read from an address that leads to another cluster by now', async () => {
+  it('rejects an address that now leads to another cluster', async () => {
     const clock = new FakeClock();
     const proxmox = new FakeProxmox();
     const reader = new VerifiedReader(readerOver([proxmox], clock), clock);
@@ -122,10 +124,13 @@ describe('a cluster that is only asked now and then', () => {
     proxmox.lists = healthyLists('OTHER', ['o1', 'o2']);
     await clock.advance(2_000);
     const reading = await reader.read('haResources');
-    assert.match(reading.state === 'failed' ? reading.error.message : reading.state, /another cluster/);
+    assert.match(
+      reading.state === 'failed' ? reading.error.message : reading.state,
+      messagePattern(collectMessages.wrongCluster),
+    );
   });
 
-  it('waits 300 ms for a status that hangs, and not at all once that is known', async () => {
+  it('waits 300ms for a hanging status, and not at all once it is known to fail', async () => {
     const { clock, nodes, reader } = cluster();
     let fail: (error: Error) => void = () => undefined;
     const hanging = new Promise((_resolve, reject) => {

@@ -3,8 +3,8 @@ import { CollectedCluster, failure, rowsOf } from './harness.ts';
 
 const path = '/cluster/config/nodes';
 
-describe('votes of the members', () => {
-  it('are one where the configuration does not name a number, and zero where it says zero', async () => {
+describe('node votes', () => {
+  it('default to one, and can be zero', async () => {
     const cluster = new CollectedCluster();
     cluster.lists[path] = [
       { node: 'n1' },
@@ -21,7 +21,7 @@ describe('votes of the members', () => {
   });
 
   for (const votes of ['many', -1, '-1', 0.5, null, {}, true]) {
-    it(`are not told when one of them is ${JSON.stringify(votes)}`, async () => {
+    it(`are unknown if one of them is ${JSON.stringify(votes)}`, async () => {
       const cluster = new CollectedCluster();
       const [first] = rowsOf(cluster.lists[path]);
       if (first !== undefined) first.quorum_votes = votes;
@@ -35,7 +35,7 @@ describe('votes of the members', () => {
     });
   }
 
-  it('are not those of a configuration that has changed since they were read', async () => {
+  it('are unknown after a configuration change until they are read again', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     assert.equal(cluster.cluster.quorum.margin, 1);
@@ -55,7 +55,7 @@ describe('votes of the members', () => {
     assert.equal(cluster.cluster.quorum.expectedVotes, 6);
   });
 
-  it('stay while the configuration cannot be read but is still the same', async () => {
+  it('are kept while the configuration is unreadable but unchanged', async () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     cluster.lists[path] = failure('httpError', 'no', 500);

@@ -3,13 +3,15 @@ import { EventEmitter } from 'node:events';
 import type { WebSocket } from 'ws';
 import type { IntentCluster } from '../../../../src/aggregator/changes/intentCluster.ts';
 import { IntentRefusal } from '../../../../src/aggregator/changes/intentRefusal.ts';
+import { consoleProxyMessages } from '../../../../src/aggregator/consoleProxy/consoleProxyMessages.ts';
 import { type ConsoleActor, ConsoleService } from '../../../../src/aggregator/consoleProxy/consoleService.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import type { PveConsole } from '../../../../src/pve/pveConsole.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 
-/** A websocket that nobody is behind. */
+/** A WebSocket stub without a peer. */
 class FakeSocket extends EventEmitter {
   readonly readyState = 1;
   readonly bufferedAmount = 0;
@@ -58,9 +60,9 @@ function harness() {
   };
   const state = {
     answers,
-    /** What Proxmox makes of a console, while set. */
+    /** While set, Proxmox fails to open consoles with this error. */
     refusal: null as HttpFailure | null,
-    /** Resolves before a console is open. */
+    /** Opening a console waits for this promise. */
     opening: Promise.resolve(),
     isJournalAway: false,
     allowsWrites: true,
@@ -110,7 +112,7 @@ function harness() {
         written.push({ action, result, message: message ?? null });
       },
       async event({ action, result, message }) {
-        if (state.isJournalAway) throw new Error('the store is away');
+        if (state.isJournalAway) throw new Error('the store is unreachable');
         written.push({ action, result, message: message ?? null });
       },
     },
@@ -132,7 +134,7 @@ function harness() {
 const mira: ConsoleActor = { actor: 'mira', keyId: 'k1' };
 
 describe('opening consoles', () => {
-  it('says plainly that Proxmox opens one for users only, not for API tokens', async () => {
+  it('explains that an older Proxmox version does not accept API tokens', async () => {
     const { state, refusal, written } = harness();
     state.refusal = new HttpFailure(
       'httpError',
@@ -142,20 +144,22 @@ describe('opening consoles', () => {
     );
     const { reason, detail } = await refusal({ node: 'n1' });
     assert.equal(reason, 'token_not_allowed');
-    assert.match(detail, /pve-manager 9\.0\.13.*n1:8006.*password/);
+    assert.ok(detail.includes(consoleProxyMessages.nodeShellVersion()), detail);
+    assert.ok(detail.endsWith(consoleProxyMessages.upgradeNode({ endpoint: 'n1:8006' })), detail);
     assert.deepEqual(written.at(-1)?.result, 'failed');
   });
 
-  it('names the right that the token of the cluster lacks', async () => {
+  it("names the privilege that the cluster's token lacks", async () => {
     const { state, refusal } = harness();
     const lacking = 'Permission check failed (/vms/201, VM.Console)';
     state.refusal = new HttpFailure('forbidden', 'n1:8006', lacking, { httpStatus: 403 });
     const { reason, detail } = await refusal({ vmid: 201 });
     assert.equal(reason, 'proxmox_permission_missing');
-    assert.match(detail, /VM\.Console\)\. Give the token of this cluster VM\.Console on guests/);
+    assert.match(detail, messagePattern(consoleProxyMessages.proxmoxFailed, { reason: lacking }));
+    assert.ok(detail.endsWith(consoleProxyMessages.grantPrivileges()), detail);
   });
 
-  it('tells a guest that moved from a node that does not answer', async () => {
+  it('distinguishes a migrated guest from an unresponsive node', async () => {
     const { state, refusal } = harness();
     const path = '/nodes/n1/lxc/201/status/current';
     state.answers[path] = new HttpFailure(
@@ -170,9 +174,10 @@ describe('opening consoles', () => {
     });
     const { reason, detail } = await refusal({ vmid: 201 });
     assert.equal(reason, 'node_unreachable');
-    assert.match(
+    const guest = consoleProxyMessages.guestInCluster({ guest: 'CT 201 (dns)', cluster: 'lab' });
+    assert.equal(
       detail,
-      /^lab\/ct 201 dns is on n1 of lab, which does not answer for it: No route to host\./,
+      consoleProxyMessages.nodeUnreachable({ guest, node: 'n1', reason: 'No route to host' }),
     );
     assert.equal((await refusal({ node: 'n2' })).reason, 'node_offline');
     state.answers['/cluster/resources?type=vm'] = new HttpFailure(
@@ -183,7 +188,7 @@ describe('opening consoles', () => {
     assert.equal((await refusal({ vmid: 201 })).reason, 'cluster_unreachable');
   });
 
-  it('closes one that nobody comes to see', async () => {
+  it('closes a console whose client never connects', async () => {
     const { clock, service, sockets, written } = harness();
     const { console_id } = await service.open({ vmid: 201 }, mira);
     assert.ok(service.awaits(console_id, 'k1') && !service.awaits(console_id, 'k2'));
@@ -193,11 +198,14 @@ describe('opening consoles', () => {
     assert.deepEqual(written.at(-1), {
       action: 'console_close',
       result: 'succeeded',
-      message: 'Nobody came to see it. It was open for 10 s.',
+      message: consoleProxyMessages.sessionEnded({
+        reason: consoleProxyMessages.neverConnected(),
+        duration: '10s',
+      }),
     });
   });
 
-  it('closes one whose visitor no longer answers', async () => {
+  it('closes a console whose client stops responding', async () => {
     const { clock, service, written } = harness();
     const visitor = new FakeSocket();
     service.join((await service.open({ vmid: 201 }, mira)).console_id, visitor as unknown as WebSocket);
@@ -209,7 +217,7 @@ describe('opening consoles', () => {
     assert.equal(written.at(-1)?.action, 'console_close');
   });
 
-  it('closes those of a cluster to which writes are turned off', async () => {
+  it('closes the consoles of a cluster when writes are disabled', async () => {
     const { clock, service, state, sockets, written } = harness();
     const visitor = new FakeSocket();
     service.join((await service.open({ vmid: 201 }, mira)).console_id, visitor as unknown as WebSocket);
@@ -218,19 +226,22 @@ describe('opening consoles', () => {
     state.allowsWrites = false;
     clock.set(-3_600_000);
     await clock.advance(5_000);
-    assert.deepEqual(visitor.closedWith, [4002, 'Writes were turned off.']);
+    assert.deepEqual(visitor.closedWith, [4002, consoleProxyMessages.writesDisabled()]);
     assert.ok(sockets[0]?.closedWith !== null);
-    assert.equal(written.at(-1)?.message, 'Writes were turned off. It was open for 10 s.');
+    assert.equal(
+      written.at(-1)?.message,
+      consoleProxyMessages.sessionEnded({ reason: consoleProxyMessages.writesDisabled(), duration: '10s' }),
+    );
   });
 
-  it('opens none for a key that is revoked meanwhile', async () => {
+  it('closes a console whose key is revoked while it is opening', async () => {
     const { service, state, sockets, written } = harness();
     let open = (): void => undefined;
     state.opening = new Promise((resolve) => {
       open = resolve;
     });
     const opening = service.open({ vmid: 201 }, mira);
-    const refused = assert.rejects(opening, /console_closed/);
+    const refused = assert.rejects(opening, { reason: 'console_closed' });
     await new Promise(setImmediate);
     service.endConsolesOfKey('k1');
     open();
@@ -247,7 +258,7 @@ describe('opening consoles', () => {
     );
   });
 
-  it('writes down that it was closed once the store is back', async () => {
+  it('journals the end of a session once the store recovers', async () => {
     const { clock, service, state, written } = harness();
     await service.open({ vmid: 201 }, mira);
     state.isJournalAway = true;
@@ -256,6 +267,9 @@ describe('opening consoles', () => {
     assert.ok(!written.some(({ action }) => action === 'console_close'));
     state.isJournalAway = false;
     await clock.advance(10_000);
-    assert.equal(written.at(-1)?.message, 'The key was revoked. It was open for 0 s.');
+    assert.equal(
+      written.at(-1)?.message,
+      consoleProxyMessages.sessionEnded({ reason: consoleProxyMessages.keyRevoked(), duration: '0s' }),
+    );
   });
 });

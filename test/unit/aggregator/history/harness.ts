@@ -14,7 +14,7 @@ import { readingOf } from '../../../support/readings.ts';
 
 export const roundMs = 5_000;
 
-/** A recorder over a fleet of one cluster, `prod`, whose pictures a test gives one after the other. */
+/** A timeline recorder for one cluster, `prod`, whose snapshots the test supplies. */
 export class RecordedFleet {
   readonly clock: FakeClock;
   readonly store: HistoryStore;
@@ -63,7 +63,7 @@ export class RecordedFleet {
     });
   }
 
-  /** A round that read everything: time passes, and the picture becomes the given one. */
+  /** Simulates a successful round that returns these records. */
   async see(records: FleetRecords, afterMs = roundMs): Promise<void> {
     await this.clock.advance(afterMs);
     this.#lastSuccessMs = this.clock.now();
@@ -71,7 +71,7 @@ export class RecordedFleet {
     await this.#publish(records, null);
   }
 
-  /** A round that failed: the picture stays as it was. */
+  /** Simulates a failed round, which keeps the previous records. */
   async fail(records: FleetRecords = this.#records, afterMs = roundMs): Promise<void> {
     await this.clock.advance(afterMs);
     this.#failures += 1;
@@ -103,19 +103,19 @@ export class RecordedFleet {
     await this.recorder.settle();
   }
 
-  /** Everything kept, oldest first. */
+  /** Returns all stored events, oldest first. */
   async events(): Promise<FleetEvent[]> {
     const { events } = await this.store.page({}, null, 1_000);
     return events.reverse();
   }
 
-  /** Like {@link events}, as short texts, without the beginning of the record. */
+  /** Returns {@link events} as short strings, without the initial event. */
   async reported(): Promise<string[]> {
     return (await this.events()).filter(({ detail }) => detail !== 'began').map(brief);
   }
 }
 
-/** `kind subject from@node>to@node`. */
+/** Formats an event as `kind subject from@node>to@node`. */
 export function brief({ kind, subject, from, fromNode, to, node }: FleetEvent): string {
   const side = (state: string | null, at: string | null): string => `${state}${at === null ? '' : `@${at}`}`;
   return `${kind} ${subject} ${side(from, fromNode)}>${side(to, node)}`;
@@ -123,7 +123,7 @@ export function brief({ kind, subject, from, fromNode, to, node }: FleetEvent): 
 
 export type FleetChange = Partial<FleetRecords>;
 
-/** The small healthy cluster `prod` with some lists replaced. */
+/** Returns the small healthy cluster `prod` with some lists replaced. */
 export function fleetWith(change: FleetChange = {}): FleetRecords {
   return { ...buildFleet('prod'), ...change };
 }

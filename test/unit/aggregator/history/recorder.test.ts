@@ -24,25 +24,25 @@ const nodes = ['pve1', 'pve2'].map((name) => buildNode(name));
 const withPve3 = (node: Parameters<typeof buildNode>[1]): FleetRecords =>
   fleetWith({ nodes: [...nodes, buildNode('pve3', node)] });
 
-describe('timeline of a cluster', () => {
+describe("a cluster's timeline", () => {
   let fleet: RecordedFleet;
   beforeEach(async () => {
     fleet = new RecordedFleet();
     await fleet.see(fleetWith());
   });
 
-  /** What is reported when the picture becomes another one. */
+  /** Applies these snapshots and returns all recorded events. */
   const tellAfter = async (...pictures: FleetRecords[]): Promise<string[]> => {
     for (const picture of pictures) await fleet.see(picture);
     return fleet.reported();
   };
 
-  it('loses nothing to a clock that is wrong at the start, and goes on once it is right', async () => {
+  it('loses no events when the clock is wrong at startup', async () => {
     let clock = new FakeClock();
     const rightMs = clock.now();
     const store = memoryHistory(1_000, { now: () => clock.now() });
     const lost = fleetWith({ nodes: [buildNode('pve1'), buildNode('pve2', { online: false })] });
-    /** Starts with a clock of its own, sees one picture and ends. */
+    /** Starts a recorder with its own clock, applies one snapshot and stops. */
     const start = async (startMs: number, picture: FleetRecords): Promise<number> => {
       clock = new FakeClock(startMs);
       const started = new RecordedFleet(store, clock, { clusterTimeMs: rightMs });
@@ -54,10 +54,10 @@ describe('timeline of a cluster', () => {
     const before = await start(rightMs + 60_000, lost);
     const wrong = await start(rightMs + 40 * 86_400_000, fleetWith());
     assert.ok(wrong > before, 'nothing was removed');
-    assert.ok((await start(rightMs + 120_000, lost)) > wrong, 'what happens next is told');
+    assert.ok((await start(rightMs + 120_000, lost)) > wrong, 'later changes are recorded');
   });
 
-  it('removes what is too old by the time of the cluster as well', async () => {
+  it("prunes events that are old by the cluster's clock too", async () => {
     const { store, clock } = fleet;
     const later = new RecordedFleet(store, new FakeClock(clock.now() + 40 * 86_400_000));
     await settle();
@@ -65,7 +65,7 @@ describe('timeline of a cluster', () => {
     await later.recorder.dispose();
   });
 
-  it('begins without events, but says when it began', async () => {
+  it('records only its start time for the first snapshot', async () => {
     assert.deepEqual(
       (await fleet.events()).map(({ kind, subject, from, to, detail }) => [kind, subject, from, to, detail]),
       [['reading', 'reading', null, 'read', 'began']],
@@ -74,7 +74,7 @@ describe('timeline of a cluster', () => {
     assert.deepEqual(await tellAfter(fleetWith(), fleetWith()), []);
   });
 
-  it('tells states and nodes of HA resources, and those that come and go', async () => {
+  it('records HA resources that change, move, appear and disappear', async () => {
     const [first] = buildFleet('prod').resources;
     assert.ok(first);
     const change = (over: Partial<typeof first>): FleetRecords =>
@@ -96,7 +96,7 @@ describe('timeline of a cluster', () => {
     );
   });
 
-  it('tells what somebody wants of a resource and what local managers do, but not that of new ones', async () => {
+  it('records changes of requested and LRM states, but not their initial values', async () => {
     const picture = (
       wanted: string,
       lrm: Parameters<typeof buildLrm>[0],
@@ -122,7 +122,7 @@ describe('timeline of a cluster', () => {
     );
   });
 
-  it('tells run states of guests, made and removed ones', async () => {
+  it('records guests that change status, appear and disappear', async () => {
     const others = [buildGuest(101), buildGuest(102, { node: 'pve2' })];
     assert.deepEqual(
       await tellAfter(
@@ -138,7 +138,7 @@ describe('timeline of a cluster', () => {
     );
   });
 
-  it('keeps the name of a guest that is gone, also where it leaves HA', async () => {
+  it('keeps the name of a removed guest and its HA resource', async () => {
     await fleet.see(
       fleetWith({ guests: [buildGuest(101), buildGuest(103)], resources: [buildResource(101)] }),
     );
@@ -149,7 +149,7 @@ describe('timeline of a cluster', () => {
     ]);
   });
 
-  it('tells nodes that go, are fenced, come back, and are put in maintenance', async () => {
+  it('records nodes that go offline, are fenced, return and enter maintenance', async () => {
     const lost = buildLostNode('pve3', 0);
     assert.deepEqual(
       await tellAfter(
@@ -173,7 +173,7 @@ describe('timeline of a cluster', () => {
     );
   });
 
-  it('takes a cluster that is no longer read for no removed guests, and goes on when it is read again', async () => {
+  it("does not record a removed cluster's guests as removed, and resumes when it is added again", async () => {
     const { taskReads } = fleet;
     assert.deepEqual(await tellAfter(emptyRecords()), []);
     assert.deepEqual(await tellAfter(fleetWith(), withPve3({ online: false })), [
@@ -182,7 +182,7 @@ describe('timeline of a cluster', () => {
     assert.ok(fleet.taskReads > taskReads);
   });
 
-  it('reads tasks after a change, and once more when all that led to it are listed', async () => {
+  it('reads tasks after a change, and again once all related tasks are listed', async () => {
     const quiet = fleetWith();
     const readsOf = async (...pictures: FleetRecords[]): Promise<number[]> => {
       const reads: number[] = [];
@@ -195,12 +195,12 @@ describe('timeline of a cluster', () => {
     };
     assert.deepEqual(await readsOf(...Array(9).fill(quiet)), [0, 0, 1, 0, 0, 0, 0, 0, 1]);
     const lost = withPve3({ online: false });
-    // Two seconds after the last reading it is too early.
+    // Two seconds after the last read is too early.
     await fleet.see(lost, 2_000);
     assert.deepEqual(await readsOf(lost, lost, lost, lost, lost), [1, 0, 1, 0, 0]);
   });
 
-  it('tells master, arming, quorum and quorum device', async () => {
+  it('records the HA master, arm state, quorum and quorum device', async () => {
     const cluster = (over: Parameters<typeof buildCluster>[1]): FleetRecords =>
       fleetWith({ clusters: [buildCluster('prod', over)] });
     const device = { votes: 1, algorithm: null, host: null, rawState: null };
@@ -228,7 +228,7 @@ describe('timeline of a cluster', () => {
     );
   });
 
-  it('tells rules and groups that are made, changed, switched off, infeasible and removed', async () => {
+  it('records rules and groups that are created, changed, disabled, infeasible and removed', async () => {
     const rule = buildRule('db-apart');
     const apart = 'keeps apart vm:101, vm:102';
     assert.deepEqual(
@@ -255,7 +255,7 @@ describe('timeline of a cluster', () => {
     );
   });
 
-  it('tells of a rule or group what it is not known to ask for', async () => {
+  it('marks unknown settings of rules and groups', async () => {
     const home = buildRule('home', { kind: 'nodeAffinity', affinity: 'positive', strict: null });
     assert.deepEqual(
       await tellAfter(
@@ -275,14 +275,14 @@ describe('timeline of a cluster', () => {
     );
   });
 
-  it('says between which moments a change happened', async () => {
+  it('records the interval in which a change happened', async () => {
     const beforeMs = fleet.clock.now();
     await fleet.see(withPve3(buildLostNode('pve3', 0)));
     const event = (await fleet.events()).at(-1);
     assert.deepEqual([event?.afterMs, event?.atMs], [beforeMs, beforeMs + roundMs]);
   });
 
-  describe('when a node is lost', () => {
+  describe('when a node goes offline', () => {
     const picture = (isLost: boolean, status: string, node = 'pve3'): FleetRecords => ({
       ...withPve3(isLost ? buildLostNode('pve3', 0) : {}),
       guests: [
@@ -294,7 +294,7 @@ describe('timeline of a cluster', () => {
     const toldOf103 = async (): Promise<string[]> =>
       (await fleet.events()).filter(({ subject }) => subject === 'guest:103').map(brief);
 
-    it('tells of its guests that they are gone with it, whatever Proxmox repeats, until they are seen again', async () => {
+    it('marks its guests as down until it returns, regardless of their reported status', async () => {
       await fleet.see(picture(false, 'running'));
       await fleet.see(picture(true, 'running'));
       const lostMs = fleet.clock.now();
@@ -309,7 +309,7 @@ describe('timeline of a cluster', () => {
       assert.equal(lost?.atMs, lostMs);
     });
 
-    it('tells of a guest that HA takes to another node', async () => {
+    it('records a guest that HA recovers on another node', async () => {
       await fleet.see(picture(false, 'running'));
       await fleet.see(picture(true, 'running'));
       await fleet.see(picture(true, 'stopped', 'pve2'));
@@ -321,7 +321,7 @@ describe('timeline of a cluster', () => {
       ]);
     });
 
-    it('tells nothing of a guest that was off, and since when that is not known', async () => {
+    it('records nothing for a stopped guest, and dates its next change from the last report', async () => {
       await fleet.see(picture(false, 'stopped'));
       const reportedMs = fleet.clock.now();
       await fleet.see(picture(true, 'stopped'));
@@ -335,7 +335,7 @@ describe('timeline of a cluster', () => {
     });
   });
 
-  it('says of what changed without quorum that it was told last before it was lost', async () => {
+  it('dates changes during a loss of quorum from the last quorate poll', async () => {
     const reportedMs = fleet.clock.now();
     const minority = fleetWith({ clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] });
     await fleet.see(minority);
@@ -351,10 +351,10 @@ describe('timeline of a cluster', () => {
     );
   });
 
-  describe('when reading fails', () => {
-    it('tells that reading is lost and regained, and nothing else', async () => {
+  describe('when polling fails', () => {
+    it('records only the loss and recovery of the connection', async () => {
       await fleet.fail();
-      assert.deepEqual(await fleet.reported(), [], 'one failed round is none');
+      assert.deepEqual(await fleet.reported(), [], 'one failed round is not an event');
       await fleet.fail();
       await fleet.fail();
       const failedMs = fleet.clock.now();
@@ -365,7 +365,7 @@ describe('timeline of a cluster', () => {
       assert.equal(lost?.afterMs, failedMs - 3 * roundMs);
     });
 
-    it('tells what changed meanwhile as seen afterwards', async () => {
+    it('records changes from the outage once it ends', async () => {
       const seenMs = fleet.clock.now();
       await fleet.fail();
       await fleet.fail();
@@ -374,7 +374,7 @@ describe('timeline of a cluster', () => {
       assert.deepEqual([event?.afterMs, event?.atMs], [seenMs, fleet.clock.now()]);
     });
 
-    it('takes no part that could not be read for a change', async () => {
+    it('does not treat a failed list as a change', async () => {
       const sections = Object.fromEntries(
         (['status', 'resources', 'haStatus', 'haRules', 'haResources'] as const).map((name) => [
           name,
@@ -396,9 +396,9 @@ describe('timeline of a cluster', () => {
       assert.deepEqual(await fleet.reported(), []);
     });
 
-    it('tells the hole when nobody asked for a while, once', async () => {
+    it('records a gap in polling once', async () => {
       await fleet.see(fleetWith(), 30_000);
-      assert.deepEqual(await fleet.reported(), [], 'a short pause is none');
+      assert.deepEqual(await fleet.reported(), [], 'a short gap is not an event');
       const lastMs = fleet.clock.now();
       await fleet.see(fleetWith(), 600_000);
       await fleet.see(fleetWith());
@@ -413,8 +413,8 @@ describe('timeline of a cluster', () => {
     });
   });
 
-  describe('what nobody told', () => {
-    it('is no event: quorum, states and nodes that are unknown', async () => {
+  describe('with incomplete data', () => {
+    it('records nothing for unknown quorum, states and nodes', async () => {
       assert.deepEqual(
         await tellAfter(
           fleetWith({
@@ -433,7 +433,7 @@ describe('timeline of a cluster', () => {
       );
     });
 
-    it('is no event when a list misses rows that could not be understood', async () => {
+    it('records no removals from a list with dropped rows', async () => {
       const sections = { haStatus: { droppedRows: 1 }, resources: { droppedRows: 1 } };
       assert.deepEqual(
         await tellAfter(
@@ -448,7 +448,7 @@ describe('timeline of a cluster', () => {
       );
     });
 
-    it('keeps apart what a node without quorum remembers, and nodes it does not see', async () => {
+    it('ignores the stale HA state of a node without quorum, and marks its peers as unseen', async () => {
       const minority = fleetWith({
         clusters: [
           buildCluster('prod', {
@@ -475,8 +475,8 @@ describe('timeline of a cluster', () => {
   });
 });
 
-describe('timeline over a restart', () => {
-  it('repeats nothing, and tells what changed in between', async () => {
+describe('the timeline across a restart', () => {
+  it('repeats no events and records the changes in between', async () => {
     const store = memoryHistory(1_000);
     const first = new RecordedFleet(store);
     await first.see(fleetWith());
@@ -503,14 +503,14 @@ describe('timeline over a restart', () => {
   });
 });
 
-describe('timeline of two aggregators over one store', () => {
-  it('tells each change once, whoever sees it first', async () => {
+describe('the timeline of two aggregators with one store', () => {
+  it('records each change once', async () => {
     const store = memoryHistory(1_000);
     const clock = new FakeClock();
     const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
     for (const fleet of [one, two]) await fleet.see(fleetWith(), 1_000);
     for (const fleet of [one, two]) await fleet.see(withPve3(buildLostNode('pve3', 0)), 1_000);
-    // The second misses the moment at which the node was back.
+    // The second aggregator misses the period in which the node was online.
     await one.see(fleetWith(), 1_000);
     await one.see(withPve3(buildLostNode('pve3', 0)), 1_000);
     for (const fleet of [two, one]) await fleet.see(withPve3({}), 1_000);
@@ -522,7 +522,7 @@ describe('timeline of two aggregators over one store', () => {
     ]);
   });
 
-  it('does not call reading lost while the other reads', async () => {
+  it('records no lost connection while the other aggregator can read', async () => {
     const store = memoryHistory(1_000);
     const clock = new FakeClock();
     const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
@@ -535,8 +535,8 @@ describe('timeline of two aggregators over one store', () => {
   });
 });
 
-describe('a store that fails for a while', () => {
-  it('gets what was seen meanwhile', async () => {
+describe('a temporarily failing store', () => {
+  it('receives the queued changes when it recovers', async () => {
     const store = memoryHistory(1_000);
     let isDown = false;
     const failing: HistoryStore = {
@@ -562,7 +562,7 @@ describe('tasks in the timeline', () => {
   const upid = 'UPID:pve1:0000A1B2:00C3D4E5:695D5A00:qmigrate:101:root@pam:';
   const task = { upid, node: 'pve1', type: 'qmigrate', user: 'root@pam', starttime: 1_767_225_600 };
 
-  it('stand with their guest, once, and end when they ended', async () => {
+  it('are stored once with their guest, and updated when they finish', async () => {
     const fleet = new RecordedFleet();
     fleet.tasks = readingOf('tasks', [task, { upid: 'broken' }]);
     await fleet.see(fleetWith());
@@ -577,7 +577,7 @@ describe('tasks in the timeline', () => {
     );
   });
 
-  it('that cannot be read cost the timeline nothing', async () => {
+  it('do not affect other events if they cannot be read', async () => {
     const fleet = new RecordedFleet();
     fleet.tasks = { state: 'failed', error: buildError({ code: 'forbidden' }) };
     await fleet.see(fleetWith());
@@ -586,8 +586,8 @@ describe('tasks in the timeline', () => {
   });
 });
 
-describe('reading for the timeline', () => {
-  it('goes on by itself only when that is wanted', async () => {
+describe('polling for the timeline', () => {
+  it('runs continuously only with readAlways', async () => {
     assert.equal(new RecordedFleet().watchers, 0);
     const fleet = new RecordedFleet(memoryHistory(10), new FakeClock(), { readAlways: true });
     assert.equal(fleet.watchers, 1);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { makersOf } from '../../../../src/aggregator/identity/keyMakers.ts';
 import type { StoredKey } from '../../../../src/aggregator/identity/keyRepository.ts';
 
-/** A key of an administrator unless said otherwise, made at a time. */
+/** Builds a stored key, with the admin permission by default. */
 function key(
   actor: string,
   createdBy: string,
@@ -27,19 +27,19 @@ function key(
   };
 }
 
-describe('who could have a key', () => {
+describe('the issuers of a key', () => {
   const max = key('max', 'root on the machine', 1);
   const zed = key('zed', 'Max', 2);
   const una = key('una', 'zed', 3);
   const bob = key('bob', 'una', 4, { permissions: ['view', 'authorize_deletion_request'] });
 
-  it('are all who made the keys behind it, however many there are', () => {
+  it('include the whole chain of issuers, at any length', () => {
     assert.deepEqual(makersOf(bob, [bob, una, zed, max]), ['una', 'zed', 'Max', 'root on the machine']);
     const chain = Array.from({ length: 5_000 }, (_, index) => key(`p${index + 1}`, `p${index}`, index + 1));
     assert.equal(makersOf(chain.at(-1)!, chain).length, 5_000);
   });
 
-  it('are not those of keys that came later, could make none, or were replaced before', () => {
+  it('exclude issuers of later, non-admin or already rotated keys', () => {
     const later = key('una', 'eve', 5);
     const weak = key('una', 'eve', 3, { permissions: ['view'] });
     assert.ok(!makersOf(bob, [bob, una, zed, max, later, weak]).includes('eve'));
@@ -49,7 +49,7 @@ describe('who could have a key', () => {
     assert.ok(makersOf(bob, [bob, after, zed, max]).includes('Max'));
   });
 
-  it('end where two made keys for each other', () => {
+  it('are finite when two people issued keys to each other', () => {
     const circle = [key('a', 'b', 3), key('b', 'a', 2), key('a', 'root', 1)];
     assert.deepEqual(makersOf(circle[0]!, circle), ['b', 'a', 'root']);
   });

@@ -23,7 +23,7 @@ function storedOf({ id, key }: MintedKey): StoredKey {
   };
 }
 
-describe('the keys at hand', () => {
+describe('KeyRing', () => {
   const mira = mintKey();
   let stored: StoredKey[];
   let reads: number;
@@ -56,14 +56,14 @@ describe('the keys at hand', () => {
   });
   afterEach(() => ring.dispose());
 
-  it('answer a right key that only looks without asking the store', async () => {
+  it('verifies a valid key for a read without querying the store', async () => {
     assert.equal((await ring.verify(mira.key, false))?.actor, 'mira');
     assert.equal(reads, 0);
   });
 
-  it('ask the store once for all wrong keys that come at the same time', async () => {
+  it('queries the store once for concurrent invalid keys', async () => {
     const wrong = Array.from({ length: 200 }, (_, index) =>
-      // Every other one has the id of a key that exists.
+      // Every second key has the ID of an existing key.
       mintKey(index % 2 === 0 ? mira.id : undefined),
     );
     const answers = await Promise.all(wrong.map(({ key }, index) => ring.verify(key, index % 3 === 0)));
@@ -75,7 +75,7 @@ describe('the keys at hand', () => {
     for (let round = 0; round < count; round += 1) await clock.advance(2_000);
   };
 
-  it('end the streams of a key whose end the clock leaps over, and take it again when the clock is set back', async () => {
+  it('revokes a key when the clock jumps past its expiration, and accepts it when the clock returns', async () => {
     const dayMs = 24 * 3_600_000;
     stored = [{ ...storedOf(mira), expiresAtMs: clock.now() + dayMs }];
     const ended: string[] = [];
@@ -93,7 +93,7 @@ describe('the keys at hand', () => {
     assert.deepEqual(ended, [mira.id, mira.id]);
   });
 
-  it('note a use within a minute, also after the clock went back', async () => {
+  it('records usage within a minute, even after the clock was set back', async () => {
     await ring.start();
     clock.set(-3_600_000);
     await ring.verify(mira.key, false);
@@ -101,11 +101,11 @@ describe('the keys at hand', () => {
     assert.deepEqual(noted, [mira.id]);
   });
 
-  it('know a key that another process made while others were looked for', async () => {
+  it('finds a key that another process created during a reload', async () => {
     const first = ring.verify(mintKey().key, false);
     await Promise.resolve();
     await Promise.resolve();
-    assert.equal(reads, 1, 'the first read is under way');
+    assert.equal(reads, 1, 'the first reload is in progress');
     const made = mintKey();
     stored = [...stored, storedOf(made)];
     assert.equal((await ring.verify(made.key, false))?.id, made.id);

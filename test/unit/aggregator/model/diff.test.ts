@@ -3,12 +3,12 @@ import { diffRecords } from '../../../../src/aggregator/model/diff.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
 
-describe('difference of two pictures', () => {
-  it('is nothing for equal ones, even when they are other objects', () => {
+describe('diffRecords', () => {
+  it('returns null for equal records in different objects', () => {
     const before = { ...emptyRecords(), clusters: [buildCluster()], guests: [buildGuest(100)] };
     assert.equal(diffRecords(before, structuredClone(before)), null);
   });
-  it('holds what is new, what changed and what is gone, and nothing else', () => {
+  it('returns only added, changed and removed records', () => {
     const before = { ...emptyRecords(), guests: [buildGuest(100), buildGuest(101), buildGuest(102)] };
     const after = {
       ...emptyRecords(),

@@ -3,7 +3,7 @@ import { comparisonKey } from '../../../../src/aggregator/model/duplicates.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 
-describe('a cluster', () => {
+describe('the comparison key of a cluster', () => {
   const nodes = ['pve1', 'pve2', 'pve3'].map((name) =>
     buildNode(name, { sslFingerprint: `print of ${name}` }),
   );
@@ -16,7 +16,7 @@ describe('a cluster', () => {
       ...change,
     });
 
-  it('is compared with all others when its marks change, and not whenever its nodes are told in another order', () => {
+  it('changes with its identifying data, but not with the order of its nodes', () => {
     const before = keyWith({});
     assert.equal(keyWith({ nodes: nodes.toReversed(), guests: [buildGuest(101)] }), before);
     assert.notEqual(keyWith({ nodes: nodes.slice(1) }), before);

@@ -11,7 +11,7 @@ import { createRandom, type Random } from '../../../../src/simulator/world/rando
 
 type Row = Record<string, unknown>;
 
-/** A small cluster as Proxmox's lists tell it, which changes a little from round to round. */
+/** The Proxmox lists of a small cluster that changes randomly between rounds. */
 class World {
   readonly lists: Partial<Record<PveListName, Row[]>>;
   readonly ties = new Map<number, TieReading>();
@@ -42,7 +42,7 @@ class World {
     };
   }
 
-  /** Fields may be missing, so one of the choices may be nothing. */
+  /** Picks a random choice, which may be `undefined` for a missing field. */
   readonly #pick = <T>(choices: readonly T[]): T => choices[this.#random.between(0, choices.length - 1)] as T;
 
   #guest(vmid: number): Row {
@@ -74,7 +74,7 @@ class World {
     this.ties.set(vmid, { value, readAtMs: this.#random.between(1, 9) });
   }
 
-  /** One small thing happens. */
+  /** Applies one random change. */
   change(): void {
     const { next, shuffle, between } = this.#random;
     const pick = this.#pick;
@@ -111,20 +111,20 @@ class World {
       () => {
         this.replicas = new Map([[Number(guest.vmid), ['pve2']]]);
       },
-      // A row that cannot be read.
+      // A malformed row.
       () => haResources.push({}),
     ];
     pick(changes)();
   }
 }
 
-/** Records in which nothing is left that a later one could be taken from, but for what is remembered on purpose. */
+/** Returns a copy whose objects cannot be reused, but which keeps the values that carry over on purpose. */
 function remembered(records: FleetRecords): FleetRecords {
   const copy = structuredClone(records);
   return { ...copy, guests: copy.guests.map((guest) => ({ ...guest, maxDiskBytes: -1 })) };
 }
 
-/** What comes and goes with every comparison of two lists. */
+/** Returns the IDs of the records that differ. */
 function changesBetween(before: FleetRecords, after: FleetRecords): string[] {
   return fleetListNames.flatMap((name) => {
     const old = new Map<string, unknown>(before[name].map((record) => [record.id, record]));
@@ -139,8 +139,8 @@ function changesBetween(before: FleetRecords, after: FleetRecords): string[] {
   });
 }
 
-describe('records that are kept from the round before', () => {
-  it('are those that would be made anew, and what is announced is what differs', () => {
+describe('reused records', () => {
+  it('equal rebuilt records, and the delta contains exactly the differences', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const random = createRandom(seed);
       const world = new World(random);
@@ -185,7 +185,7 @@ describe('records that are kept from the round before', () => {
     }
   });
 
-  it('are the same objects where nothing has changed', () => {
+  it('are the same objects if nothing changed', () => {
     const world = new World(createRandom(1));
     const read = (before?: ParsedLists['resources']) =>
       readPveList('resources', world.lists.resources, before);

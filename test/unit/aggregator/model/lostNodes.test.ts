@@ -7,7 +7,7 @@ import { noTiesKnown } from '../../../../src/aggregator/model/tieRecords.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import { readingOf } from '../../../support/readings.ts';
 
-/** Reads a cluster of two nodes at several moments; pve2 is online or not, or membership cannot be read. */
+/** Polls a two-node cluster at the given times. In each round, pve2 is online or offline, or the status fails. */
 function read(...rounds: readonly (readonly [atMs: number, pve2: boolean | 'failed'])[]) {
   let parts = emptyParts;
   let records = emptyRecords();
@@ -46,22 +46,22 @@ function read(...rounds: readonly (readonly [atMs: number, pve2: boolean | 'fail
   return [node?.lostSinceMs, node?.lastOnlineMs];
 }
 
-describe('the moment a node was lost', () => {
-  it('lies between the read that missed it and the one before, and stays', () => {
+describe('the time at which a node went offline', () => {
+  it('is bounded by the first poll that missed it and the previous poll', () => {
     assert.deepEqual(read([1_000, true]), [null, null]);
     assert.deepEqual(read([1_000, true], [6_000, true], [11_000, false]), [11_000, 6_000]);
     assert.deepEqual(read([6_000, true], [11_000, false], [16_000, false]), [11_000, 6_000]);
   });
 
-  it('is not known of one that was never seen online', () => {
+  it('has no lower bound if the node was never seen online', () => {
     assert.deepEqual(read([1_000, false], [6_000, false]), [1_000, null]);
   });
 
-  it('is as uncertain as the time in which membership could not be read', () => {
+  it('includes the period in which the status could not be read', () => {
     assert.deepEqual(read([1_000, true], [6_000, 'failed'], [66_000, false]), [66_000, 1_000]);
   });
 
-  it('is forgotten when the node is back', () => {
+  it('is cleared when the node returns', () => {
     assert.deepEqual(read([1_000, true], [6_000, false], [11_000, true]), [null, null]);
   });
 });

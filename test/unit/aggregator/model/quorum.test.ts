@@ -29,20 +29,20 @@ describe('quorum arithmetic', () => {
     votes: number,
     margin: number,
   ])[] = [
-    ['two nodes survive no loss', { members: members(2) }, 2, 2, 0],
-    ['three nodes survive one', { members: members(3) }, 2, 3, 1],
-    ['four nodes survive one', { members: members(4) }, 3, 4, 1],
-    ['five nodes survive two', { members: members(5) }, 3, 5, 2],
-    ['a lost node takes its vote along', { members: members(4, 1) }, 3, 4, 1],
+    ['two nodes tolerate no failure', { members: members(2) }, 2, 2, 0],
+    ['three nodes tolerate one failure', { members: members(3) }, 2, 3, 1],
+    ['four nodes tolerate one failure', { members: members(4) }, 3, 4, 1],
+    ['five nodes tolerate two failures', { members: members(5) }, 3, 5, 2],
+    ['an offline node has no vote', { members: members(4, 1) }, 3, 4, 1],
     [
-      'two nodes and a device survive one',
+      'two nodes and a device tolerate one failure',
       { members: members(2), device: device('Connected', 'Fifty-Fifty split') },
       2,
       3,
       1,
     ],
     [
-      'four nodes and a device survive two',
+      'four nodes and a device tolerate two failures',
       { members: members(4), device: device('Connected', 'Fifty-Fifty split') },
       3,
       5,
@@ -56,14 +56,14 @@ describe('quorum arithmetic', () => {
       1,
     ],
     [
-      'such a device lost means that no node may fail',
+      'a disconnected last-man-standing device leaves no margin',
       { members: members(3), device: device('Connect failed', 'Last man standing') },
       3,
       3,
       0,
     ],
     [
-      'a node that holds the majority alone may not go',
+      'a node that holds the majority alone leaves no margin',
       {
         members: [
           { votes: 3, online: true },
@@ -76,7 +76,7 @@ describe('quorum arithmetic', () => {
       0,
     ],
     [
-      'the heaviest nodes count as those that go',
+      'the margin assumes that the nodes with the most votes fail',
       {
         members: [2, 2, 1, 1, 1].map((votes) => ({ votes, online: true })),
       },
@@ -84,7 +84,7 @@ describe('quorum arithmetic', () => {
       7,
       1,
     ],
-    ['no majority is a negative margin', { members: members(2, 3), haQuorate: false }, 3, 2, -1],
+    ['a minority has a negative margin', { members: members(2, 3), haQuorate: false }, 3, 2, -1],
   ];
   for (const [title, input, needed, votes, margin] of cases) {
     it(title, () => {
@@ -94,33 +94,33 @@ describe('quorum arithmetic', () => {
     });
   }
 
-  it('tells no votes when the configuration could not be read', () => {
+  it('reports no votes if the configuration could not be read', () => {
     const result = quorum({ members: null });
     assert.deepEqual([result.votes, result.expectedVotes, result.margin], [null, null, null]);
     assert.equal(result.state, 'quorate');
   });
 
-  it('tells no margin when it is not known whether there is a device', () => {
+  it('reports no margin if the quorum device is unknown', () => {
     assert.equal(quorum({ device: null }).margin, null);
   });
 
-  it('tells no margin when a member was neither seen online nor offline', () => {
+  it("reports no margin if a member's state is unknown", () => {
     assert.equal(quorum({ members: [...members(2), { votes: 1, online: null }] }).margin, null);
   });
 });
 
 describe('quorum state', () => {
-  it('is unknown when nobody told it, however many nodes are online', () => {
+  it('is unknown without a reported flag, however many nodes are online', () => {
     assert.equal(quorum({ statusQuorate: null, haQuorate: null, members: members(5) }).state, 'unknown');
   });
   it('is unknown before anything was read', () => {
     assert.equal(quorum({ mode: null }).state, 'unknown');
   });
-  it('believes the bad news when the two sources differ', () => {
+  it('is not quorate if the two sources differ', () => {
     assert.equal(quorum({ statusQuorate: true, haQuorate: false }).state, 'notQuorate');
     assert.equal(quorum({ statusQuorate: false, haQuorate: true }).state, 'notQuorate');
   });
-  it('is not quorate when told so although all votes look present', () => {
+  it('follows the flags even if all votes are present', () => {
     assert.equal(quorum({ haQuorate: false, statusQuorate: false, members: members(5) }).state, 'notQuorate');
   });
   it('is standalone without a cluster', () => {
@@ -133,7 +133,7 @@ describe('quorum state', () => {
   });
 });
 
-describe('votes that nobody can be sure of', () => {
+describe('uncertain votes', () => {
   const unreported = { votes: null, expectedVotes: null, neededVotes: null, margin: null };
   const figures = ({ votes, expectedVotes, neededVotes, margin }: ReturnType<typeof quorum>) => ({
     votes,
@@ -142,19 +142,19 @@ describe('votes that nobody can be sure of', () => {
     margin,
   });
 
-  it('are not told when a member has a number that could not be read', () => {
+  it("are unknown if a member's votes are malformed", () => {
     const unreadable = [...members(2), { votes: 'unreadable' as const, online: true }];
     assert.deepEqual(figures(quorum({ members: unreadable })), unreported);
   });
 
   for (const algorithm of [null, 'Weird', 'Last Mango Standing'])
-    it(`are not told with a device of the algorithm ${algorithm}`, () => {
+    it(`are unknown with the device algorithm ${algorithm}`, () => {
       const weird = { present: true, state: 'Connected', algorithm, host: null };
       assert.deepEqual(figures(quorum({ device: weird })), unreported);
       assert.equal(quorum({ device: weird }).device.votes, null);
     });
 
-  it('do not count a device whose state only begins like a connected one', () => {
+  it('exclude a device whose state only starts with "Connected"', () => {
     const { device: reported } = quorum({ device: device('Connected-but-no', 'Fifty-Fifty split') });
     assert.equal(reported.state, 'notConnected');
   });

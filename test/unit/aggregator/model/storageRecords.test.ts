@@ -16,8 +16,8 @@ const row = (node: string, storage: string, rest: object = {}) => ({
 });
 const storagesOf = (...rows: object[]) => buildStorages(parseResources(rows).storages.rows, 'prod');
 
-describe('storages of a cluster', () => {
-  it('are one for each node, and one for all where they share it', () => {
+describe('storage records', () => {
+  it('exist once per node for local storages, and once for shared storages', () => {
     const storages = storagesOf(
       row('pve2', 'local'),
       row('pve1', 'local', { disk: 999 }),
@@ -35,7 +35,7 @@ describe('storages of a cluster', () => {
     assert.deepEqual(storages[0]?.content, ['backup', 'iso']);
   });
 
-  it('are as full as the node says that has them fullest, and name those that report nothing', () => {
+  it('use the highest reported usage and list the nodes that report none', () => {
     const [nas] = storagesOf(
       row('pve1', 'nas', { shared: 1, disk: 0 }),
       row('pve2', 'nas', { shared: 1, disk: 970 }),
@@ -44,7 +44,7 @@ describe('storages of a cluster', () => {
     assert.deepEqual([nas?.usedRatio, nas?.maxBytes, nas?.silentNodes], [0.97, 1000, ['pve3']]);
   });
 
-  it('claim nothing that was not reported', () => {
+  it('leave unreported values unknown', () => {
     const [odd] = storagesOf({
       type: 'storage',
       node: 'pve1',

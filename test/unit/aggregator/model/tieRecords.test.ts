@@ -12,8 +12,8 @@ const row = (node: string, storage: string, shared: boolean | null, status: stri
   content: null,
 });
 
-describe('storages of nodes', () => {
-  it('are by name, and available only where the node says so', () => {
+describe('node storages', () => {
+  it('are sorted by name, and available only if the node reports it', () => {
     const byNode = storagesByNode([
       row('pve1', 'nas', true),
       row('pve1', 'local', false, 'unknown'),
@@ -26,12 +26,12 @@ describe('storages of nodes', () => {
     assert.deepEqual(byNode.get('pve2'), [{ name: 'nas', shared: true, available: null, type: null }]);
   });
 
-  it('are not told, rather than none, where no row tells of any', () => {
+  it('are unknown rather than empty without any rows', () => {
     assert.equal(storagesByNode(null), null);
     assert.equal(storagesByNode([]), null);
   });
 
-  it('are shared only where no row says otherwise', () => {
+  it('are shared only if no row says otherwise', () => {
     const shared = sharedStorages([
       row('pve1', 'a', true),
       row('pve2', 'a', null),
@@ -51,7 +51,7 @@ describe('storages of nodes', () => {
   });
 });
 
-describe('ties of a guest', () => {
+describe("a guest's local resources", () => {
   const ties = {
     storages: [
       { name: 'lun', use: 'disk', markedShared: true },
@@ -69,11 +69,11 @@ describe('ties of a guest', () => {
     ['local-lvm', false],
   ]);
 
-  it('are not known before its configuration was read', () => {
+  it('are unknown until its configuration is read', () => {
     assert.equal(guestTies(102, { readings, replicas: new Map() }, shared), null);
   });
 
-  it('say whether each storage is shared, as the volume is marked or as the nodes tell, and unknown where nobody does', () => {
+  it("take each storage's shared flag from the volume or the nodes", () => {
     assert.deepEqual(guestTies(101, { readings, replicas: null }, shared), {
       readAtMs: 5,
       storages: [
@@ -89,7 +89,7 @@ describe('ties of a guest', () => {
     });
   });
 
-  it('name replicas, none, or not read', () => {
+  it('distinguish replication targets, no replication and unknown replication', () => {
     const of = (replicas: ReadonlyMap<number, readonly string[]> | null) =>
       guestTies(101, { readings, replicas }, shared)?.replicatedTo;
     assert.deepEqual(of(new Map([[101, ['pve2']]])), ['pve2']);

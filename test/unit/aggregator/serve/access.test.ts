@@ -36,7 +36,7 @@ async function failTimes(server: TestServer, count: number, options: Omit<Inject
 }
 
 describe('access', () => {
-  it('asks no key of / and /health, and one of everything else', async () => {
+  it('requires a key for every path except / and /health', async () => {
     const server = startTestServer();
     assert.equal((await askWith(server, undefined, '/')).status, 200);
     assert.equal((await askWith(server, undefined, '/health')).status, 200);
@@ -59,7 +59,7 @@ describe('access', () => {
     }
   });
 
-  it('tells a missing from a wrong key, with the tries that remain', async () => {
+  it('distinguishes a missing from an invalid key, and reports the remaining attempts', async () => {
     const server = startTestServer();
     const missing = await askWith(server, undefined);
     assert.deepEqual([missing.status, missing.detail.startsWith('API key required')], [401, true]);
@@ -72,7 +72,7 @@ describe('access', () => {
     assert.ok(!wrong.detail.includes('wrong'));
   });
 
-  it('says 401 before 404 and before validation', async () => {
+  it('returns 401 before 404 and before validation', async () => {
     const server = startTestServer();
     assert.equal((await askWith(server, 'wrong', '/nowhere')).status, 401);
     assert.equal((await askWith(server, 'wrong', '/proxmox/cluster/ha/resources/by-vm/abc')).status, 401);
@@ -91,7 +91,7 @@ describe('access', () => {
     }
   });
 
-  it('refuses everything, without counting, while no key is configured', async () => {
+  it('rejects all requests without a lockout while no key is configured', async () => {
     const server = startTestServer([], { keys: createConfiguredKeys([]) });
     for (let i = 0; i < 7; i += 1) {
       const reply = await askWith(server, 'whatever');
@@ -99,7 +99,7 @@ describe('access', () => {
     }
   });
 
-  it('locks an address after five failures and says for how long', async () => {
+  it('locks out an address after five failures and reports the duration', async () => {
     const server = startTestServer();
     await failTimes(server, 5);
     const locked = await askWith(server, 'wrong');
@@ -111,21 +111,21 @@ describe('access', () => {
     assert.equal((await askWith(server, 'wrong')).status, 401);
   });
 
-  it('lets a right key through while its address is locked, and keeps the lock for the others', async () => {
+  it('accepts a valid key from a locked address without lifting the lockout', async () => {
     const server = startTestServer();
     await failTimes(server, 5);
     assert.equal((await askWith(server, testKey)).status, 200);
     assert.equal((await askWith(server, 'wrong')).status, 429);
   });
 
-  it('forgets failures after a right key', async () => {
+  it('resets the failure count after a valid key', async () => {
     const server = startTestServer();
     await failTimes(server, 4);
     assert.equal((await askWith(server, testKey)).status, 200);
     assert.match((await askWith(server, 'wrong')).detail, /4 attempts remaining/);
   });
 
-  it('counts each address by itself', async () => {
+  it('counts each address separately', async () => {
     const server = startTestServer();
     await failTimes(server, 5, { remoteAddress: '10.0.0.9' });
     assert.equal((await askWith(server, 'wrong', '/version', { remoteAddress: '10.0.0.9' })).status, 429);
@@ -147,7 +147,7 @@ describe('access', () => {
     assert.match((await from('10.0.0.1', 'wrong')).detail, /3 attempts remaining/);
   });
 
-  it('does not believe X-Forwarded-For', async () => {
+  it('ignores X-Forwarded-For', async () => {
     const server = startTestServer();
     for (let i = 0; i < 5; i += 1) {
       await askWith(server, 'wrong', '/version', { headers: { 'x-forwarded-for': `10.0.0.${i}` } });
@@ -161,7 +161,7 @@ describe('access', () => {
     assert.deepEqual([reply.status, reply.detail.startsWith('API key required')], [401, true]);
   });
 
-  it('lets a right key through however many wrong ones come from its address', async () => {
+  it('accepts a valid key while invalid keys exhaust the rate limit of its address', async () => {
     const server = startTestServer([], { rateLimitPerMinute: 20 });
     for (let i = 0; i < 20; i += 1) await askWith(server, 'wrong');
     const flooded = await askWith(server, 'wrong');
@@ -169,7 +169,7 @@ describe('access', () => {
     assert.equal((await askWith(server, testKey)).status, 200);
   });
 
-  it('limits requests per sliding minute, those of each right key apart, keyless ones free', async () => {
+  it('limits requests per key in a sliding minute, except on keyless routes', async () => {
     const server = startTestServer([], { rateLimitPerMinute: 3 });
     assert.equal((await askWith(server, testKey)).status, 200);
     await server.clock.advance(20_000);
@@ -186,7 +186,7 @@ describe('access', () => {
     assert.equal((await askWith(server, testKey)).status, 429);
   });
 
-  it('answers 405 with the allowed method for a known path', async () => {
+  it('returns 405 with the allowed method for a known path', async () => {
     const server = startTestServer();
     for (const [method, url, allow] of [
       ['DELETE', '/proxmox/nodes/', 'GET'],
@@ -200,7 +200,7 @@ describe('access', () => {
     }
   });
 
-  it('refuses other host names on loopback, and pages of other origins', async () => {
+  it('rejects foreign host names on loopback, and cross-origin requests', async () => {
     const server = startTestServer();
     for (const host of ['localhost:8800', '127.0.0.1:1', '[::1]:9', 'LOCALHOST']) {
       assert.equal((await askWith(server, testKey, '/version', { headers: { host } })).status, 200, host);
@@ -221,14 +221,14 @@ describe('access', () => {
     }
   });
 
-  it('answers to the names that a proxy in front asks with', async () => {
+  it('accepts the host names of a reverse proxy', async () => {
     const names = siteNamesOf('127.0.0.1', true, 'https://Aggregator.example.net', ['ha.example']);
     const server = startTestServer([], { allowedHosts: names.hosts, publicOrigin: names.publicOrigin });
     const origin = 'https://aggregator.example.net';
     for (const [headers, status] of [
       [{ host: 'aggregator.example.net' }, 200],
       [{ host: 'aggregator.example.net:443', origin }, 200],
-      // As nginx passes it on unless told otherwise.
+      // nginx forwards this Host header by default.
       [{ host: '127.0.0.1:8800', origin }, 200],
       [{ host: 'ha.example' }, 200],
       [{ host: 'evil.example' }, 403],
@@ -252,7 +252,7 @@ describe('access', () => {
     assert.equal(reply.status, 200);
   });
 
-  it('sends security headers with every answer, refusals included', async () => {
+  it('sends security headers with every response, including errors', async () => {
     const server = startTestServer();
     for (const [url, key] of [
       ['/health', ''],
@@ -269,7 +269,7 @@ describe('access', () => {
     }
   });
 
-  it('limits bodies and ignores what they hold', async () => {
+  it('limits the size of an unused body and ignores its content', async () => {
     const server = startTestServer();
     const options = { method: 'POST', headers: { 'content-type': 'application/json' } } as const;
     assert.equal((await server.ask('/fleet/refresh', { ...options, payload: '{"broken' })).status, 200);
@@ -277,7 +277,7 @@ describe('access', () => {
     assert.deepEqual([large.status, large.body], [413, { detail: 'Request body too large' }]);
   });
 
-  it('tells nothing of the inside when something unforeseen fails', async () => {
+  it('reveals no internal details after an unexpected error', async () => {
     const logged: string[] = [];
     const write = (message: string, data?: unknown): void => {
       logged.push(`${message} ${JSON.stringify(data)}`);
@@ -291,7 +291,7 @@ describe('access', () => {
     assert.ok(logged.some((line) => line.includes('inner detail')));
   });
 
-  it('writes neither keys nor query values into the log', async () => {
+  it('logs neither keys nor query values', async () => {
     const logged: string[] = [];
     const write = (message: string, data?: unknown): void => {
       logged.push(`${message} ${JSON.stringify(data)}`);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import { FakeReader, failed, read } from './fakeCollector.ts';
 import { startTestServer } from './harness.ts';
 
@@ -22,7 +23,7 @@ describe('GET /proxmox/cluster/status', () => {
     return (await startTestServer(readers).ask('/proxmox/cluster/status')).body as Row[];
   }
 
-  it('gives one object per cluster with the published fields', async () => {
+  it('returns one object per cluster with the documented fields', async () => {
     const address = { endpointId: 4, host: 'pve1.example', port: 8006 };
     const [row] = await status(new FakeReader('lab', { status: read(clusterRow, node('pve1')) }, [address]));
     assert.deepEqual(row, {
@@ -62,7 +63,7 @@ describe('GET /proxmox/cluster/status', () => {
     });
   });
 
-  it('names the first address of a cluster, also of one that does not answer', async () => {
+  it('reports the first address of a cluster, even an unreachable one', async () => {
     const addresses = [
       { endpointId: 7, host: 'fd00::1', port: 443 },
       { endpointId: 8, host: 'pve2.example', port: 8006 },
@@ -91,7 +92,7 @@ describe('GET /proxmox/cluster/status', () => {
     );
   });
 
-  it('counts a lone node as standalone and quorate', async () => {
+  it('reports a single node as standalone and quorate', async () => {
     const alone = node('edge1', { local: 1, nodeid: 0 });
     const [row] = await status(new FakeReader('edge', { status: read(alone) }));
     assert.deepEqual(
@@ -100,7 +101,7 @@ describe('GET /proxmox/cluster/status', () => {
     );
   });
 
-  it('takes what is left of a cluster for a cluster whose quorum nobody told', async () => {
+  it('reports an incomplete status as a cluster with unknown quorum', async () => {
     const alone = node('pve1', { local: 1, nodeid: 0 });
     const rows = await status(
       new FakeReader('a', { status: read({ ...alone, nodeid: 3 }) }),
@@ -117,7 +118,7 @@ describe('GET /proxmox/cluster/status', () => {
     );
   });
 
-  it('fills what a node row lacks as published and never takes a missing flag for online', async () => {
+  it('fills in defaults for a node row, and treats a missing flag as offline', async () => {
     const [row] = await status(
       new FakeReader('lab', { status: read(clusterRow, { type: 'node', name: 'pve1' }) }),
     );
@@ -126,18 +127,18 @@ describe('GET /proxmox/cluster/status', () => {
     ]);
   });
 
-  it('says of a status with rows that nobody understands that it is not whole', async () => {
+  it('reports an error for a status with malformed rows', async () => {
     const rows = await status(
       new FakeReader('a', { status: { state: 'read', rows: [clusterRow, node('pve1')], malformed: 1 } }),
       new FakeReader('b', { status: read(clusterRow, node('pve1'), { type: 'node', name: 7 }) }),
     );
     assert.deepEqual(
       rows.map((row) => [row.quorate, row.error]),
-      Array.from({ length: 2 }, () => [true, 'entries that could not be understood: 1']),
+      Array.from({ length: 2 }, () => [true, apiErrorMessages.malformedEntries({ count: 1 })]),
     );
   });
 
-  it('tells a failed cluster by a row with its error and no figures, next to the others', async () => {
+  it('returns an error row for a failed cluster along with the others', async () => {
     const rows = await status(
       new FakeReader('down', { status: failed('connection refused') }),
       new FakeReader('secret', {
@@ -175,7 +176,7 @@ describe('GET /proxmox/cluster/resources', () => {
     { id: 'qemu/100', type: 'qemu', vmid: 100 },
   ];
 
-  it('tells flags as such, and only where Proxmox has them', async () => {
+  it('converts flags to booleans, and omits those that Proxmox omits', async () => {
     const storage = { id: 'storage/pve1/local', type: 'storage', storage: 'local' };
     const rows = [
       { ...storage, shared: 0 },
@@ -194,7 +195,7 @@ describe('GET /proxmox/cluster/resources', () => {
     );
   });
 
-  it('gives one map per cluster, published keys always there, others untouched, ids once', async () => {
+  it('returns one map per cluster with all documented keys, extra keys and unique IDs', async () => {
     const { ask } = startTestServer([new FakeReader('lab', { resources: read(...resources) })]);
     const body = (await ask('/proxmox/cluster/resources')).body as Record<string, Row[]>[];
     assert.deepEqual(Object.keys(body[0] ?? {}), ['lab']);
@@ -245,13 +246,13 @@ describe('GET /proxmox/cluster/resources', () => {
     });
   }
 
-  it('refuses another type without echoing it', async () => {
+  it('rejects an unknown type without echoing it', async () => {
     const reply = await startTestServer([]).ask('/proxmox/cluster/resources?type=hunter2secret');
     assert.equal(reply.status, 422);
     assert.ok(!reply.text.includes('hunter2secret'));
   });
 
-  it('keeps two clusters that Proxmox calls the same apart', async () => {
+  it('keeps two clusters with the same Proxmox name separate', async () => {
     const [a, b] = [
       new FakeReader('a', { resources: read({ id: 'qemu/1' }) }),
       new FakeReader('b', { resources: read({ id: 'qemu/1' }) }),
@@ -262,7 +263,7 @@ describe('GET /proxmox/cluster/resources', () => {
     assert.equal((body as unknown[]).length, 2);
   });
 
-  it('tells a failed cluster by an error row and gives the others', async () => {
+  it('returns an error row for a failed cluster along with the others', async () => {
     const { ask } = startTestServer([
       new FakeReader('down', { resources: failed('boom') }),
       new FakeReader('lab', { resources: read(...resources) }),
@@ -272,13 +273,13 @@ describe('GET /proxmox/cluster/resources', () => {
     assert.equal(body[1]?.lab?.length, 2);
   });
 
-  it('says that a list is not whole when an entry of it was no row', async () => {
+  it('appends an error row if the list has malformed entries', async () => {
     const reader = new FakeReader('lab', { resources: { state: 'read', rows: resources, malformed: 1 } });
     const { body } = await startTestServer([reader]).ask('/proxmox/cluster/resources?type=vm');
     const rows = (body as Record<string, Row[]>[])[0]?.lab ?? [];
     assert.deepEqual(
       rows.map((row) => row.status ?? row.id),
-      ['qemu/100', 'lxc/200', 'error: entries that could not be understood: 1'],
+      ['qemu/100', 'lxc/200', `error: ${apiErrorMessages.malformedEntries({ count: 1 })}`],
     );
   });
 });
@@ -298,7 +299,7 @@ describe('GET /proxmox/nodes/', () => {
     },
   );
 
-  it('gives every node, naturally sorted, keyed by the cluster name, offline ones without figures', async () => {
+  it('returns all nodes in natural order by cluster name, with no metrics for offline nodes', async () => {
     const { body } = await startTestServer([new FakeReader('lab', { nodes })]).ask('/proxmox/nodes/');
     assert.deepEqual(body, [
       {
@@ -334,12 +335,12 @@ describe('GET /proxmox/nodes/', () => {
     ]);
   });
 
-  it('answers without the trailing slash as well', async () => {
+  it('accepts the path without a trailing slash', async () => {
     const { ask } = startTestServer([new FakeReader('lab', { nodes })]);
     assert.equal((await ask('/proxmox/nodes')).text, (await ask('/proxmox/nodes/')).text);
   });
 
-  it('tells a failed cluster by an error row, next to the others', async () => {
+  it('returns an error row for a failed cluster along with the others', async () => {
     const readers = [new FakeReader('down', { nodes: failed('boom') }), new FakeReader('lab', { nodes })];
     const { body } = await startTestServer(readers).ask('/proxmox/nodes/');
     const [entry, ...others] = body as Record<string, Row>[];
@@ -348,9 +349,9 @@ describe('GET /proxmox/nodes/', () => {
   });
 });
 
-describe('a request for clusters of which none answers', () => {
+describe('a request for which no selected cluster responds', () => {
   for (const path of ['/proxmox/cluster/status', '/proxmox/cluster/resources', '/proxmox/nodes/']) {
-    it(`is refused by ${path}, because a list without nodes would read as if they were gone`, async () => {
+    it(`fails at ${path}, so that the nodes do not appear deleted`, async () => {
       const down = new FakeReader('down', {
         status: failed('boom'),
         resources: failed('boom'),
@@ -360,7 +361,7 @@ describe('a request for clusters of which none answers', () => {
       const reply = await ask(`${path}?name=down`);
       assert.equal(reply.status, 502);
       assert.deepEqual(reply.body, {
-        message: 'Could not tell: no answer from down',
+        message: apiErrorMessages.clustersUnreachable({ clusters: 'down' }),
         detail: 'down: boom',
         python_exception: null,
       });

@@ -7,7 +7,7 @@ import {
   eitherCase,
 } from '../../../../src/aggregator/serve/coercion.ts';
 
-describe('coercion of the HA reference', () => {
+describe('type coercion for proxbox-api routes', () => {
   const integers: [unknown, number | null][] = [
     [true, 1],
     [false, 0],
@@ -62,13 +62,13 @@ describe('coercion of the HA reference', () => {
       assert.equal(coerceBool(input), expected));
   }
 
-  it('keeps text and nothing but text', () => {
+  it('accepts only strings as text', () => {
     assert.equal(coerceText('x'), 'x');
     assert.equal(coerceText(''), '');
     for (const other of [1, true, null, undefined, {}, ['x']]) assert.equal(coerceText(other), null);
   });
 
-  it('reads figures with fractions, zero included', () => {
+  it('reads decimal numbers, including zero', () => {
     assert.equal(coerceNumber(0), 0);
     assert.equal(coerceNumber(0.25), 0.25);
     assert.equal(coerceNumber('12.5'), 12.5);
@@ -77,7 +77,7 @@ describe('coercion of the HA reference', () => {
     }
   });
 
-  it('prefers the underscore key, zero included, and falls back to its kebab twin', () => {
+  it('prefers the snake-case key, even if it is zero, over the kebab-case key', () => {
     assert.equal(eitherCase({ max_restart: 0, 'max-restart': 3 }, 'max_restart', 'max-restart'), 0);
     assert.equal(eitherCase({ 'max-restart': 3 }, 'max_restart', 'max-restart'), 3);
     assert.equal(eitherCase({}, 'max_restart', 'max-restart'), undefined);

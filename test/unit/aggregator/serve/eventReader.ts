@@ -12,7 +12,7 @@ export class EventReader {
   readonly status: number;
   readonly headers: http.IncomingHttpHeaders;
   readonly events: ReceivedEvent[] = [];
-  /** Reconnection time the server reported, milliseconds. */
+  /** The reconnection delay that the server sent. */
   retryMs: number | null = null;
   body = '';
   readonly socket: Socket;
@@ -43,7 +43,7 @@ export class EventReader {
     });
   }
 
-  /** Resolves once `count` events came. */
+  /** Resolves once `count` events have arrived. */
   async received(count: number): Promise<readonly ReceivedEvent[]> {
     await this.until(() => this.events.length >= count);
     return this.events;
@@ -69,7 +69,7 @@ export class EventReader {
 
   #take(chunk: string): void {
     this.body += chunk;
-    // An event may be megabytes long, and searching it again with every chunk would take long.
+    // An event can be megabytes long, so avoid searching it again for every chunk.
     const isEndInside = chunk.includes('\n\n') || (chunk.startsWith('\n') && this.#rest.endsWith('\n'));
     this.#rest += chunk;
     if (!isEndInside) return;

@@ -35,7 +35,7 @@ export function fleetError(message: string, change: Partial<FleetError> = {}): F
   };
 }
 
-/** What a test says of a list: how it reads, or the rows that Proxmox sends. */
+/** The result of a list: a state, or the rows that Proxmox sends. */
 type Answer =
   | Exclude<Reading, { state: 'read' }>
   | { readonly state: 'read'; readonly rows: readonly RawRow[]; readonly malformed?: number };
@@ -48,15 +48,15 @@ export const failed = (message: string, change: Partial<FleetError> = {}): Readi
 
 type Answers = Partial<Record<ClusterList, Answer | Promise<Answer>>>;
 
-/** A cluster whose lists are what the test says; lists that were not given are read and empty. */
+/** A cluster with lists that the test defines. Omitted lists are empty. */
 export class FakeReader implements ClusterReader {
   readonly key: string;
   readonly addresses: readonly EndpointAddress[];
   readonly calls: ClusterList[] = [];
   answers: Answers;
-  /** The same for every list. */
+  /** Returned for every list. */
   listPace: ListPace = { usualMs: null, slowFailure: null, underWayMs: null };
-  /** `null`: nobody could learn a name, and nobody will. */
+  /** `null` falls back to the key. With `'never'`, the name does not resolve. */
   pveName: string | null | 'never';
 
   constructor(key: string, answers: Answers = {}, addresses: readonly EndpointAddress[] = []) {
@@ -83,7 +83,7 @@ export class FakeReader implements ClusterReader {
   }
 }
 
-/** A collector that does nothing by itself: tests set its readers, records and changes. */
+/** A passive collector. Tests set its readers, records and changes. */
 export class FakeCollector implements FleetCollector {
   readonly readers: readonly FakeReader[];
   readonly calls: string[] = [];
@@ -124,7 +124,7 @@ export class FakeCollector implements FleetCollector {
     this.acknowledgements.set(clusterKey, list);
   }
 
-  /** Announces the next change; `removed` tells it apart from others. */
+  /** Emits the next change. `removed` identifies it. */
   change(removed: string): void {
     this.seq += 1;
     this.#changed.fire({
@@ -169,6 +169,10 @@ export class FakeCollector implements FleetCollector {
   }
 
   paths(): null {
+    return null;
+  }
+
+  guestConfigCache(): null {
     return null;
   }
 

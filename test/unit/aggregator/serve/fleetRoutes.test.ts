@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import { fleetSnapshotSchema } from '../../../../src/contract/model/fleet.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guestDetail.ts';
 import { FakeReader } from './fakeCollector.ts';
@@ -26,8 +27,8 @@ const detail: GuestDetail = {
   loadError: null,
 };
 
-describe('routes for consoles', () => {
-  it('makes the picture fresh enough, then gives it whole', async () => {
+describe('fleet routes', () => {
+  it('refresh stale data before returning the snapshot', async () => {
     const { ask, collector } = startTestServer([], { maxAgeMs: 3_000, fleetWaitMs: 700 });
     const reply = await ask('/fleet');
     assert.equal(reply.status, 200);
@@ -35,7 +36,7 @@ describe('routes for consoles', () => {
     assert.deepEqual(collector.calls, ['ensureFresh all 3000 700']);
   });
 
-  it('refreshes all clusters or one', async () => {
+  it('refresh all clusters or one', async () => {
     const { ask, collector } = startTestServer([new FakeReader('lab'), new FakeReader('prod')]);
     assert.deepEqual((await ask('/fleet/refresh', { method: 'POST' })).body, { refreshed: ['lab', 'prod'] });
     const one = await ask('/fleet/refresh?cluster=prod', { method: 'POST' });
@@ -43,7 +44,7 @@ describe('routes for consoles', () => {
     assert.deepEqual(collector.calls, ['refresh all', 'refresh prod']);
   });
 
-  it('makes the picture of its cluster fresh, then gives the detail of a guest for the wanted timeframe', async () => {
+  it('refresh the cluster before returning guest details for the requested timeframe', async () => {
     const { ask, collector } = startTestServer([new FakeReader('lab')]);
     collector.detail = detail;
     assert.deepEqual((await ask('/fleet/clusters/lab/guests/100?timeframe=day')).body, detail);
@@ -56,7 +57,7 @@ describe('routes for consoles', () => {
     ]);
   });
 
-  it('tells an unknown cluster in the envelope, not as an unknown route', async () => {
+  it('distinguish an unknown cluster from an unknown route', async () => {
     const { ask } = startTestServer([new FakeReader('lab')]);
     for (const [url, method] of [
       ['/fleet/clusters/nope/guests/100', 'GET'],
@@ -65,7 +66,7 @@ describe('routes for consoles', () => {
       const reply = await ask(url, { method });
       assert.equal(reply.status, 404);
       assert.deepEqual(reply.body, {
-        message: 'No cluster is configured under that name',
+        message: apiErrorMessages.unknownCluster(),
         detail: null,
         python_exception: null,
       });
@@ -80,7 +81,7 @@ describe('routes for consoles', () => {
     ['/fleet/clusters/lab/guests/hunter2secret', 'GET', ['path', 'vmid']],
     ['/version?hunter=hunter2secret', 'GET', ['query', 'hunter']],
   ] as const) {
-    it(`refuses ${method} ${url.replace('hunter2secret', '…')} with the place and without the value`, async () => {
+    it(`reject ${method} ${url.replace('hunter2secret', '…')} with the location but not the value`, async () => {
       const { ask } = startTestServer([new FakeReader('lab')]);
       const reply = await ask(url, { method });
       assert.equal(reply.status, 422);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ClusterList } from '../../../../src/aggregator/collector.ts';
+import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import { FakeReader, failed, fleetError, read } from './fakeCollector.ts';
@@ -8,7 +9,7 @@ import { startTestServer } from './harness.ts';
 type Row = Record<string, unknown>;
 const never = new Promise<never>(() => undefined);
 
-/** Lets requests in flight reach the point where they wait for the clock. */
+/** Lets in-flight requests run until they wait for the clock. */
 async function reachWait(): Promise<void> {
   for (let turn = 0; turn < 10; turn += 1) {
     await new Promise((resolve) => setImmediate(resolve));
@@ -38,8 +39,8 @@ function lab(): FakeReader {
   });
 }
 
-describe('routes of the HA reference', () => {
-  it('gives the rows of every cluster in the order of the configuration', async () => {
+describe('proxbox-api HA routes', () => {
+  it('returns the rows of all clusters in configuration order', async () => {
     const other = new FakeReader('edge', { haStatus: read({ id: 'quorum', type: 'quorum', quorate: 0 }) });
     const { ask } = startTestServer([lab(), other]);
     const { body } = await ask('/proxmox/cluster/ha/status');
@@ -53,7 +54,7 @@ describe('routes of the HA reference', () => {
     );
   });
 
-  it('says behind the rows of a cluster that its status is not whole', async () => {
+  it('appends an error row to an incomplete status', async () => {
     const status = lab().answers.haStatus;
     assert.ok(status !== undefined && 'rows' in status);
     const entries = new FakeReader('entries', { haStatus: { ...status, malformed: 2 } });
@@ -62,14 +63,14 @@ describe('routes of the HA reference', () => {
     assert.deepEqual(
       (body as Row[]).flatMap((row) => (row.type === null ? [[row.cluster_name, row.status]] : [])),
       [
-        ['entries', 'error: entries that could not be understood: 2'],
+        ['entries', `error: ${apiErrorMessages.malformedEntries({ count: 2 })}`],
         ['rows', null],
-        ['rows', 'error: sent rows without a readable type'],
+        ['rows', `error: ${apiErrorMessages.rowsWithoutId({ field: 'type' })}`],
       ],
     );
   });
 
-  it('names rows by what Proxmox calls the cluster', async () => {
+  it('uses the Proxmox cluster name', async () => {
     const reader = lab();
     reader.pveName = 'pve-lab';
     const { ask } = startTestServer([reader]);
@@ -77,7 +78,7 @@ describe('routes of the HA reference', () => {
     assert.equal((body as Row[])[0]?.cluster_name, 'pve-lab');
   });
 
-  it('merges runtime state by sid inside one cluster only', async () => {
+  it('merges runtime state by resource ID within each cluster', async () => {
     const twin = new FakeReader('twin', { haResources: read({ sid: 'vm:100', type: 'vm' }) });
     const { ask } = startTestServer([lab(), twin]);
     const { body } = await ask('/proxmox/cluster/ha/resources');
@@ -91,7 +92,7 @@ describe('routes of the HA reference', () => {
     );
   });
 
-  it('gives resources without runtime state when only the status failed, and says so in the summary', async () => {
+  it('returns resources without runtime state, and an error, if only the status failed', async () => {
     const reader = lab();
     reader.answers.haStatus = failed('no route');
     const { ask } = startTestServer([reader]);
@@ -119,7 +120,7 @@ describe('routes of the HA reference', () => {
     assert.deepEqual([...reader.calls].sort(), ['haGroups', 'haResources', 'haRules', 'haStatus']);
   });
 
-  it('takes "not this model" on groups and rules as no rows and no error', async () => {
+  it('treats the unused HA model as empty, not as an error', async () => {
     const reader = lab();
     reader.answers.haGroups = { state: 'movedToRules' };
     const { ask } = startTestServer([reader]);
@@ -138,7 +139,7 @@ describe('routes of the HA reference', () => {
     ['haRules', '/proxmox/cluster/ha/rules', 'rules'],
   ];
   for (const [list, path, section] of sections) {
-    it(`leaves a cluster whose ${section} failed out of the list and keeps the others`, async () => {
+    it(`omits a cluster whose ${section} failed and keeps the others`, async () => {
       const broken = lab();
       broken.answers[list] = failed('boom');
       const healthy = new FakeReader('edge', { [list]: read({ sid: 'vm:1', group: 'g', rule: 'r' }) });
@@ -154,7 +155,7 @@ describe('routes of the HA reference', () => {
     });
   }
 
-  it('tells in the summary which section lacks rows that could not be understood', async () => {
+  it('lists the sections with malformed rows in the summary', async () => {
     const reader = lab();
     reader.answers.haResources = { state: 'read', rows: [{ sid: 'vm:100' }], malformed: 1 };
     reader.answers.haRules = read({ rule: 'a' }, { rule: 5 });
@@ -163,14 +164,14 @@ describe('routes of the HA reference', () => {
     assert.deepEqual(
       summary.errors?.map((row) => [row.section, row.message]),
       [
-        ['resources', 'entries that could not be understood: 1'],
-        ['rules', 'sent rows without a readable rule'],
+        ['resources', apiErrorMessages.malformedEntries({ count: 1 })],
+        ['rules', apiErrorMessages.rowsWithoutId({ field: 'rule' })],
       ],
     );
     assert.equal(summary.resources?.length, 1);
   });
 
-  it('answers empty lists when nothing is configured', async () => {
+  it('returns empty lists without clusters', async () => {
     const { ask } = startTestServer([]);
     for (const path of ['status', 'resources', 'groups', 'rules']) {
       assert.deepEqual((await ask(`/proxmox/cluster/ha/${path}`)).body, []);
@@ -196,24 +197,24 @@ describe('routes of the HA reference', () => {
     const broken = (key: string): FakeReader =>
       new FakeReader(key, { haResources: failed('connection refused') });
 
-    it('finds a virtual machine with its runtime state', async () => {
+    it('finds a VM with its runtime state', async () => {
       const { ask } = startTestServer([managed('a', 'vm:100')]);
       const row = (await ask(`${byVm}/100`)).body as Row;
       assert.deepEqual([row.sid, row.node], ['vm:100', 'a-node']);
     });
 
-    it('falls back to the container of that number, and prefers the virtual machine', async () => {
+    it('finds a container, but prefers a VM with the same ID', async () => {
       const { ask } = startTestServer([managed('a', 'ct:7'), managed('b', 'ct:100', 'vm:100')]);
       assert.equal(((await ask(`${byVm}/7`)).body as Row).sid, 'ct:7');
       assert.equal(((await ask(`${byVm}/100`)).body as Row).sid, 'vm:100');
     });
 
-    it('takes the first cluster of the configuration when several have the number', async () => {
+    it('uses the first configured cluster if several have the ID', async () => {
       const { ask } = startTestServer([managed('a', 'ct:100'), managed('b', 'vm:100')]);
       assert.equal(((await ask(`${byVm}/100`)).body as Row).cluster_name, 'a');
     });
 
-    it('answers 200 with null for an unmanaged guest when every cluster answered', async () => {
+    it('returns null for an unmanaged guest if all clusters responded', async () => {
       const { ask } = startTestServer([managed('a', 'vm:1'), managed('b')]);
       const reply = await ask(`${byVm}/100`);
       assert.equal(reply.status, 200);
@@ -230,27 +231,30 @@ describe('routes of the HA reference', () => {
       }
     });
 
-    it('says 502 with the cluster, never null, when a silent cluster may have the guest', async () => {
+    it('returns 502 instead of null if an unreachable cluster may have the guest', async () => {
       const { ask } = startTestServer([managed('up', 'vm:1'), broken('down')]);
       const reply = await ask(`${byVm}/100`);
       assert.equal(reply.status, 502);
       assert.deepEqual(reply.body, {
-        message: 'Could not tell: no answer from down',
+        message: apiErrorMessages.clustersUnreachable({ clusters: 'down' }),
         detail: 'down: connection refused',
         python_exception: null,
       });
     });
 
-    it('says 502 when a cluster sends rows that do not tell which guest they are about', async () => {
+    it('returns 502 if a cluster sends rows without a valid ID', async () => {
       const garbled = new FakeReader('garbled', { haResources: read({ sid: 'vm:1' }, { sid: 7 }) });
       const { ask } = startTestServer([garbled]);
       assert.equal((await ask(`${byVm}/1`)).status, 200);
       const reply = await ask(`${byVm}/100`);
       assert.equal(reply.status, 502);
-      assert.match(reply.text, /garbled: sent rows without a readable sid/);
+      assert.equal(
+        (reply.body as Row).detail,
+        `garbled: ${apiErrorMessages.rowsWithoutId({ field: 'sid' })}`,
+      );
     });
 
-    it('says 502 when an entry of the list was no row, as it may have been the guest', async () => {
+    it('returns 502 if a malformed entry may have been the guest', async () => {
       const rows = [{ sid: 'vm:1', type: 'vm' }];
       const { ask } = startTestServer([
         new FakeReader('garbled', { haResources: { state: 'read', rows, malformed: 2 } }),
@@ -258,16 +262,16 @@ describe('routes of the HA reference', () => {
       assert.equal(((await ask(`${byVm}/1`)).body as Row).sid, 'vm:1');
       const reply = await ask(`${byVm}/100`);
       assert.equal(reply.status, 502);
-      assert.match(reply.text, /garbled: entries that could not be understood: 2/);
+      assert.equal((reply.body as Row).detail, `garbled: ${apiErrorMessages.malformedEntries({ count: 2 })}`);
     });
 
-    it('does not ask clusters that a selector leaves out', async () => {
+    it('queries only the selected clusters', async () => {
       const { ask } = startTestServer([managed('up', 'vm:1'), broken('down')]);
       assert.equal((await ask(`${byVm}/100?name=up`)).text, 'null');
       assert.equal((await ask(`${byVm}/100?name=down`)).status, 502);
     });
 
-    it('gives the row when only the status of its cluster failed', async () => {
+    it('returns the row if only the status of its cluster failed', async () => {
       const reader = managed('a', 'vm:100');
       reader.answers.haStatus = failed('boom');
       const { ask } = startTestServer([reader]);
@@ -281,7 +285,7 @@ describe('routes of the HA reference', () => {
       assert.equal(((await ask(`${byVm}/100`)).body as Row).cluster_name, 'a');
     });
 
-    it('finds nothing for integers that no guest can have, which are no errors', async () => {
+    it('returns null for integers outside the VMID range', async () => {
       const { ask } = startTestServer([managed('a', 'vm:1')]);
       for (const number of ['0', '-1', '1000000000']) {
         const reply = await ask(`${byVm}/${number}`);
@@ -290,7 +294,7 @@ describe('routes of the HA reference', () => {
     });
 
     for (const bad of ['abc', '1e2', '0x10', '--1', '1.5', '%20']) {
-      it(`refuses the number ${bad} with 422`, async () => {
+      it(`rejects the ID ${bad} with 422`, async () => {
         const { ask } = startTestServer([]);
         const reply = await ask(`${byVm}/${bad}`);
         assert.equal(reply.status, 422);
@@ -302,20 +306,20 @@ describe('routes of the HA reference', () => {
   });
 
   describe('single group', () => {
-    it('gives the group of the first cluster that has it, or null', async () => {
+    it('returns the group of the first cluster that has it, or null', async () => {
       const { ask } = startTestServer([new FakeReader('edge'), lab()]);
       assert.equal(((await ask('/proxmox/cluster/ha/groups/a')).body as Row).cluster_name, 'lab');
       assert.equal((await ask('/proxmox/cluster/ha/groups/b')).text, 'null');
     });
 
-    it('says 502 when a cluster that may have it is silent', async () => {
+    it('returns 502 if an unreachable cluster may have it', async () => {
       const { ask } = startTestServer([lab(), new FakeReader('down', { haGroups: failed('x') })]);
       assert.equal((await ask('/proxmox/cluster/ha/groups/b')).status, 502);
     });
   });
 
-  describe('clusters that are late', () => {
-    it('waits one second for the rest once a cluster answered, then gives an error row', async () => {
+  describe('slow clusters', () => {
+    it('waits one second after the first response, then returns an error row', async () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       const { ask, clock } = startTestServer([hanging, lab()]);
       const pending = ask('/proxmox/cluster/ha/status');
@@ -325,14 +329,14 @@ describe('routes of the HA reference', () => {
       assert.deepEqual(
         rows.map((row) => [row.cluster_name, row.status]),
         [
-          ['hanging', 'error: no answer yet after 1000 ms'],
+          ['hanging', `error: ${apiErrorMessages.noResponseYet({ milliseconds: 1_000 })}`],
           ['lab', 'OK'],
           ['lab', 's'],
         ],
       );
     });
 
-    it('waits longer for a cluster that is known to be slow, and gives its rows', async () => {
+    it('waits longer for a cluster that is typically slow', async () => {
       const wan = new FakeReader('wan');
       wan.listPace = { usualMs: 1_500, slowFailure: null, underWayMs: null };
       let answer: (value: ReturnType<typeof read>) => void = () => undefined;
@@ -355,7 +359,7 @@ describe('routes of the HA reference', () => {
       );
     });
 
-    it('takes 400 ms without an answer from a quick cluster for late, and adds what others waited', async () => {
+    it('waits 400ms for a fast cluster, including the time already in flight', async () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       const { ask, clock } = startTestServer([hanging, lab()]);
       for (const [waitedMs, leftMs] of [
@@ -370,11 +374,14 @@ describe('routes of the HA reference', () => {
         await clock.advance(leftMs);
         const rows = (await pending).body as Row[];
         const openMs = waitedMs + leftMs;
-        assert.deepEqual([rows.length, rows[0]?.status], [3, `error: no answer yet after ${openMs} ms`]);
+        assert.deepEqual(
+          [rows.length, rows[0]?.status],
+          [3, `error: ${apiErrorMessages.noResponseYet({ milliseconds: openMs })}`],
+        );
       }
     });
 
-    it('does not wait for one that failed slowly while it is tried again', async () => {
+    it('does not wait for the retry of a slow failure', async () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       const slowFailure = fleetError('no answer within 5000 ms');
       hanging.listPace = { usualMs: 20, slowFailure, underWayMs: null };
@@ -385,7 +392,7 @@ describe('routes of the HA reference', () => {
       assert.equal(clock.pendingTimers, 0);
     });
 
-    it('waits for that one when nobody else is asked, because its time costs nobody', async () => {
+    it('waits for that retry if no other cluster is selected', async () => {
       const back = new FakeReader('back', { haStatus: read({ id: 'quorum', type: 'quorum', status: 'OK' }) });
       back.listPace = { usualMs: 20, slowFailure: fleetError('was away'), underWayMs: null };
       const { ask } = startTestServer([back, lab()]);
@@ -415,16 +422,16 @@ describe('routes of the HA reference', () => {
       );
     });
 
-    it('gives up on a lone cluster before callers do', async () => {
+    it('times out on a single cluster before callers do', async () => {
       const { ask, clock } = startTestServer([new FakeReader('hanging', { haStatus: never })]);
       const pending = ask('/proxmox/cluster/ha/status');
       await reachWait();
       await clock.advance(9_000);
       const rows = (await pending).body as Row[];
-      assert.equal(rows[0]?.status, 'error: no answer yet after 9000 ms');
+      assert.equal(rows[0]?.status, `error: ${apiErrorMessages.noResponseYet({ milliseconds: 9_000 })}`);
     });
 
-    it('answers with the rows of a cluster that is back, although it failed a moment ago', async () => {
+    it('returns the rows of a cluster as soon as it recovers', async () => {
       const back = new FakeReader('back', { haStatus: failed('connection refused') });
       const { ask } = startTestServer([back, lab()]);
       const first = (await ask('/proxmox/cluster/ha/status')).body as Row[];
@@ -434,7 +441,7 @@ describe('routes of the HA reference', () => {
       assert.equal(second[0]?.status, 'OK');
     });
 
-    it('answers with the known failure after 400 ms when all clusters go on being silent', async () => {
+    it('returns the known failure after 400ms if all clusters stay unresponsive', async () => {
       const hanging = new FakeReader('hanging', { haStatus: never });
       hanging.pveName = 'never';
       const slowFailure = fleetError('no answer within 5000 ms');
@@ -451,7 +458,7 @@ describe('routes of the HA reference', () => {
       assert.equal(clock.pendingTimers, 0);
     });
 
-    it('warns of a failure when it begins, not with every request that meets it', async () => {
+    it('logs a warning only when a failure starts', async () => {
       const down = new FakeReader('down', { haStatus: failed('refused') });
       let warnings = 0;
       const { ask } = startTestServer([down], {
@@ -472,7 +479,7 @@ describe('routes of the HA reference', () => {
       assert.equal(warnings, 2);
     });
 
-    it('keeps what a late cluster has already told', async () => {
+    it('keeps the lists that a slow cluster has already returned', async () => {
       const half = lab();
       half.answers.haRules = never;
       const { ask, clock } = startTestServer([half, new FakeReader('edge')]);

@@ -7,7 +7,7 @@ import {
   toHaWireRule,
 } from '../../../../src/aggregator/serve/haRows.ts';
 
-/** Fields as published, in the published order; the last two of status are additive. */
+/** The documented fields in their documented order. The last two status fields are additions. */
 const statusFields = [
   'cluster_name',
   'id',
@@ -64,7 +64,7 @@ const ruleFields = [
   'comment',
 ];
 
-describe('rows of the HA reference', () => {
+describe('proxbox-api HA rows', () => {
   const mappers: [string, string[], (row: Record<string, unknown>) => object][] = [
     ['status', statusFields, (row) => toHaStatusItem('lab', row)],
     ['resource', resourceFields, (row) => toHaWireResource('lab', row, undefined)],
@@ -72,7 +72,7 @@ describe('rows of the HA reference', () => {
     ['rule', ruleFields, (row) => toHaWireRule('lab', row)],
   ];
   for (const [name, fields, map] of mappers) {
-    it(`always gives every field of a ${name} row, null when not told, and no other`, () => {
+    it(`returns exactly the documented fields of a ${name} row, with null for missing values`, () => {
       const row = map({ surprise: 1, errors: { nodes: ['x'] } });
       assert.deepEqual(Object.keys(row), fields);
       for (const [field, value] of Object.entries(row)) {
@@ -80,7 +80,7 @@ describe('rows of the HA reference', () => {
       }
     });
 
-    it(`survives a ${name} row in which every field has the wrong type`, () => {
+    it(`tolerates a ${name} row in which every field has the wrong type`, () => {
       const row = map(Object.fromEntries(fields.map((field) => [field, { nested: true }])));
       assert.deepEqual(Object.keys(row), fields);
       for (const [field, value] of Object.entries(row)) {
@@ -182,7 +182,7 @@ describe('rows of the HA reference', () => {
     assert.equal(rule.disable, true);
   });
 
-  it('tells a failed cluster by one row with nothing but name and error', () => {
+  it('builds an error row with only the cluster name and the error', () => {
     const row = toHaStatusErrorItem('lab', 'no answer');
     assert.deepEqual(Object.keys(row), statusFields);
     for (const [field, value] of Object.entries(row)) {

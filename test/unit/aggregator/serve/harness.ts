@@ -15,9 +15,11 @@ import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCollector, type FakeReader } from './fakeCollector.ts';
 
+/** An aggregator over a fake collector, for testing the HTTP routes without sockets. */
+
 export const testKey = 'a-key-of-at-least-thirty-two-characters';
 
-/** A key that may only look. */
+/** Returns a read-only key. */
 export function configuredKey(key: string): ConfiguredKey {
   return { key, label: 'test', actor: 'test', permissions: ['view'] };
 }
@@ -26,7 +28,7 @@ export interface TestServer {
   readonly aggregator: Aggregator;
   readonly collector: FakeCollector;
   readonly clock: FakeClock;
-  /** Asks with the right key and gives status, parsed body and headers. */
+  /** Sends a request with a valid key, and returns the status, parsed body and headers. */
   ask(url: string, options?: Omit<InjectOptions, 'url'>): Promise<TestReply>;
 }
 
@@ -46,7 +48,7 @@ export function startTestServer(
   const clock = new FakeClock();
   const aggregator = createAggregator({
     collector,
-    // Nothing is recorded here; the timeline has tests of its own.
+    // The timeline has its own tests.
     history: {
       store: memoryHistory(1_000),
       config: { retentionDays: 30, maxRows: 1_000, readAlways: false },

@@ -14,7 +14,7 @@ function record(secrets: string[] = []) {
 }
 
 describe('log lines', () => {
-  it('are one JSON object each, from the wanted level on', () => {
+  it('are JSON objects at or above the minimum level', () => {
     const { logger, lines } = record();
     logger.debug('not this');
     logger.warn('two\nlines', { cluster: 'lab', count: 0 });
@@ -43,7 +43,7 @@ describe('log lines', () => {
     });
   });
 
-  it('hold no secret, be it recognised by name, by form or by value', () => {
+  it('redact secrets by name, format and value', () => {
     const { logger, lines } = record(['s3cr3t-uuid', 'with"quote', '']);
     logger.error('sent PVEAPIToken=root@pam!t=abc', {
       apiKey: 'abc',
@@ -57,7 +57,7 @@ describe('log lines', () => {
     assert.equal(JSON.parse(line).data.cause, 'wrong secret [redacted] and [redacted]');
   });
 
-  it('hold no secret that became known while the server ran', () => {
+  it('redact secrets that were added at runtime', () => {
     const secrets = ['s3cr3t-uuid'];
     const { logger, lines } = record(secrets);
     logger.info('before');

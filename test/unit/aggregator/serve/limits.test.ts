@@ -6,7 +6,7 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 const addresses = Array.from({ length: 10_001 }, (_, index) => `10.${index >> 8}.${index & 255}.1`);
 
 describe('limits per client address', () => {
-  it('slide: a request is free again a minute after the one that filled the place', async () => {
+  it('allow a new request one minute after the oldest counted one', async () => {
     const clock = new FakeClock();
     const limit = new RateLimit(clock, 2);
     assert.equal(limit.take('a'), null);
@@ -20,7 +20,7 @@ describe('limits per client address', () => {
     assert.equal(limit.take('a'), 30);
   });
 
-  it('do not count what they refuse', async () => {
+  it('do not count rejected requests', async () => {
     const clock = new FakeClock();
     const limit = new RateLimit(clock, 1);
     limit.take('a');
@@ -29,7 +29,7 @@ describe('limits per client address', () => {
     assert.equal(limit.take('a'), null);
   });
 
-  it('end after their time, whatever the machine is told about the hour', async () => {
+  it('are unaffected by changes to the system clock', async () => {
     const clock = new FakeClock();
     const limit = new RateLimit(clock, 1);
     const lockout = new Lockout(clock);
@@ -43,7 +43,7 @@ describe('limits per client address', () => {
     assert.deepEqual([limit.take('a'), lockout.lockedForS('a')], [null, null]);
   });
 
-  it('hold a bounded number of addresses, those that asked last', () => {
+  it('track only the most recent addresses', () => {
     const clock = new FakeClock();
     const limit = new RateLimit(clock, 1);
     const lockout = new Lockout(clock);
@@ -57,7 +57,7 @@ describe('limits per client address', () => {
     assert.equal(lockout.fail(addresses.at(-1)!), 3);
   });
 
-  it('lock for five minutes from the first failure, however many follow', async () => {
+  it('lock out for five minutes from the first failure', async () => {
     const clock = new FakeClock();
     const lockout = new Lockout(clock);
     lockout.fail('a');

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { openApiMessages } from '../../../../src/aggregator/serve/openApiMessages.ts';
 import { productVersion } from '../../../../src/base/productVersion.ts';
 import { routes } from '../../../../src/contract/routes.ts';
 import { startTestServer } from './harness.ts';
@@ -21,7 +22,7 @@ describe('GET /openapi.json', () => {
     document = (await startTestServer().ask('/openapi.json')).body as Document;
   });
 
-  it('tells the version of the product, by which clients discover it', () => {
+  it('reports the product version', () => {
     assert.equal(document.openapi, '3.1.0');
     assert.equal(document.info.version, productVersion);
   });
@@ -34,10 +35,13 @@ describe('GET /openapi.json', () => {
     }
   });
 
-  it('tells which permission a route needs', () => {
+  it('documents the permission that a route requires', () => {
     const of = (path: string, method: string) =>
       document.paths[path]?.[method] as Record<string, unknown> | undefined;
-    assert.equal(of('/fleet', 'get')?.description, 'Needs the permission view.');
+    assert.equal(
+      of('/fleet', 'get')?.description,
+      openApiMessages.requiresPermission({ permission: 'view' }),
+    );
     assert.equal(of('/fleet', 'get')?.['x-permission'], 'view');
     assert.equal(of('/health', 'get')?.description, undefined);
   });
@@ -65,7 +69,7 @@ describe('GET /openapi.json', () => {
     assert.match(reply('/fleet', 'get'), /"storages":{"type":"array","items":{"\$ref":"[^"]+FleetStorage"/);
   });
 
-  it('describes parameters with their place and whether they are needed', () => {
+  it('describes the location of parameters and whether they are required', () => {
     const operation = document.paths['/proxmox/cluster/ha/resources/by-vm/{vmid}']?.get;
     const parameters = operation?.parameters ?? [];
     assert.deepEqual(

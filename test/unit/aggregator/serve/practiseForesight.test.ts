@@ -8,7 +8,7 @@ import { buildCluster, buildGuest, buildNode, buildResource } from '../../../sup
 
 const nodes = ['pve1', 'pve2', 'pve3'];
 
-/** A fleet that was read just now, and what is asked about it since. */
+/** Starts the warm-up for a cluster of this size, and records its predictions. */
 function practiceOver(resourceCount: number) {
   const clock = new FakeClock();
   const changed = new Emitter<FleetDelta>();
@@ -35,11 +35,11 @@ function practiceOver(resourceCount: number) {
   return { clock, asked, practice, read };
 }
 
-describe('practice of the foresight', () => {
-  it('is some small questions about a large cluster, each in a turn of its own, and happens once', async () => {
+describe('prediction warm-up', () => {
+  it('runs a few small predictions on a large cluster, asynchronously and only once', async () => {
     const { clock, asked, read } = practiceOver(1_000);
     read();
-    assert.deepEqual(asked, [], 'whoever waits for the picture does not wait for this');
+    assert.deepEqual(asked, [], 'publishing the records is not delayed');
     await clock.advance(0);
     assert.equal(asked.length, 10);
     assert.deepEqual(asked.slice(0, 4), ['pve1 300 300', 'pve2 300 300', 'pve3 300 300', 'pve1 300 300']);
@@ -48,7 +48,7 @@ describe('practice of the foresight', () => {
     assert.equal(asked.length, 10);
   });
 
-  it('is left out where every question is small, and ends with the server', async () => {
+  it('is skipped for small clusters and stops on disposal', async () => {
     const small = practiceOver(299);
     small.read();
     await small.clock.advance(0);

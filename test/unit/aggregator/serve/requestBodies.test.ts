@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import { JsonError, readJson } from '../../../../src/aggregator/serve/readJson.ts';
 import { assertGrowsWithSize } from '../../../support/growth.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { startTestServer } from './harness.ts';
 
 function faultOf(text: string): JsonError {
@@ -10,11 +12,11 @@ function faultOf(text: string): JsonError {
     assert.ok(error instanceof JsonError, String(error));
     return error;
   }
-  return assert.fail(`was taken: ${text.slice(0, 80)}`);
+  return assert.fail(`was accepted: ${text.slice(0, 80)}`);
 }
 
-describe('JSON from outside', () => {
-  it('is read as it is', () => {
+describe('untrusted JSON', () => {
+  it('is parsed like JSON.parse', () => {
     for (const text of [
       '{"a":[1,{"b":"x,\\"{[,"},null],"c":{"a":1}}',
       '[]',
@@ -25,19 +27,19 @@ describe('JSON from outside', () => {
       assert.deepEqual(readJson(text), JSON.parse(text));
   });
 
-  it('is refused with the name and the place of a key that stands twice', () => {
+  it('is rejected with the name and position of a duplicate key', () => {
     const twice = faultOf('{\n "diffs": [{"op":"update"},\n  {"op":"update", "\\u006fp" : "delete"}]}');
     assert.deepEqual([twice.code, twice.path], ['json_duplicate_key', ['diffs', 1, 'op']]);
-    assert.equal(twice.message, 'the key "op" stands twice in one object, again in line 3, column 19');
+    assert.equal(twice.message, apiErrorMessages.duplicateJsonKey({ key: 'op', line: 3, column: 19 }));
   });
 
-  it('is refused when it is nested deeper than anybody needs, closed or not', () => {
+  it('is rejected if it is nested too deeply, even when unterminated', () => {
     for (const text of ['['.repeat(1_900_000) + ']'.repeat(1_900_000), '{"a":'.repeat(10_000)])
       assert.equal(faultOf(text).code, 'json_too_deep');
     assert.doesNotThrow(() => readJson('['.repeat(100) + ']'.repeat(100)));
   });
 
-  it('costs no more than its length, also when it is none', () => {
+  it('is checked in linear time, even when invalid', () => {
     const texts: Readonly<Record<string, (size: number) => string>> = {
       keys: (size) => `{${Array.from({ length: size / 10 }, (_, index) => `"k${index}":1`).join()}}`,
       slashes: (size) => `"${'\\'.repeat(size)}`,
@@ -49,23 +51,25 @@ describe('JSON from outside', () => {
         try {
           readJson(make(size));
         } catch {
-          // Most of them are no JSON.
+          // Most of these inputs are invalid JSON.
         }
       });
   }).timeout(60_000);
 });
 
 describe('a request', () => {
-  it('with a key that stands twice gets 422 that names it', async () => {
+  it('with a duplicate key gets a 422 that names the key', async () => {
     const { status, body } = await startTestServer().ask('/fleet/what-if', {
       method: 'POST',
       payload: '{"cluster":"lab","nodes":["pve1"],"nodes":["pve2"]}',
     });
     assert.equal(status, 422);
-    assert.match(JSON.stringify(body), /"loc":\["body","nodes"\].*\\"nodes\\" stands twice/);
+    const [issue] = (body as { detail: { loc: unknown; msg: string }[] }).detail;
+    assert.deepEqual(issue?.loc, ['body', 'nodes']);
+    assert.match(issue.msg, messagePattern(apiErrorMessages.duplicateJsonKey, { key: 'nodes' }));
   });
 
-  it('is refused before it is read when it is larger than its route needs', async () => {
+  it("is rejected unread if it exceeds its route's size limit", async () => {
     const reply = await startTestServer().ask('/fleet/what-if', {
       method: 'POST',
       payload: ' '.repeat(300_000),
@@ -73,7 +77,7 @@ describe('a request', () => {
     assert.equal(reply.status, 413);
   });
 
-  it('with HEAD tells a balancer that the server is up, also without a host name', async () => {
+  it('with HEAD works as a health check, but only on keyless routes', async () => {
     const { aggregator } = startTestServer();
     const url = await aggregator.app.listen({ host: '127.0.0.1', port: 0 });
     const reply = await fetch(`${url}/health`, { method: 'HEAD' });

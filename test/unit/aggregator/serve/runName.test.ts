@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { runName } from '../../../../src/aggregator/serve/runName.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-describe('an order with the same Idempotency-Key', () => {
+describe('a request with the same Idempotency-Key', () => {
   let clock: FakeClock;
   let made: Map<string, { run: { created_at_ms: number } }>;
 
@@ -17,7 +17,7 @@ describe('an order with the same Idempotency-Key', () => {
     await order();
   });
 
-  it('is the same one for a minute', async () => {
+  it('maps to the same run for one minute', async () => {
     await clock.advance(59_999);
     await order();
     assert.equal(made.size, 1);
@@ -26,7 +26,7 @@ describe('an order with the same Idempotency-Key', () => {
     assert.equal(made.size, 2);
   });
 
-  it('is not answered with the end of an old one after the clock went back', async () => {
+  it('does not map to an old run after the clock was set back', async () => {
     await clock.advance(600_000);
     clock.set(-24 * 3_600_000);
     await order();

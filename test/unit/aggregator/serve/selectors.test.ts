@@ -70,7 +70,7 @@ describe('endpoint selectors', () => {
     `endpoint_ids=${Array.from({ length: 101 }, () => '1').join(',')}`,
   ];
   for (const query of envelopes) {
-    it(`${query.slice(0, 40)} is a 400 in the envelope of the application`, async () => {
+    it(`${query.slice(0, 40)} returns 400 as an application error`, async () => {
       const reply = await server().ask(`${status}?${query}`);
       assert.equal(reply.status, 400);
       assert.deepEqual(Object.keys(reply.body as object), ['message', 'detail', 'python_exception']);
@@ -78,7 +78,7 @@ describe('endpoint selectors', () => {
     });
   }
 
-  it('says "no result" and where to look when nothing matches', async () => {
+  it("returns proxbox-api's error when nothing matches", async () => {
     assert.deepEqual((await server().ask(`${status}?name=nobody`)).body, {
       message: 'No result found for Proxmox Sessions based on the provided name',
       detail: 'Check if the provided parameters are correct',
@@ -97,7 +97,7 @@ describe('endpoint selectors', () => {
     ['port=http', 'port'],
   ];
   for (const [query, field] of misfits) {
-    it(`${query.slice(0, 30)}… is a 422 that names ${field} and does not echo the value`, async () => {
+    it(`${query.slice(0, 30)}… returns a 422 that names ${field} without echoing the value`, async () => {
       const reply = await server().ask(`${status}?${query}`);
       assert.equal(reply.status, 422);
       const { detail } = reply.body as { detail: { type: string; loc: unknown[]; msg: string }[] };
@@ -111,7 +111,7 @@ describe('endpoint selectors', () => {
     });
   }
 
-  it('an empty selection gives empty bodies on every reference route', async () => {
+  it('an empty selection returns an empty body on every route', async () => {
     const { ask } = server();
     for (const path of [
       '/proxmox/cluster/ha/resources',

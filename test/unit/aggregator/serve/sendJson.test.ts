@@ -9,22 +9,22 @@ import { startTestServer, testKey } from './harness.ts';
 
 const guests = Array.from({ length: 450 }, (_, at) => buildGuest(100 + at));
 
-describe('the text of a snapshot', () => {
-  it('is that of the whole, however many records a list has', () => {
+describe('a serialized snapshot', () => {
+  it('round-trips for any number of records', () => {
     for (const count of [0, 1, 199, 200, 201, 400, 450]) {
       const snapshot = buildSnapshot({ guests: guests.slice(0, count) });
       assert.deepEqual(JSON.parse([...snapshotText(snapshot)].join('')), snapshot);
     }
   });
 
-  it('comes in pieces of some hundred records', () => {
+  it('comes in chunks of a few hundred records', () => {
     const pieces = [...snapshotText(buildSnapshot({ guests }))];
     assert.ok(pieces.length >= 3);
     assert.ok(Math.max(...pieces.map(({ length }) => length)) < 200_000);
   });
 });
 
-describe('the text of an answer', () => {
+describe('a chunked JSON response', () => {
   const rows = Array.from({ length: 10_000 }, (_, at) => ({
     vmid: at,
     name: `"guest" ${at}`,
@@ -44,11 +44,11 @@ describe('the text of an answer', () => {
     ),
   ];
   for (const [what, body] of bodies)
-    it(`is that of the whole: ${what}`, () => {
+    it(`equals JSON.stringify: ${what}`, () => {
       assert.equal([...jsonPieces(body)].join(''), JSON.stringify(body));
     });
 
-  it('is sent in pieces, so that others have their turn while a large fleet is told', async () => {
+  it('is streamed, so that a large fleet does not block other requests', async () => {
     const readers = ['lab', 'prod'].map((key) => new FakeReader(key, { resources: read(...rows) }));
     const { aggregator } = startTestServer(readers);
     const { payload, headers } = await aggregator.app.inject({
@@ -63,11 +63,11 @@ describe('the text of an answer', () => {
   });
 });
 
-describe('a long answer', () => {
+describe('a large response', () => {
   const rows = guests.map((guest) => ({ ...guest, type: 'qemu' }));
 
   for (const path of ['/fleet', '/proxmox/cluster/resources']) {
-    it(`of ${path} is packed for clients that take that, and the same text for all others`, async () => {
+    it(`from ${path} is compressed for clients that accept gzip`, async () => {
       const { aggregator, collector } = startTestServer([
         new FakeReader('lab', { resources: read(...rows) }),
       ]);
@@ -92,7 +92,7 @@ describe('a long answer', () => {
     });
   }
 
-  it('is packed only for who says so', () => {
+  it('is compressed only if Accept-Encoding allows it', () => {
     for (const header of ['gzip', 'deflate, GZIP;q=0.5', '*', 'x-gzip'])
       assert.equal(acceptsGzip(header), true, header);
     for (const header of [undefined, '', 'br', 'gzip;q=0', 'gzip; q=0.0, *', 'identity', 'gzip;q=x'])

@@ -11,7 +11,7 @@ import { startTestServer } from './harness.ts';
 const list = (length: number, item: unknown = {}): unknown[] => Array(length).fill(item);
 const record = (length: number) => Object.fromEntries(Array.from({ length }, (_, at) => [`k${at}`, 0]));
 
-/** Returns the path at which a body is refused for its size, or `null` if it is read. */
+/** Returns the path at which a body is rejected for its size, or `null` if it is accepted. */
 function refusedAt(schema: z.ZodType, body: unknown): readonly (string | number)[] | null {
   try {
     readJson(JSON.stringify(body), sizeLimitsOf(schema));
@@ -98,7 +98,7 @@ describe('size limits of a request', () => {
   });
 });
 
-describe('a refusal', () => {
+describe('an error response', () => {
   it('lists a limited number of errors and says that there are more', async () => {
     const { status, body } = await startTestServer().ask('/fleet/what-if', {
       method: 'POST',

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import type { AddressInfo } from 'node:net';
 import { createConfiguredKeys } from '../../../../src/aggregator/identity/apiKeys.ts';
+import { apiErrorMessages } from '../../../../src/aggregator/serve/apiErrorMessages.ts';
 import type { StreamLimits } from '../../../../src/aggregator/serve/stream/streamHub.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { emptyRecords, type FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { buildCluster, buildGuest } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { EventReader } from './eventReader.ts';
 import { FakeReader } from './fakeCollector.ts';
 import { configuredKey, startTestServer, type TestServer, testKey } from './harness.ts';
@@ -44,12 +46,12 @@ describe('GET /fleet/stream', () => {
     };
   }
 
-  /** Resolves when the server noticed that a client is gone. */
+  /** Resolves when the collector has this many watchers. */
   async function untilWatchers(server: TestServer, count: number): Promise<void> {
     while (server.collector.watchers !== count) await new Promise((resolve) => setImmediate(resolve));
   }
 
-  it('sends the last known snapshot at once, then each change, with ids', async () => {
+  it('sends the last known snapshot immediately, then each delta, with IDs', async () => {
     const { server, open } = await listen();
     const reader = await open();
     assert.equal(reader.status, 200);
@@ -72,7 +74,7 @@ describe('GET /fleet/stream', () => {
     assert.equal(reader.retryMs, 2_000);
   });
 
-  it('sends the snapshot cluster by cluster to those who take it so, with changes in between', async () => {
+  it('sends the snapshot one cluster at a time if the client requests it', async () => {
     const { server, open } = await listen({}, {}, ['a', 'b']);
     const guests = Array.from({ length: 450 }, (_, at) => buildGuest(100 + at));
     for (const key of ['a', 'b'])
@@ -93,7 +95,7 @@ describe('GET /fleet/stream', () => {
     assert.equal(ids.length, 900);
   });
 
-  it('needs a key, and says so as JSON', async () => {
+  it('returns a JSON error without a valid key', async () => {
     const { open } = await listen();
     const reader = await open({}, 'wrong');
     assert.equal(reader.status, 401);
@@ -101,7 +103,7 @@ describe('GET /fleet/stream', () => {
     assert.match(reader.body, /^{"detail":"Invalid API key/);
   });
 
-  it('keeps the collector polling while a stream is open and no longer', async () => {
+  it('keeps the collector polling only while a stream is open', async () => {
     const { server, open } = await listen();
     const first = await open();
     const second = await open();
@@ -140,7 +142,7 @@ describe('GET /fleet/stream', () => {
     });
   });
 
-  it('resumes with the missed changes only, then tells the present time', async () => {
+  it('resumes with the missed deltas, followed by a heartbeat', async () => {
     const { server, open } = await listen();
     for (const id of ['1', '2', '3']) server.collector.change(id);
     const reader = await open({ 'last-event-id': 'run-1.1' });
@@ -169,7 +171,7 @@ describe('GET /fleet/stream', () => {
   });
 
   for (const [why, lastEventId] of [
-    ['of another run', 'run-0.2'],
+    ['from another epoch', 'run-0.2'],
     ['from the future', 'run-1.9'],
     ['that fell out of the ring', 'run-1.0'],
     ['that is not an id', 'nonsense'],
@@ -183,7 +185,7 @@ describe('GET /fleet/stream', () => {
     });
   }
 
-  it('serialises a snapshot once for clients that come together', async () => {
+  it('serializes a snapshot once for concurrent clients', async () => {
     const { server, open } = await listen();
     await (await open()).received(1);
     const before = server.collector.snapshots;
@@ -191,9 +193,9 @@ describe('GET /fleet/stream', () => {
     assert.equal(server.collector.snapshots, before);
   });
 
-  it('catches a slow client up with a new snapshot, without queueing and without holding others up', async () => {
+  it('resynchronizes a slow client with a new snapshot, without delaying others', async () => {
     const { server, open } = await listen({ maxCount: 3 });
-    // Larger than the buffers of both sockets, so that the server cannot get rid of it.
+    // Larger than both socket buffers, so that the write blocks.
     server.collector.padding = 'x'.repeat(16 * 1024 * 1024);
     const slow = await open();
     slow.pause();
@@ -211,7 +213,7 @@ describe('GET /fleet/stream', () => {
     assert.equal(slow.events.at(-1)?.event, 'delta');
   }).timeout(10_000);
 
-  it('gives a slow client the changes it missed when they are still there', async () => {
+  it('replays missed deltas to a slow client while they are buffered', async () => {
     const { server, open } = await listen({ maxCount: 100 });
     server.collector.padding = 'x'.repeat(16 * 1024 * 1024);
     const slow = await open();
@@ -225,7 +227,7 @@ describe('GET /fleet/stream', () => {
     );
   }).timeout(10_000);
 
-  it('drops a client that takes nothing at all', async () => {
+  it('disconnects a stalled client', async () => {
     const { server, open } = await listen({ stalledMs: 50 });
     server.collector.padding = 'x'.repeat(16 * 1024 * 1024);
     const stalled = await open();
@@ -233,12 +235,12 @@ describe('GET /fleet/stream', () => {
     await untilWatchers(server, 0);
   }).timeout(10_000);
 
-  it('cuts the connection rather than leave it hanging when the picture cannot be made', async () => {
+  it('closes the connection if the snapshot cannot be built', async () => {
     const { server, open } = await listen();
     server.collector.snapshot = () => {
       throw new Error('defect');
     };
-    // The cut may come before or after the client saw the headers.
+    // The connection may close before or after the client receives the headers.
     await open().then(
       (reader) => reader.ended,
       () => undefined,
@@ -246,16 +248,16 @@ describe('GET /fleet/stream', () => {
     await untilWatchers(server, 0);
   });
 
-  it('refuses more streams than it can hold', async () => {
+  it('rejects streams beyond the limit', async () => {
     const { open } = await listen({ maxStreams: 1 });
     await (await open()).received(1);
     const second = await open();
     assert.equal(second.status, 503);
     await second.ended;
-    assert.match(second.body, /Too many open streams/);
+    assert.match(second.body, messagePattern(apiErrorMessages.tooManyStreams));
   });
 
-  it('ends the streams of a revoked key and leaves the others', async () => {
+  it('closes only the streams of a revoked key', async () => {
     const revoked = new Emitter<string>();
     const other = 'another-key-of-at-least-32-characters';
     const keys = createConfiguredKeys([configuredKey(testKey), configuredKey(other)]);

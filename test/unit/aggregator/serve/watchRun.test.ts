@@ -4,7 +4,7 @@ import { Emitter } from '../../../../src/base/event.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('watching a run', () => {
-  it('looks at once when this process changes it, and every second while another works on it', async () => {
+  it('checks immediately after a local change, and every second while another process runs it', async () => {
     const [clock, changed] = [new FakeClock(), new Emitter<string>()];
     let isOurs = true;
     let looks = 0;

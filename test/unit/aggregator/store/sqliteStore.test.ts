@@ -7,22 +7,24 @@ import { DatabaseSync } from 'node:sqlite';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { sql } from 'kysely';
 import { openSqlite } from '../../../../src/aggregator/store/sqliteStore.ts';
+import { storeMessages } from '../../../../src/aggregator/store/storeMessages.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 
 const storeModule = new URL('../../../../src/aggregator/store/sqliteStore.ts', import.meta.url).href;
 
 describe('a SQLite store', () => {
-  it('is refused where no folder can be made for it', () => {
-    // In a process of its own, because what would go wrong here is to try for ever.
+  it('fails to open if its folder cannot be created', () => {
+    // Runs in a child process, because the regression is an infinite loop.
     const script = `import { openSqlite } from ${JSON.stringify(storeModule)};
       await openSqlite('/proc/none/store.db').catch((error) => console.log(error.message));`;
     const { stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', script], {
       encoding: 'utf8',
       timeout: 20_000,
     });
-    assert.match(stdout, /^the store \/proc\/none\/store\.db cannot be opened/);
+    assert.match(stdout, messagePattern(storeMessages.sqliteFailed, { file: '/proc/none/store.db' }));
   });
 
-  it('waits while another process holds its file, when it is opened and when it is written', async () => {
+  it('waits for a lock held by another process, both when opening and when writing', async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-shared-'));
     const file = path.join(folder, 'store.db');
     const other = new DatabaseSync(file);
@@ -51,7 +53,7 @@ describe('rows of a SQLite store', () => {
   });
   after(() => rmSync(folder, { recursive: true }));
 
-  it('are plain objects with every column, also one that was added since the query was first asked', async () => {
+  it('are plain objects that include columns added after the query was prepared', async () => {
     const db = await openSqlite(path.join(folder, 'store.db'));
     const all = sql<Record<string, unknown>>`select * from t`;
     await sql`create table t (a integer, b text)`.execute(db);

@@ -4,7 +4,7 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 
 const hour = 3_600_000;
 
-describe('the time of a store', () => {
+describe('StoreClock', () => {
   let machine: FakeClock;
   let database: FakeClock;
   let tookMs: number;
@@ -24,7 +24,7 @@ describe('the time of a store', () => {
     });
   });
 
-  it('is that of its database, whatever the machine says', async () => {
+  it('follows the database regardless of the system clock', async () => {
     tookMs = 400;
     await clock.renew();
     assert.equal(clock.now(), database.now());
@@ -33,14 +33,14 @@ describe('the time of a store', () => {
     assert.equal(clock.now(), database.now() + 5_000);
   });
 
-  it('follows a database whose time is set', async () => {
+  it("follows a change of the database's clock", async () => {
     await clock.renew();
     database.set(-hour);
     await clock.renew();
     assert.equal(clock.now(), database.now());
   });
 
-  it('does not trust an answer that took long, once it had a better one', async () => {
+  it('ignores a slow response once it is synchronized', async () => {
     await clock.renew();
     tookMs = 10_000;
     database.set(hour);
@@ -48,7 +48,7 @@ describe('the time of a store', () => {
     assert.equal(clock.now(), database.now() - hour);
   });
 
-  it('goes on when the database does not answer', async () => {
+  it('keeps running while the database is unreachable', async () => {
     let isAway = false;
     clock = new StoreClock(machine, () =>
       isAway ? Promise.reject(new Error('away')) : Promise.resolve(database.now()),
@@ -60,7 +60,7 @@ describe('the time of a store', () => {
     assert.equal(clock.now(), database.now() + 1_000);
   });
 
-  it('is that of the machine for a store in a file', async () => {
+  it('uses the system clock for SQLite', async () => {
     clock = new StoreClock(machine, null);
     await clock.renew();
     machine.set(hour);

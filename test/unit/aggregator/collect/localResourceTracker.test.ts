@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { GuestConfigCache } from '../../../../src/aggregator/collect/guestConfigCache.ts';
 import { GuestPace } from '../../../../src/aggregator/collect/guestPace.ts';
+import { LocalResourceTracker } from '../../../../src/aggregator/collect/localResourceTracker.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { emptyRecords } from '../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
@@ -26,12 +27,12 @@ function picture(guests: readonly Guest[], change: Partial<FleetRecords> = {}): 
   };
 }
 
-/** Twenty managed guests, every second one on pve2. */
+/** Twenty HA guests, alternating between pve1 and pve2. */
 const many = Array.from({ length: 20 }, (_, index) =>
   buildGuest(101 + index, { node: index % 2 === 0 ? 'pve1' : 'pve2' }),
 );
 
-/** A keeper over a Proxmox whose answers are what the test says. */
+/** A tracker over a fake Proxmox whose responses the test defines. */
 class Keeper {
   readonly clock = new FakeClock();
   readonly calls: string[] = [];
@@ -42,14 +43,30 @@ class Keeper {
     path === '/cluster/replication'
       ? []
       : { digest: 'd', scsi0: 'local-lvm:vm-1-disk-0', rootfs: 'local-zfs:subvol-1' };
-  readonly keeper = new GuestConfigCache({
-    get: (path) => this.#get(path),
-    clock: this.clock,
-    random: () => 0.5,
-    changed: () => {
+  readonly #cache: GuestConfigCache;
+  readonly keeper: LocalResourceTracker;
+
+  constructor(throttle = new GuestPace()) {
+    this.#cache = new GuestConfigCache({
+      get: (path) => this.#get(path),
+      clock: this.clock,
+      random: () => 0.5,
+      throttle,
+    });
+    this.keeper = new LocalResourceTracker(this.#cache, () => {
       this.changes += 1;
-    },
-  });
+    });
+  }
+
+  enable(): void {
+    this.keeper.pollReplication(true);
+    this.#cache.setEnabled(true);
+  }
+
+  dispose(): void {
+    this.#cache.dispose();
+    this.keeper.dispose();
+  }
 
   async #get(path: string): Promise<unknown> {
     this.calls.push(path);
@@ -72,7 +89,7 @@ class Keeper {
     return [...this.keeper.known.readings.keys()].sort();
   }
 
-  /** Configurations read since it was last asked, after so much time. */
+  /** Advances the clock and returns the configurations requested since the last call. */
   async readIn(ms: number): Promise<string[]> {
     await this.clock.advance(ms);
     const { configs } = this;
@@ -81,15 +98,15 @@ class Keeper {
   }
 }
 
-describe('reading what ties guests to nodes', () => {
+describe('local resource tracking', () => {
   let k: Keeper;
   beforeEach(() => {
     k = new Keeper();
   });
-  afterEach(() => k.keeper.dispose());
+  afterEach(() => k.dispose());
 
-  it('begins with a watcher, takes HA-managed guests only, and each once', async () => {
-    k.keeper.note(
+  it('reads each HA guest once, after it is enabled', async () => {
+    k.keeper.update(
       picture([
         buildGuest(101),
         buildGuest(102, { kind: 'lxc', node: 'pve2' }),
@@ -99,12 +116,12 @@ describe('reading what ties guests to nodes', () => {
       ]),
     );
     assert.deepEqual(await k.readIn(minute), []);
-    k.keeper.setOn(true);
+    k.enable();
     assert.deepEqual(await k.readIn(minute), ['/nodes/pve1/qemu/101/config', '/nodes/pve2/lxc/102/config']);
     assert.deepEqual(k.known, [101, 102]);
   });
 
-  it('takes guests without HA too while a storage may stop them, or has done so', async () => {
+  it('also reads other guests while a storage problem may affect them', async () => {
     const guests = [
       buildGuest(101, { haManaged: 'notManaged' }),
       buildGuest(102, { haManaged: 'notManaged', status: 'stopped' }),
@@ -112,15 +129,15 @@ describe('reading what ties guests to nodes', () => {
       buildGuest(104, { haManaged: 'notManaged', node: 'pve2', status: 'io-error' }),
     ];
     const backups = buildStorage('pbs', { node: null, content: ['backup'], usedRatio: 1 });
-    k.keeper.setOn(true);
-    k.keeper.note(picture(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
+    k.enable();
+    k.keeper.update(picture(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }));
     await k.readIn(minute);
     assert.deepEqual(k.known, [101, 104]);
-    k.keeper.note(picture(guests, { storages: [backups, buildStorage('local-lvm')] }));
+    k.keeper.update(picture(guests, { storages: [backups, buildStorage('local-lvm')] }));
     assert.deepEqual(k.known, [104]);
   });
 
-  it('goes a few at a time and not faster than its pace', async () => {
+  it('limits concurrency and request rate', async () => {
     let release: () => void = () => undefined;
     const held = new Promise<void>((resolve) => {
       release = resolve;
@@ -129,8 +146,8 @@ describe('reading what ties guests to nodes', () => {
       await held;
       return { digest: '' };
     };
-    k.keeper.setOn(true);
-    k.keeper.note(picture(many));
+    k.enable();
+    k.keeper.update(picture(many));
     await k.clock.advance(minute);
     assert.equal(k.configs.length, 4);
     release();
@@ -141,18 +158,18 @@ describe('reading what ties guests to nodes', () => {
     assert.equal(k.known.length, 20);
   });
 
-  it('reads a guest anew after half an hour, and at once when it is on another node or its configuration changed', async () => {
-    k.keeper.setOn(true);
-    k.keeper.note(picture([buildGuest(101), buildGuest(102)]));
+  it('reads a guest again after 30 minutes, a migration or a configuration change', async () => {
+    k.enable();
+    k.keeper.update(picture([buildGuest(101), buildGuest(102)]));
     assert.equal((await k.readIn(26 * minute)).length, 2);
     assert.equal((await k.readIn(8 * minute)).length, 2);
-    k.keeper.note(picture([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
+    k.keeper.update(picture([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
     assert.deepEqual(await k.readIn(minute), ['/nodes/pve2/qemu/101/config']);
-    k.keeper.noteChanged([102, 999]);
+    k.keeper.invalidate([102, 999]);
     assert.deepEqual(await k.readIn(minute), ['/nodes/pve1/qemu/102/config']);
   });
 
-  it('does not take a reading for a guest that moved while it was under way', async () => {
+  it('discards a response for a guest that migrated during the request', async () => {
     let answered: (config: object) => void = () => undefined;
     k.answer = (path) =>
       path.startsWith('/nodes/pve1/')
@@ -160,10 +177,10 @@ describe('reading what ties guests to nodes', () => {
             answered = resolve;
           })
         : { digest: '', scsi0: 'new:1' };
-    k.keeper.setOn(true);
-    k.keeper.note(picture([buildGuest(101)]));
+    k.enable();
+    k.keeper.update(picture([buildGuest(101)]));
     await settle();
-    k.keeper.note(picture([buildGuest(101, { node: 'pve2' })]));
+    k.keeper.update(picture([buildGuest(101, { node: 'pve2' })]));
     await k.clock.advance(1_000);
     answered({ digest: '', scsi0: 'old:1' });
     await k.clock.advance(1_000);
@@ -173,19 +190,19 @@ describe('reading what ties guests to nodes', () => {
     );
   });
 
-  it('forgets a guest that is gone or no longer managed, and one that is of another kind', async () => {
-    k.keeper.setOn(true);
-    k.keeper.note(picture([buildGuest(101), buildGuest(102), buildGuest(103)]));
+  it('drops a guest that was removed, left HA or changed its type', async () => {
+    k.enable();
+    k.keeper.update(picture([buildGuest(101), buildGuest(102), buildGuest(103)]));
     await k.clock.advance(minute);
     assert.deepEqual(k.known, [101, 102, 103]);
     k.answer = () => never;
-    k.keeper.note(picture([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
+    k.keeper.update(picture([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]));
     assert.deepEqual(k.known, []);
   });
 
-  it('loses the guest alone whose configuration cannot be read or understood, and keeps what was known', async () => {
-    k.keeper.setOn(true);
-    k.keeper.note(picture([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
+  it('keeps the cached value of a guest whose configuration fails or is malformed', async () => {
+    k.enable();
+    k.keeper.update(picture([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
     await k.readIn(minute);
     const before = k.keeper.known.readings.get(102);
     k.answer = (path) => {
@@ -193,27 +210,27 @@ describe('reading what ties guests to nodes', () => {
       if (path.includes('/103/')) return { digest: '', scsi0: 7 };
       return { digest: '', scsi0: 'ceph:1' };
     };
-    k.keeper.noteChanged([101, 102, 103, 104]);
+    k.keeper.invalidate([101, 102, 103, 104]);
     assert.equal((await k.readIn(10_000)).length, 4);
     const storages = (vmid: number) => k.keeper.known.readings.get(vmid)?.value.storages[0]?.name;
     assert.deepEqual([101, 102, 103, 104].map(storages), ['ceph', 'local-lvm', 'local-lvm', 'ceph']);
     assert.equal(k.keeper.known.readings.get(102), before);
   });
 
-  it('tries a guest that fails less and less often', async () => {
+  it('backs off from a failing guest', async () => {
     k.answer = () => failure('httpError', 'no', 500);
-    k.keeper.setOn(true);
-    k.keeper.note(picture([buildGuest(101)]));
+    k.enable();
+    k.keeper.update(picture([buildGuest(101)]));
     const tries = [await k.readIn(5 * minute), await k.readIn(60 * minute), await k.readIn(60 * minute)];
     assert.ok((tries[0]?.length ?? 0) >= 3);
     assert.ok((tries[2]?.length ?? 0) <= 3, String(tries[2]?.length));
     assert.deepEqual(k.known, []);
   });
 
-  it('leaves a node alone that does not answer for its guests, and goes on with the others', async () => {
+  it('backs off from an unresponsive node and continues with the others', async () => {
     k.answer = (path) => (path.startsWith('/nodes/pve2/') ? failure('timeout') : { digest: '' });
-    k.keeper.setOn(true);
-    k.keeper.note(picture(many));
+    k.enable();
+    k.keeper.update(picture(many));
     const asked = await k.readIn(10_000);
     assert.equal(asked.filter((path) => path.startsWith('/nodes/pve1/')).length, 10);
     assert.ok(asked.filter((path) => path.startsWith('/nodes/pve2/')).length <= 4);
@@ -222,21 +239,21 @@ describe('reading what ties guests to nodes', () => {
     assert.equal(k.known.length, 20);
   });
 
-  it('asks nothing of nodes that are gone, nor of a cluster that cannot be read or refuses the credential', async () => {
-    k.keeper.setOn(true);
+  it('skips offline nodes, unreachable clusters and clusters that reject the credential', async () => {
+    k.enable();
     const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    k.keeper.note(picture([buildGuest(101, { node: 'pve2' })], { nodes }));
+    k.keeper.update(picture([buildGuest(101, { node: 'pve2' })], { nodes }));
     assert.deepEqual(await k.readIn(10 * minute), []);
     const broken = buildCluster('prod', { freshness: { error: buildError() } });
-    k.keeper.note(picture([buildGuest(101)], { clusters: [broken] }));
+    k.keeper.update(picture([buildGuest(101)], { clusters: [broken] }));
     assert.deepEqual(await k.readIn(10 * minute), []);
     k.answer = () => failure('unauthorized', 'no', 401);
-    k.keeper.note(picture(many));
+    k.keeper.update(picture(many));
     assert.ok((await k.readIn(5_000)).length <= 4);
   });
 
-  it('reads what a request is about without a watcher, before the rest, and waits for it', async () => {
-    k.keeper.note(picture(many));
+  it('reads requested guests while disabled, and waits for them', async () => {
+    k.keeper.update(picture(many));
     const asked = k.keeper.ensure([101, 103, 999], 1_500);
     await settle();
     await asked;
@@ -247,9 +264,9 @@ describe('reading what ties guests to nodes', () => {
     assert.ok(k.mostRunning <= 5);
   });
 
-  it('does not wait for what hangs longer than it may, nor for what cannot be tried', async () => {
+  it('does not wait past the timeout, or for guests that cannot be read', async () => {
     k.answer = () => never;
-    k.keeper.note(picture(many));
+    k.keeper.update(picture(many));
     let isOver = false;
     const asked = k.keeper.ensure([101], 1_500).then(() => {
       isOver = true;
@@ -259,50 +276,49 @@ describe('reading what ties guests to nodes', () => {
     await k.clock.advance(200);
     await asked;
     const off = new Keeper();
-    off.keeper.note(picture([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
+    off.keeper.update(picture([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
     await off.keeper.ensure([101], 1_500);
     assert.deepEqual(off.configs, []);
   });
 
-  it('tells that it knows more in one go, and nothing once it has ended', async () => {
-    k.keeper.setOn(true);
-    k.keeper.note(picture(many));
+  it('notifies once per batch, and not after disposal', async () => {
+    k.enable();
+    k.keeper.update(picture(many));
     await k.clock.advance(minute);
-    // Once, when all are read; until then the rounds take in what is known.
+    // One notification when all are read. Until then, the polling rounds pick up partial results.
     assert.equal(k.changes, 1);
     const before = k.changes;
-    k.keeper.noteChanged([101]);
-    k.keeper.dispose();
+    k.keeper.invalidate([101]);
+    k.dispose();
     await k.clock.advance(60 * minute);
     assert.equal(k.changes, before);
     assert.equal(k.clock.pendingTimers, 0);
   });
 });
 
-describe('reading what ties guests in many clusters', () => {
-  it('is not faster than one reading in 10 ms over all of them, and slower when there is too much to do', async () => {
+describe('local resource tracking across many clusters', () => {
+  it('reads at most one guest every 10ms in total, and fewer under load', async () => {
     for (const [load, perSecond] of [
       [0.1, 100],
       [0.3, 50],
     ] as const) {
       const pace = new GuestPace(() => load);
-      const all = Array.from({ length: 20 }, () => new Keeper());
-      for (const { keeper } of all) {
-        keeper.pace = pace;
-        keeper.note(picture(many));
-        keeper.setOn(true);
+      const all = Array.from({ length: 20 }, () => new Keeper(pace));
+      for (const k of all) {
+        k.keeper.update(picture(many));
+        k.enable();
       }
       for (const k of all) await k.readIn(1_000);
       let read = 0;
       for (const k of all) read += (await k.readIn(1_000)).length;
       assert.ok(Math.abs(read - perSecond) <= 20, `${read} in a second`);
-      for (const { keeper } of all) keeper.dispose();
+      for (const k of all) k.dispose();
     }
   });
 });
 
-describe('reading replication jobs', () => {
-  it('happens every few minutes while somebody watches; jobs that are off or going do not count', async () => {
+describe('replication polling', () => {
+  it('runs every few minutes while enabled, and ignores disabled or removed jobs', async () => {
     const k = new Keeper();
     k.answer = (path) =>
       path === '/cluster/replication'
@@ -314,19 +330,19 @@ describe('reading replication jobs', () => {
             { id: 'odd', guest: 'x', target: 'pve2' },
           ]
         : { digest: '' };
-    k.keeper.note(picture([buildGuest(101)]));
+    k.keeper.update(picture([buildGuest(101)]));
     assert.equal(k.keeper.known.replicas, null);
-    k.keeper.setOn(true);
+    k.enable();
     await k.clock.advance(11 * minute);
     assert.equal(k.calls.filter((path) => path === '/cluster/replication').length, 3);
     assert.deepEqual([...(k.keeper.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
     k.answer = () => failure('httpError', 'no', 500);
     await k.clock.advance(11 * minute);
     assert.deepEqual([...(k.keeper.known.replicas ?? [])], [[101, ['pve2', 'pve3']]]);
-    k.keeper.dispose();
+    k.dispose();
   });
 
-  it('tells which of them fail, and keeps what a node said that is silent now', async () => {
+  it('reports failing jobs, and keeps the last state of an unresponsive node', async () => {
     const k = new Keeper();
     const state = (vmid: number, fail_count: number) => ({
       id: `${vmid}-0`,
@@ -342,8 +358,8 @@ describe('reading replication jobs', () => {
       '/nodes/pve2/replication': [state(103, 1)],
     };
     k.answer = (path) => answers[path] ?? { digest: '' };
-    k.keeper.setOn(true);
-    k.keeper.note(picture([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
+    k.enable();
+    k.keeper.update(picture([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
     const failing = async () => {
       await k.clock.advance(6 * minute);
       return k.keeper.known.failed?.map(({ id, lastSyncMs }) => [id, lastSyncMs]);
@@ -357,19 +373,15 @@ describe('reading replication jobs', () => {
     assert.deepEqual(await failing(), [['103-0', null]]);
     const guests = [buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })];
     const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    k.keeper.note(picture(guests, { nodes }));
-    assert.deepEqual(
-      await failing(),
-      [['103-0', null]],
-      'its node is off, and nobody says that it was mended',
-    );
-    k.keeper.note(picture(guests));
+    k.keeper.update(picture(guests, { nodes }));
+    assert.deepEqual(await failing(), [['103-0', null]], 'the node is offline, so the failure is kept');
+    k.keeper.update(picture(guests));
     answers['/nodes/pve2/replication'] = [];
     assert.deepEqual(await failing(), []);
-    k.keeper.dispose();
+    k.dispose();
   });
 
-  it('does not say that none fails before every node has told', async () => {
+  it('reports no failures only after every node has responded', async () => {
     const k = new Keeper();
     const answers: Record<string, unknown> = {
       '/cluster/replication': [101, 103].map((guest) => ({ id: `${guest}-0`, guest, target: 'pve3' })),
@@ -378,18 +390,18 @@ describe('reading replication jobs', () => {
     };
     k.answer = (path) => answers[path] ?? { digest: '' };
     const guests = [buildGuest(101), buildGuest(103, { node: 'pve2' })];
-    k.keeper.setOn(true);
-    k.keeper.note(picture(guests, { nodes: [buildNode('pve1', { online: false })] }));
-    k.keeper.note(picture(guests));
+    k.enable();
+    k.keeper.update(picture(guests, { nodes: [buildNode('pve1', { online: false })] }));
+    k.keeper.update(picture(guests));
     await k.clock.advance(minute);
     assert.equal(k.keeper.known.failed, null);
     answers['/nodes/pve2/replication'] = [];
     await k.clock.advance(6 * minute);
     assert.deepEqual(k.keeper.known.failed, []);
-    k.keeper.dispose();
+    k.dispose();
   });
 
-  it('keeps nobody waiting who asks for the jobs, and asks a few nodes at a time how they go', async () => {
+  it('returns the jobs without waiting for their states, which it reads a few nodes at a time', async () => {
     const k = new Keeper();
     const names = Array.from({ length: 12 }, (_, index) => `pve${index + 1}`);
     k.answer = (path) =>
@@ -397,22 +409,22 @@ describe('reading replication jobs', () => {
         ? names.map((_, index) => ({ id: `${101 + index}-0`, guest: 101 + index, target: 'pve1' }))
         : never;
     const guests = names.map((node, index) => buildGuest(101 + index, { node }));
-    k.keeper.note(picture(guests, { nodes: names.map((name) => buildNode(name)) }));
+    k.keeper.update(picture(guests, { nodes: names.map((name) => buildNode(name)) }));
     const asked = k.keeper.ensure([], 1_500);
     await settle();
     await asked;
     assert.equal(k.keeper.known.replicas?.size, 12);
     assert.equal(k.calls.filter((path) => path.startsWith('/nodes/')).length, 4);
-    k.keeper.dispose();
+    k.dispose();
   });
 
-  it('leaves them unknown where they cannot be read', async () => {
+  it('leaves the jobs unknown if they cannot be read', async () => {
     const k = new Keeper();
     k.answer = (path) => (path === '/cluster/replication' ? { wrong: 1 } : { digest: '' });
-    k.keeper.note(picture([buildGuest(101)]));
+    k.keeper.update(picture([buildGuest(101)]));
     await k.keeper.ensure([101], 1_000);
     assert.equal(k.keeper.known.replicas, null);
     assert.equal(k.calls.filter((path) => path === '/cluster/replication').length, 1);
-    k.keeper.dispose();
+    k.dispose();
   });
 });

@@ -1,0 +1,27 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Errors from connecting to a cluster and polling it. Most are lowercase, because they follow a colon in a longer message. */
+export const collectMessages = defineMessages('collect', {
+  noToken: 'no API token is stored for this cluster',
+  connectionClosed: 'the connection was closed',
+  unexpectedError: 'unexpected error',
+  malformedResponse: 'the response from {path} has an unexpected format',
+  malformedGuestConfig: 'the guest configuration has an unexpected format',
+  malformedTaskList: 'the task list has an unexpected format',
+  listOverdue: 'no response for more than {seconds}s',
+  addressTimedOut: 'this address is not responding, but another address of the cluster is',
+  nodeOffline: '{node} is offline.',
+  nodeNotResponding: '{node} is not responding: {reason}',
+  clusterWithNodes: 'cluster "{name}" ({nodes})',
+  standaloneNode: 'standalone node {node}',
+  wrongCluster:
+    'this address belongs to {actual}, not to {expected}. If the cluster was reinstalled, restart the aggregator',
+  alternatingClusters:
+    'this address alternates between {expected} and {other}. Configure the node addresses instead of a load balancer',
+  alternatingGuests:
+    'this address alternates between clusters that use the same VMIDs for different guests. Configure the node addresses instead of a load balancer',
+  differentCa:
+    'this address belongs to a different cluster with the same node names and addresses, but another certificate authority. Add it as a separate cluster',
+  incompleteStatus: 'the cluster status is incomplete: it lists only one node and no cluster',
+  unexpectedlyStandalone: 'the node reports that it is standalone, but it was previously a cluster member',
+});

@@ -1,0 +1,108 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Disposable } from '../../base/lifecycle.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import type { Guest } from '../../contract/model/guest.ts';
+import { nodesAtRisk } from '../../contract/model/storageRisk.ts';
+import { type ConfiguredTies, configuredTies } from '../../pve/guestTies.ts';
+import type { KnownTies } from '../model/tieRecords.ts';
+import type { GuestConfigCache } from './guestConfigCache.ts';
+import type { PlacedGuest } from './guestQueue.ts';
+import type { GuestReader } from './guestReader.ts';
+import { ReplicationPoller } from './replicationPoller.ts';
+import { withLimit } from './withLimit.ts';
+
+const refreshAfterMs = 30 * 60_000;
+
+/**
+ * Tracks the local resources of guests, from their configurations and replication jobs. It covers HA guests, and other guests
+ * while a storage alarm may affect them.
+ */
+export class LocalResourceTracker implements Disposable {
+  readonly #configs: GuestReader<ConfiguredTies>;
+  readonly #replicas: ReplicationPoller;
+  readonly #clock: Clock;
+  #guests: readonly Guest[] = [];
+  #onlineNodes: ReadonlySet<string> = new Set();
+
+  /** @param changed called after new data has arrived. */
+  constructor(cache: GuestConfigCache, changed: () => void) {
+    this.#clock = cache.clock;
+    this.#configs = cache.backgroundView({
+      refreshAfterMs,
+      changed,
+      derive: (config, { kind }) => configuredTies(kind, config),
+    });
+    this.#replicas = new ReplicationPoller({
+      get: cache.get,
+      clock: cache.clock,
+      changed: () => this.#configs.tellSoon(),
+      nodesOf: (vmids) => this.#nodesOf(vmids),
+    });
+  }
+
+  get known(): KnownTies {
+    return {
+      readings: this.#configs.readings,
+      replicas: this.#replicas.replicas,
+      failed: this.#replicas.failed,
+    };
+  }
+
+  /** Starts or stops polling replication jobs. Configurations are refreshed while the cache is enabled. */
+  pollReplication(isEnabled: boolean): void {
+    this.#replicas.setOn(isEnabled);
+  }
+
+  /** Selects the guests to track from the cluster's latest records. */
+  update({ clusters, nodes, guests, storages }: FleetRecords): void {
+    const online = new Set(nodes.filter((node) => node.online === true).map(({ name }) => name));
+    const isReadable = clusters[0]?.freshness.error === null && online.size > 0;
+    this.#guests = guests;
+    this.#onlineNodes = online;
+    this.#replicas.setReadable(isReadable);
+    const atRisk = new Set(storages.flatMap(nodesAtRisk));
+    this.#configs.note(
+      guests.filter((guest) => isTracked(guest, atRisk)),
+      { online, isReadable },
+    );
+  }
+
+  /** Schedules these guests to be read again, because their configurations may have changed. */
+  invalidate(vmids: Iterable<number>): void {
+    this.#configs.noteChanged(vmids);
+  }
+
+  /**
+   * Reads those of the guests that are missing or stale. Resolves when all were attempted or the timeout expires. Responses that
+   * arrive later are still cached.
+   */
+  async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
+    await withLimit(
+      Promise.all([this.#configs.ensure(vmids, timeoutMs), this.#replicas.ensure()]),
+      this.#clock,
+      timeoutMs,
+    );
+  }
+
+  dispose(): void {
+    this.#replicas.dispose();
+  }
+
+  #nodesOf(vmids: ReadonlySet<number>): Map<number, string> {
+    return new Map(
+      this.#guests.flatMap(({ vmid, node }) =>
+        vmids.has(vmid) && node !== null && this.#onlineNodes.has(node) ? [[vmid, node]] : [],
+      ),
+    );
+  }
+}
+
+/** @param atRisk nodes with a storage that is nearly full or unavailable. */
+function isTracked(guest: Guest, atRisk: ReadonlySet<string>): guest is Guest & PlacedGuest {
+  if (guest.kind === 'unknown' || guest.node === null) return false;
+  return (
+    guest.haManaged === 'managed' ||
+    guest.status === 'io-error' ||
+    (guest.status === 'running' && atRisk.has(guest.node))
+  );
+}

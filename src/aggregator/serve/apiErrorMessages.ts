@@ -1,0 +1,69 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Errors and notices in the aggregator's HTTP responses. */
+export const apiErrorMessages = defineMessages('apiError', {
+  hostNotAllowed:
+    'The aggregator does not accept requests for this host name. If it belongs to a reverse proxy, set publicUrl in the configuration.',
+  crossOrigin: 'Cross-origin requests are not allowed.',
+  permissionMissing:
+    'Your API key lacks the {permission} permission. Ask an administrator for a key that has it.',
+
+  storeUnreachable: "The aggregator's store is unreachable",
+  storeUnreachableHint:
+    "Try again in a few seconds. If the problem persists, ask the administrator to check the aggregator's database.",
+  storeFailed: "The aggregator's store is not working",
+  storeFailedHint: "Ask the administrator to check the aggregator's log.",
+  mayHaveStarted: 'The change may have started, so check the run or approval request before you retry.',
+
+  unknownCluster: 'No cluster with this name is configured',
+  unknownClusterInSettings: 'Unknown cluster {cluster}. Configured clusters: {clusters}',
+  clusterNotRead: 'This cluster has not been read yet',
+  tryAgainShortly: 'Try again in a moment.',
+  clustersUnreachable: 'No usable response from {clusters}',
+  noResponseYet: 'no response after {milliseconds}ms',
+  malformedEntries: 'the response has {count} malformed {count:entry|entries}',
+  rowsWithoutId: 'the response has rows without a valid {field} field',
+  noClusterStatus: 'this server does not provide a cluster status',
+  storageNotFound: 'Storage {storage} was not found in {cluster}',
+  storageNotFoundOnNode: 'Storage {storage} was not found on node {node} in {cluster}',
+  storageNotFoundHint:
+    'For a local storage, specify the node. The API token requires Datastore.Audit on the storage.',
+  historyInMemory:
+    'This aggregator has no store. The timeline is kept in memory, holds only the newest events and is lost on restart.',
+
+  tooManyStreams: 'Too many open streams',
+  tooManyFleetStreamsHint: 'Close a stream, or poll GET /fleet instead.',
+  tooManyRunStreamsHint: 'Close a stream, or poll the run instead.',
+  tooManyAcknowledgements:
+    'The alarm was not acknowledged because {cluster} has reached the limit of {alarms} acknowledged alarms or {guests} affected guests. Acknowledgements are removed when their alarm ends, or after 30 days.',
+  consoleUnknown:
+    'This console was not found for your API key. A console accepts one connection, shortly after it is opened. Open a new one.',
+  websocketRequired: 'This path requires a WebSocket connection.',
+
+  runUnknown: 'Run {run} was not found.',
+  wrongGuestType: 'Guest {vmid} in {cluster} is not of type {type}. No changes were made.',
+  migrationUnknown: 'No recent migration on this aggregator has the task ID {upid}.',
+  dispatchTimedOut: 'Proxmox has not responded yet. Check run {run} for the result.',
+  operationFailed: 'The operation was not performed.',
+
+  netboxNotConfigured: 'NetBox is not configured on this aggregator, and no plugin has registered it.',
+  netboxBusy: 'A NetBox update is already running. Wait for it to finish.',
+  netboxSourceHint:
+    'This aggregator reads endpoints from its configuration, not from NetBox. Omit source or use source=database.',
+  netboxSource: 'source=netbox is not supported',
+  unknownSource: 'Unknown source',
+  unknownSourceHint: 'source must be database or netbox.',
+  tooManyIds: '{parameter} accepts at most {max} IDs.',
+
+  invalidJson: 'The request body is not valid JSON',
+  duplicateJsonKey: 'Duplicate key "{key}" at line {line}, column {column}',
+  jsonTooDeep: 'Objects and arrays are nested more than {max} levels deep',
+  fieldNameTooLong: 'Too big: field names are limited to {max} characters',
+  requestTooLarge:
+    'Too big: a request is limited to {values} values and {containers} objects and arrays. Split the request',
+  tooManyUnknownFields: 'More than {max} unknown fields',
+  unknownField: 'Unknown field',
+  unknownParameter: 'Unknown parameter',
+  containsNul: 'Must not contain the NUL character',
+  moreErrors: '{count} more {count:error is|errors are} not listed',
+});

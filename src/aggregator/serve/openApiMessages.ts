@@ -1,0 +1,19 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Descriptions in the OpenAPI document. */
+export const openApiMessages = defineMessages('openApi', {
+  title: 'Proxbox aggregator',
+  description:
+    'Quorum and high-availability state of Proxmox VE clusters. Paths under /proxmox are compatible with proxbox-api. Paths under /fleet are specific to the aggregator.',
+  switchingProtocols: 'Switched to a WebSocket connection',
+  ok: 'Successful response',
+  created: 'Created',
+  accepted: 'Accepted. Processing continues in the background.',
+  noContent: 'Completed. The response has no body.',
+  unauthorized: 'Missing or invalid API key (header {header})',
+  forbidden: 'Missing permission',
+  validationError: 'Validation error',
+  tooManyRequests: 'Rate limit exceeded or address locked out',
+  requiresPermission: 'Requires the {permission} permission.',
+  requiresOneOf: 'Depending on the request, requires one of these permissions: {permissions}.',
+});

@@ -1,0 +1,29 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Errors and log messages of the aggregator's store. */
+export const storeMessages = defineMessages('store', {
+  newerVersion: 'The store was written by a newer version of the aggregator. Start that version instead.',
+  migrationFailed: 'Could not upgrade the database schema. The store was not changed.',
+  missing:
+    'No store was found at {location}, and store.mustExist is set. Check the location and that its volume is mounted. For the first start, omit store.mustExist.',
+  sqliteFailed:
+    'Could not open the store {file} ({reason}). Check that the file is a Proxbox store and that this user can write to it.',
+  sqliteUnsupported:
+    'A SQLite store requires Node 22.16 or later, but this is Node {version}. Upgrade Node or use a PostgreSQL store.',
+  postgresFailed:
+    'Could not connect to PostgreSQL at {location} ({reason}). Check the connection string, the server and the password.',
+  defaultHost: 'the default host',
+  unparsedUrl: 'the configured address',
+  timedOut: 'timed out',
+  unknownError: 'unknown error',
+  unreadableGuestRecord: 'The guest state recorded with this request cannot be read.',
+  confirmationMissing:
+    'The confirmation phrase is missing or incorrect. Type {phrase} to allow changes in Proxmox.',
+  selfApprovalForbidden:
+    "Self-approval cannot be enabled because approvals.strict is set in the aggregator's configuration file. Ask a second person to approve.",
+
+  logCreated:
+    'created a new, empty store; if you expected an existing one, stop the aggregator and check the location and its volume',
+  logUnreachable: 'the store is unreachable; requests that need it return 503 until it recovers',
+  logRecovered: 'the store is reachable again',
+});
