@@ -15,14 +15,13 @@ import { stateMessages } from './stateMessages.ts';
 export type StateLabel = MessageFormat | Message;
 
 /** Returns the message of a label. */
-export function toMessage(label: StateLabel | string): Message {
-  if (typeof label === 'string') return { code: label, params: {}, text: label };
+export function toMessage(label: StateLabel): Message {
   return typeof label === 'function' ? label.message() : label;
 }
 
 /** Creates a state. Its code and parameters are those of the label. */
 export function stateView(
-  label: StateLabel | string,
+  label: StateLabel,
   tone: Tone,
   icon: string,
   explanation: string,

@@ -23,8 +23,8 @@ const backup = {
   hasFailed: true,
 };
 
-describe('the alarms of a cluster', () => {
-  it('stand in one order, what is lost now before what only may go wrong', async () => {
+describe('alarm registry', () => {
+  it('sorts current failures before risks', async () => {
     const bench = await openAlarms();
     const sinceMs = bench.clock.now();
     await bench.change(
@@ -56,6 +56,46 @@ describe('the alarms of a cluster', () => {
     );
     bench.close();
   });
+
+  it('keeps the ids that stored acknowledgements refer to', async () => {
+    const bench = await openAlarms();
+    const guest = (vmid: number, status: string) => buildGuest(vmid, { status, haManaged: 'notManaged' });
+    await bench.change(
+      { unaskedStops: [{ vmid: 201, sinceMs: bench.clock.now() }], missedStarts: [202] },
+      {
+        resources: [
+          buildResource(101, { state: 'error' }),
+          buildResource(102, { state: 'recovery', stateSinceMs: 0 }),
+          buildResource(104, { stateSinceMs: 0 }),
+        ],
+        guests: [
+          buildGuest(104, { status: 'stopped' }),
+          guest(201, 'stopped'),
+          guest(202, 'stopped'),
+          guest(203, 'io-error'),
+          guest(204, 'internal-error'),
+          guest(205, 'paused'),
+        ],
+      },
+    );
+    assert.deepEqual(
+      bench
+        .alarms()
+        .map((alarm) => toSharedAlarm(alarm).alarm)
+        .sort(),
+      [
+        'guestHalted cluster:prod paused by a storage error',
+        'guestHalted cluster:prod paused by an internal error',
+        'guestOff cluster:prod did not start with its node',
+        'guestOff cluster:prod not running',
+        'guestOff cluster:prod stopped by itself',
+        'guestPaused cluster:prod paused',
+        'resourceError cluster:prod in error',
+        'resourceStuck cluster:prod without a node',
+      ],
+    );
+    bench.close();
+  });
 });
 
 describe('an acknowledgement', () => {
@@ -73,14 +113,14 @@ describe('an acknowledgement', () => {
     return { ...bench, kept, lost, by };
   }
 
-  it('quietens an alarm and keeps it listed, with the name of who did it', async () => {
+  it('keeps the alarm listed and records the user', async () => {
     const bench = await lose();
     assert.equal(bench.by(), 'mira');
-    assert.match(bench.news()[0] ?? '', /^pve3 lost/);
+    assert.deepEqual([bench.kinds()[0], bench.alarms()[0]?.subject], ['nodeLost', 'pve3']);
     bench.close();
   });
 
-  it('ends with the alarm: the next loss of the same node is news', async () => {
+  it('ends with the alarm, so the next outage of the node is unacknowledged', async () => {
     const bench = await lose();
     await bench.change({}, { nodes: [buildNode('pve3')] });
     assert.deepEqual(bench.news(), []);
@@ -90,7 +130,7 @@ describe('an acknowledgement', () => {
     bench.close();
   });
 
-  it('is taken up after a restart, but not for a loss that began since, nor from something else', async () => {
+  it('is restored after a restart, except for invalid entries and outages that started later', async () => {
     const before = await lose();
     const [kept] = before.kept;
     before.close();
@@ -107,7 +147,7 @@ describe('an acknowledgement', () => {
     again.close();
   });
 
-  it('of somebody else at the same server holds here too, until more guests suffer or the alarm ends', async () => {
+  it('from another user of the server applies until more guests are affected or the alarm ends', async () => {
     const bench = await openAlarms();
     const ended: unknown[] = [];
     bench.model.alarms.acknowledgements.onDidEnd((one) => ended.push(one));

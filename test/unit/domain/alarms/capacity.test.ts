@@ -1,11 +1,27 @@
 import assert from 'node:assert/strict';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
+import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildNode, buildStorage, buildTies } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { headline } from '../expectedText.ts';
 import { openAlarms } from './support.ts';
 
 const onLocal = buildTies({ storages: [{ name: 'local-zfs', shared: false, use: 'disk' }] });
 
-describe('alarms of what runs full', () => {
-  it('name a storage with the guests that lie on it, one that nodes share once', async () => {
+const fullStorage = (storage: string, percent: string, impact: string) =>
+  headline(
+    capacityAlarmMessages.storage({ storage }),
+    capacityAlarmMessages.storageFull({ percent }),
+    impact,
+  );
+const localZfs = labelMessages.localStorage({ storage: 'local-zfs', node: 'pve3' });
+
+describe('capacity alarms', () => {
+  it('count the guests on a full storage and list a shared storage once', async () => {
     const bench = await openAlarms();
     const storages = [
       buildStorage('ceph', { node: null, usedRatio: 0.91 }),
@@ -15,8 +31,8 @@ describe('alarms of what runs full', () => {
     const guests = [102, 103].map((vmid) => buildGuest(vmid, { node: 'pve3', ties: onLocal }));
     await bench.change({}, { storages, guests });
     assert.deepEqual(bench.news(), [
-      'storage local-zfs on pve3 99 % full · 2 guests about to stop',
-      'storage ceph 91 % full · writes at risk',
+      fullStorage(localZfs, '99%', capacityAlarmMessages.guestsAboutToStop({ count: 2 })),
+      fullStorage('ceph', '91%', capacityAlarmMessages.writesAtRisk()),
     ]);
     assert.deepEqual(
       bench.alarms().map(({ tone }) => tone),
@@ -24,12 +40,12 @@ describe('alarms of what runs full', () => {
     );
     assert.deepEqual(
       bench.alarms().map(({ actions }) => actions.map(({ label }) => label)),
-      [['Move a Disk…', 'Open Storage'], ['Open Storage']],
+      [[alarmMessages.moveDisk(), alarmMessages.openStorage()], [alarmMessages.openStorage()]],
     );
     bench.close();
   });
 
-  it('count the running guests of a storage, also those whose disks are not known yet', async () => {
+  it('count running guests whose disks are not known yet as possibly affected', async () => {
     const bench = await openAlarms();
     const guest = (vmid: number, over: object) => buildGuest(vmid, { node: 'pve3', ties: onLocal, ...over });
     await bench.change(
@@ -39,19 +55,25 @@ describe('alarms of what runs full', () => {
         guests: [guest(102, {}), guest(103, { template: true, status: null }), guest(105, { ties: null })],
       },
     );
-    assert.equal(bench.news()[0], 'storage local-zfs on pve3 91 % full · up to 2 guests at risk');
+    assert.equal(
+      bench.news()[0],
+      fullStorage(localZfs, '91%', capacityAlarmMessages.maxGuestsAtRisk({ count: 2 })),
+    );
     assert.match(
       bench.alarms()[0]?.meaning ?? '',
-      / 1 running guest has disks on it\. 1 more guest may use it; that is not known yet\./,
+      inOrder(
+        capacityAlarmMessages.guestsWithDisks({ count: 1 }),
+        capacityAlarmMessages.morePossibleGuests({ count: 1 }),
+      ),
     );
     await bench.change({}, { guests: [guest(105, {})] });
-    assert.equal(bench.news()[0], 'storage local-zfs on pve3 91 % full · 2 guests at risk');
+    assert.equal(bench.news()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 2 })));
     await bench.change({}, { guests: [guest(105, { status: 'stopped', haManaged: 'notManaged' })] });
-    assert.equal(bench.news()[0], 'storage local-zfs on pve3 91 % full · 1 guest at risk');
+    assert.equal(bench.news()[0], fullStorage(localZfs, '91%', alarmMessages.guestsAtRisk({ count: 1 })));
     bench.close();
   });
 
-  it('name the storages of a guest that an I/O error has paused, the worst first', async () => {
+  it('list the storages of a guest with an I/O error, most severe first', async () => {
     const bench = await openAlarms();
     const ties = buildTies({ storages: [{ name: 'ceph', shared: true, use: 'disk' }, ...onLocal.storages] });
     await bench.change(
@@ -65,21 +87,22 @@ describe('alarms of what runs full', () => {
         guests: [buildGuest(102, { node: 'pve3', status: 'io-error', ties })],
       },
     );
+    const storages = `${localZfs} (${storageStateMessages.full({ percent: '100%' })}), ceph (${storageStateMessages.used({ percent: '40%' })})`;
     assert.match(
       bench.alarms()[0]?.meaning ?? '',
-      /Its disks are on local-zfs on pve3 \(100 % full\), ceph \(40 % used\)\./,
+      messagePattern(guestAlarmMessages.ioErrorStorages, { storages }),
     );
     bench.close();
   });
 
-  it('are none for a storage of which nobody tells how full it is', async () => {
+  it('ignore a storage whose usage is not reported', async () => {
     const bench = await openAlarms();
     await bench.change({}, { storages: [buildStorage('nas', { node: null, usedRatio: null })] });
     assert.deepEqual(bench.news(), []);
     bench.close();
   });
 
-  it('name a storage that nodes cannot reach, once they had time to look at it', async () => {
+  it('report an unreachable storage only after its node has had time to check it', async () => {
     const bench = await openAlarms();
     const nas = buildStorage('nas', { node: null, silentNodes: ['pve2', 'pve3'] });
     const node = (name: string, over: object) => buildNode(name, over);
@@ -90,12 +113,20 @@ describe('alarms of what runs full', () => {
     assert.doesNotMatch(bench.news().join(), /nas/);
     await bench.change({}, { nodes: [node('pve2', { uptimeS: 700 })] });
     await bench.clock.advance(5_000);
-    assert.match(bench.news().join('\n'), /^storage nas not available on pve2 · writes at risk$/m);
-    assert.equal(bench.alarms().find(({ about }) => about.endsWith('/nas'))?.kind, 'storageAway');
+    const alarm = bench.alarms().find(({ about }) => about.endsWith('/nas'));
+    assert.deepEqual(
+      [alarm?.kind, alarm?.code, alarm?.params, alarm?.costMessage?.code],
+      [
+        'storageAway',
+        capacityAlarmMessages.storageUnavailableOn.code,
+        { nodes: 'pve2' },
+        capacityAlarmMessages.writesAtRisk.code,
+      ],
+    );
     bench.close();
   });
 
-  it('tell a node without memory once it lasts, and no peak', async () => {
+  it('report a node that stays out of memory, but not a brief peak', async () => {
     const bench = await openAlarms();
     const full = buildNode('pve2', { memoryBytes: 97 * 2 ** 30 });
     const pass = async (node: typeof full, minutes: number) => {
@@ -104,23 +135,31 @@ describe('alarms of what runs full', () => {
         await bench.clock.advance(9_000);
       }
     };
+    const assertOutOfMemoryForTwoMinutes = () => {
+      const [alarm] = bench.alarms();
+      assert.deepEqual(
+        [alarm?.subject, alarm?.code, alarm?.cost],
+        ['pve2', capacityAlarmMessages.outOfMemory.code, alarmMessages.guestsAffected({ count: 1 })],
+      );
+      assert.equal(Math.floor((bench.clock.now() - (alarm?.sinceMs ?? 0)) / 60_000), 2);
+    };
     await pass(full, 1);
     await pass(buildNode('pve2'), 1);
     await pass(full, 1);
-    assert.doesNotMatch(bench.news().join(), /out of memory/);
+    assert.ok(!bench.kinds().includes('nodeExhausted'));
     await bench.change(
       {},
       { guests: [buildGuest(300, { node: 'pve2', status: 'stopped', haManaged: 'notManaged' })] },
     );
     await pass(full, 2);
-    assert.match(bench.news()[0] ?? '', /^pve2 out of memory 2 min \d+ s · 1 guest on it$/);
+    assertOutOfMemoryForTwoMinutes();
     assert.deepEqual(
       bench.alarms()[0]?.guests.map(({ label }) => label),
       ['104 web-2'],
     );
     bench.clock.set(-3_600_000);
     await pass(full, 3);
-    assert.match(bench.news()[0] ?? '', /^pve2 out of memory 2 min \d+ s · 1 guest on it$/);
+    assertOutOfMemoryForTwoMinutes();
     bench.close();
   });
 });

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { clockText } from '../../../../src/base/clockText.ts';
 import { failoverOf } from '../../../../src/domain/alarms/failover.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
+import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildFencing,
   buildGuest,
@@ -10,21 +16,30 @@ import {
   buildNodeRule,
   buildResource,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { headline, offlineHeadline } from '../expectedText.ts';
 import { fleet, openAlarms } from './support.ts';
 
 const twoVotes = { quorum: { votes: 2, margin: 0 } } as const;
+const unmanagedStaysDown = recoveryMessages.unmanaged({ count: 1, names: 'ci-runner' });
+const ruleAllowsOnlyPve3 = predictionMessages.ruleAllowsOnly({ rule: 'dongle', nodes: 'pve3' });
 
-describe('the alarm of a lost node', () => {
-  it('names the node, its guests, and promises what What If promises', async () => {
+describe('offline node alarm', () => {
+  it('names the node and its guests, with the same prediction as What If', async () => {
     const bench = await openAlarms({ ...fleet(), rules: [buildNodeRule('dongle', ['pve3'], ['vm:102'])] });
-    assert.deepEqual(bench.news(), ['1 guest down if pve3 fails']);
+    assert.deepEqual(bench.news(), [failureToleranceMessages.guestsDownBadge({ count: 1, node: 'pve3' })]);
     const lostMs = bench.clock.now();
     await bench.change(twoVotes, { nodes: [buildLostNode('pve3', lostMs)] });
     const [alarm, ...others] = bench.alarms();
-    assert.deepEqual([bench.news()[0], others], ['pve3 lost 1 s · 3 guests down', []]);
+    assert.deepEqual([bench.news()[0], others], [offlineHeadline('pve3', 3, 1_000), []]);
     assert.equal(
       alarm?.meaning,
-      `1 guest restarts from about ${clockText(lostMs + 120_000)} (web-1); cad-licence cannot: rule dongle allows only pve3; 1 guest without HA stays down (ci-runner). The cluster can lose no more votes.`,
+      [
+        recoveryMessages.willRestartAt({ count: 1, names: 'web-1', time: clockText(lostMs + 120_000) }),
+        recoveryMessages.notRecoverable({ name: 'cad-licence', reason: ruleAllowsOnlyPve3 }),
+        unmanagedStaysDown,
+        nodeAlarmMessages.noMarginLeft(),
+      ].join(' '),
     );
     assert.deepEqual(
       alarm.guests.map(({ label }) => label),
@@ -33,7 +48,7 @@ describe('the alarm of a lost node', () => {
     bench.close();
   });
 
-  it('lasts until the node is back, whatever HA has done, also when Proxmox no longer knows what ran there', async () => {
+  it('lasts until the node is back, even after recovery and after Proxmox reports its guests as unknown', async () => {
     const bench = await openAlarms();
     await bench.change(twoVotes, { nodes: [buildLostNode('pve3', bench.clock.now())] });
     await bench.clock.advance(600_000);
@@ -44,10 +59,12 @@ describe('the alarm of a lost node', () => {
         buildGuest(105, { name: 'ci-runner', node: 'pve3', status: 'unknown', haManaged: 'notManaged' }),
       ],
     });
-    assert.deepEqual(bench.news(), ['pve3 lost 10 min 2 s · 1 guest down']);
+    assert.deepEqual(bench.news(), [offlineHeadline('pve3', 1, 602_000)]);
     assert.equal(
       bench.alarms()[0]?.meaning,
-      '2 guests run elsewhere again; 1 guest without HA stays down (ci-runner). The cluster can lose no more votes.',
+      [recoveryMessages.recovered({ count: 2 }), unmanagedStaysDown, nodeAlarmMessages.noMarginLeft()].join(
+        ' ',
+      ),
     );
     await bench.change({}, { nodes: [buildNode('pve3')] });
     assert.deepEqual(bench.news(), []);
@@ -64,10 +81,17 @@ describe('the alarm of a lost node', () => {
         buildResource(103, { node: 'pve1', state: 'started' }),
       ],
     });
-    assert.deepEqual(bench.news(), ['pve3 lost 2 min · 2 guests down']);
+    assert.deepEqual(bench.news(), [offlineHeadline('pve3', 2, 120_000)]);
     assert.match(
       bench.alarms()[0]?.meaning ?? '',
-      /^1 guest runs elsewhere again; 1 guest is starting elsewhere; 1 guest without HA stays down \(ci-runner\)\./,
+      inOrder(
+        /^/,
+        [
+          recoveryMessages.recovered({ count: 1 }),
+          recoveryMessages.starting({ count: 1 }),
+          unmanagedStaysDown,
+        ].join(' '),
+      ),
     );
     assert.deepEqual(
       bench.alarms()[0]?.guests.map(({ label }) => label),
@@ -76,7 +100,7 @@ describe('the alarm of a lost node', () => {
     bench.close();
   });
 
-  it('counts nothing down for a guest that no other node may take', async () => {
+  it('shows no countdown for a guest without an eligible node', async () => {
     const { resources = [], ...rest } = fleet();
     const only = resources.filter(({ vmid }) => vmid === 102);
     const bench = await openAlarms({
@@ -88,29 +112,33 @@ describe('the alarm of a lost node', () => {
     const [entry] = bench.model.clusters();
     assert.ok(entry !== undefined);
     assert.equal(failoverOf(bench.model, entry, 'node:c0.prod/pve3'), null);
-    assert.doesNotMatch(bench.alarms()[0]?.meaning ?? '', /restarts? from/);
+    assert.doesNotMatch(bench.alarms()[0]?.meaning ?? '', messagePattern(recoveryMessages.willRestartAt));
     await bench.change(twoVotes, { resources: [buildResource(102, { node: 'pve3', state: 'recovery' })] });
     const row = bench.model.state(bench.model.resourceId(bench.clusterId, 'vm:102'));
     assert.deepEqual(
-      [row?.label, row?.tone, row?.explanation],
-      ['stuck: no node fits', 'fail', 'Rule dongle allows only pve3.'],
+      [row?.code, row?.tone, row?.explanation],
+      [haResourceStateMessages.noEligibleNode.code, 'fail', ruleAllowsOnlyPve3],
     );
     bench.close();
   });
 
-  it('promises no restart while HA is disarmed', async () => {
+  it('predicts no restart while HA is disarmed', async () => {
     const bench = await openAlarms();
     await bench.change(
       { ...twoVotes, fencing: buildFencing({ state: 'disarmed' }) },
       { nodes: [buildLostNode('pve3', bench.clock.now())] },
     );
     const [alarm] = bench.alarms();
-    assert.match(alarm?.meaning ?? '', /^cad-licence waits: HA is disarmed/);
-    assert.doesNotMatch(alarm?.meaning ?? '', /restarts? from/);
+    const waiting = recoveryMessages.waiting({
+      name: 'cad-licence',
+      reason: predictionMessages.disarmedNotRecovered(),
+    });
+    assert.ok(alarm?.meaning.startsWith(waiting), alarm?.meaning);
+    assert.doesNotMatch(alarm?.meaning ?? '', messagePattern(recoveryMessages.willRestartAt));
     bench.close();
   });
 
-  it('counts what ran there as not known when it was lost before anybody looked', async () => {
+  it('counts guests as unknown if the node was already offline at startup', async () => {
     const { guests = [], ...rest } = fleet();
     const bench = await openAlarms({
       ...rest,
@@ -118,11 +146,17 @@ describe('the alarm of a lost node', () => {
       nodes: [buildNode('pve1'), buildLostNode('pve3', Date.UTC(2025, 11, 31), { lastOnlineMs: null })],
       guests: guests.map((guest) => ({ ...guest, status: 'unknown', haManaged: 'notManaged' as const })),
     });
-    assert.deepEqual(bench.news(), ['pve3 lost at least 1 d · 3 guests unknown']);
+    assert.deepEqual(bench.news(), [
+      headline(
+        'pve3',
+        nodeAlarmMessages.offlineWithMinimumAge({ age: '1d' }),
+        nodeAlarmMessages.guestsUnknown({ count: 3 }),
+      ),
+    ]);
     bench.close();
   });
 
-  it('is none for a node that somebody drained or restarts, unless it stays away', async () => {
+  it('is not raised for a drained or rebooting node unless it stays offline', async () => {
     const drained = await openAlarms({ ...fleet(), resources: [] });
     await drained.change({}, { nodes: [buildLostNode('pve3', 1, { haState: 'maintenance' })] });
     assert.deepEqual(drained.news(), []);
@@ -136,7 +170,7 @@ describe('the alarm of a lost node', () => {
     );
     await restarted.clock.advance(300_000);
     await restarted.change(twoVotes);
-    assert.match(restarted.news()[0] ?? '', /^pve3 lost 5 min \d s · 3 guests down$/);
+    assert.equal(restarted.news()[0], offlineHeadline('pve3', 3, 302_000));
     restarted.close();
   });
 });

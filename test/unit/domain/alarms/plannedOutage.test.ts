@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Lrm } from '../../../../src/contract/model/node.ts';
 import { failoverMarks, failoverOf } from '../../../../src/domain/alarms/failover.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import {
   buildGuest,
   buildLostNode,
@@ -55,10 +57,10 @@ describe('a clean node shutdown', () => {
     const bench = await openStopped();
     await bench.setLrm('shuttingDown');
     assert.deepEqual(bench.shown(), warning);
-    assert.equal(bench.model.state('ha:c0.prod/vm:102')?.label, 'stopped with its node');
+    assert.equal(bench.model.state('ha:c0.prod/vm:102')?.code, haResourceStateMessages.stoppedWithNode.code);
     await bench.goOffline('silent');
     assert.deepEqual(bench.shown(), warning);
-    assert.deepEqual(bench.marks(), [['HA restart', 70]]);
+    assert.deepEqual(bench.marks(), [[recoveryMessages.haRestart(), 70]]);
     await bench.change(twoVotes, { resources: resources('pve1', 'starting') });
     assert.deepEqual(bench.shown(), warning);
     await bench.change(twoVotes, {
@@ -93,7 +95,7 @@ describe('a clean node shutdown', () => {
   it('is recognized when the LRM mode is first read after the node went offline', async () => {
     const bench = await openStopped();
     await bench.goOffline('shuttingDown');
-    assert.deepEqual([bench.shown(), bench.marks()], [warning, [['HA restart', 70]]]);
+    assert.deepEqual([bench.shown(), bench.marks()], [warning, [[recoveryMessages.haRestart(), 70]]]);
     bench.close();
   });
 
@@ -110,7 +112,7 @@ describe('a clean node shutdown', () => {
     await bench.change(twoVotes, { nodes: [buildLostNode('pve3', bench.clock.now(), { haState: 'fence' })] });
     assert.deepEqual(
       [bench.shown(), bench.marks()],
-      [[['nodeLost', 'fail', haLabels]], [['earliest recovery', 120]]],
+      [[['nodeLost', 'fail', haLabels]], [[recoveryMessages.earliestRecovery(), 120]]],
     );
     bench.close();
   });

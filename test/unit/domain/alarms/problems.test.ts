@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
 import { pictureOf } from '../../../../src/domain/prediction/pictureOf.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { haDocument } from '../../../../src/ui/checks/haDocument.ts';
 import { alarmProblems } from '../../../../src/ui/checks/problems.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildLostNode } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { offlineHeadline } from '../expectedText.ts';
 import { openAlarms } from './support.ts';
 
-describe("alarms in the editor's problems", () => {
-  it('stand at the line of their cluster, as serious as they are', async () => {
+describe('alarms in the Problems panel', () => {
+  it("appear on their cluster's line with a matching severity", async () => {
     const bench = await openAlarms();
     await bench.change(
       { quorum: { votes: 2, margin: 0 } },
@@ -25,7 +30,11 @@ describe("alarms in the editor's problems", () => {
     );
     assert.match(
       problems[0]?.message ?? '',
-      /^pve3 lost · 3 guests down\. .* Next: Check power and network\.$/,
+      inOrder(
+        offlineHeadline('pve3', 3),
+        commonMessages.nextStep({ step: stateMessages.checkPowerAndNetwork() }),
+        /$/,
+      ),
     );
     const line = document.lineAt(problems[0]?.range.line ?? -1);
     assert.notEqual(line, '');
@@ -33,7 +42,7 @@ describe("alarms in the editor's problems", () => {
       bench.alarms().map((alarm) => ({ ...alarm, nextStep: '' })),
       document,
     );
-    assert.ok(plain.every(({ message }) => !message.includes('Next:')));
+    for (const { message } of plain) assert.doesNotMatch(message, messagePattern(commonMessages.nextStep));
     bench.close();
   });
 });

@@ -1,20 +1,24 @@
 import assert from 'node:assert/strict';
 import { guestVerbNames } from '../../../../src/contract/operate/guest/guestVerbs.ts';
 import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { operationLabelMessages } from '../../../../src/domain/text/operationLabelMessages.ts';
 import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
+import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { guestRefusal } from '../../../../src/ui/operations/operateGate.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildGuest, buildNode, buildNodeRule, buildResource } from '../../../support/fleetBuilders.ts';
 import { fleet, openAlarms } from './support.ts';
 
-describe('what an alarm of a guest offers', () => {
+describe('actions of a guest alarm', () => {
   for (const [status, mends] of [
     ['paused', 'resume'],
     ['io-error', 'resume'],
     ['internal-error', 'stop'],
     ['stopped', 'start'],
   ])
-    it(`can be done to one that is ${status}`, async () => {
+    it(`offer an operation that is allowed for a guest with status ${status}`, async () => {
       const bench = await openAlarms({ ...fleet(), resources: [] });
       const guest = buildGuest(105, { status, name: 'ci-runner', haManaged: 'notManaged', haState: null });
       await bench.change({ unaskedStops: [{ vmid: 105, sinceMs: bench.clock.now() }] }, { guests: [guest] });
@@ -31,13 +35,13 @@ describe('what an alarm of a guest offers', () => {
     });
 });
 
-describe('what an alarm offers beside what it tells', () => {
+describe('actions of an alarm', () => {
   const offered = (alarm: Alarm | undefined) =>
     alarm?.actions.flatMap(({ action }) =>
       action.kind === 'operate' ? [`${action.verb} ${action.ids.join(' ')}`] : [action.kind],
     );
 
-  it('moves guests off a node without memory', async () => {
+  it('migrate guests off a node that is out of memory', async () => {
     const bench = await openAlarms();
     for (let at = 0; at < 30; at += 1) {
       await bench.change({}, { nodes: [buildNode('pve2', { memoryBytes: 97 * 2 ** 30 })] });
@@ -57,16 +61,19 @@ describe('what an alarm offers beside what it tells', () => {
       isOffered: true,
       me,
     });
-    const why = 'Your key for Office lacks the permission operate_guests. An administrator can give it.';
+    const why = availabilityMessages.missingPermission({
+      connection: 'Office',
+      permission: 'operate_guests',
+    });
     assert.deepEqual(buttons(), [
-      ['Acknowledge', undefined],
-      ['Migrate a Guest…', why],
-      ['Drain Node…', why],
+      [commonMessages.acknowledge(), undefined],
+      [alarmMessages.migrateGuest(), why],
+      [operationLabelMessages.drainNode(), why],
     ]);
     bench.close();
   });
 
-  it('wakes nodes whose votes are missing', async () => {
+  it('wake the nodes whose votes are missing', async () => {
     const bench = await openAlarms();
     const away = ['pve2', 'pve3'].map((name) => buildNode(name, { online: false, status: 'offline' }));
     await bench.change({ quorum: { state: 'notQuorate', votes: 1 } }, { nodes: away });
@@ -76,7 +83,7 @@ describe('what an alarm offers beside what it tells', () => {
     bench.close();
   });
 
-  it('changes the rule that leaves no node for a guest', async () => {
+  it('change the rule that leaves a guest without an eligible node', async () => {
     const bench = await openAlarms();
     const rules = [buildNodeRule('dongle', ['pve3'], ['vm:102'])];
     const stuck = buildResource(102, { state: 'recovery', node: 'pve1', stateSinceMs: 0 });
@@ -86,11 +93,11 @@ describe('what an alarm offers beside what it tells', () => {
     bench.close();
   });
 
-  it('ends a finding with the order that its next step names', async () => {
+  it('fix a finding with the matching operation', async () => {
     const bench = await openAlarms();
     await bench.change({}, { rules: [buildNodeRule('dongle', ['pve3', 'pve9'], ['vm:102'])] });
     const found = (code: FindingCode, subjects: Partial<Finding['subjects']>): Finding => ({
-      ...{ id: code, code, severity: 'warning', title: code, explanation: '', nextStep: '' },
+      ...{ id: code, code, params: {}, severity: 'warning', title: code, explanation: '', nextStep: '' },
       subjects: { sids: [], nodes: [], rules: [], groups: [], ...subjects },
     });
     bench.model.setFindings(bench.clusterId, [
@@ -99,7 +106,7 @@ describe('what an alarm offers beside what it tells', () => {
       found('unknown-group', { sids: ['vm:104'], groups: ['gone'] }),
     ]);
     const alarms = bench.alarms().filter(({ kind }) => kind === 'finding');
-    assert.deepEqual(Object.fromEntries(alarms.map((alarm) => [alarm.what, offered(alarm)])), {
+    assert.deepEqual(Object.fromEntries(alarms.map((alarm) => [alarm.code, offered(alarm)])), {
       'apart-together': ['migrate_with_ha guest:c0.prod/103'],
       'unknown-node': ['change_ha_rule rule:c0.prod/dongle'],
       'unknown-group': ['change_ha_resource guest:c0.prod/104'],

@@ -1,7 +1,21 @@
 import assert from 'node:assert/strict';
+import { countdownMessages } from '../../../../src/contract/countdownMessages.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAlarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
 import { alarmBrief } from '../../../../src/domain/notifications/alarmBrief.ts';
+import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
+import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
+import { rollUpCategory } from '../../../../src/domain/states/rollUpCategory.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildGuest,
   buildLostNode,
@@ -11,6 +25,8 @@ import {
   buildTies,
   buildView,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { headline, offlineHeadline } from '../expectedText.ts';
 import { openAlarms } from './support.ts';
 
 describe('alarms in the side bar', () => {
@@ -20,15 +36,34 @@ describe('alarms in the side bar', () => {
   });
   afterEach(() => bench.close());
   const full = buildStorage('ceph', { node: null, usedRatio: 1 });
+  const ceph = capacityAlarmMessages.storage({ storage: 'ceph' });
+  const summaryOf = (subject: string, explanation: RegExp) =>
+    messagePattern(notificationMessages.brief, { subject, explanation });
+  const restarts = (count: number) => messagePattern(recoveryMessages.willRestartAt, { count });
+  const unmanagedStaysDown = recoveryMessages.unmanaged({ count: 1, names: 'ci-runner' });
+  const resetsOneGuest = (nodes: string) => quorumAlarmMessages.watchdogReset({ nodes, count: 1 });
   const lost = (...names: string[]) => names.map((name) => buildLostNode(name, bench.clock.now()));
 
-  it('say what the loudest one means and what else fails, in words that stand still, until it is over', async () => {
+  it('explain the most severe alarm and list the others in a text that does not tick', async () => {
     assert.equal(alarmBrief(bench.model), '');
     await bench.change({}, { nodes: lost('pve3'), storages: [full] });
     const brief = alarmBrief(bench.model);
     assert.match(
       brief,
-      /^pve3: 2 guests restart from about \S+ \(cad-licence, web-1\); .*\(ci-runner\)\. Also: storage ceph 100 % full/,
+      inOrder(
+        summaryOf(
+          'pve3',
+          messagePattern(recoveryMessages.willRestartAt, { count: 2, names: 'cad-licence, web-1' }),
+        ),
+        unmanagedStaysDown,
+        messagePattern(notificationMessages.otherAlarms, {
+          alarms: headline(
+            ceph,
+            capacityAlarmMessages.storageFull({ percent: '100%' }),
+            bench.alarms()[1]?.cost,
+          ),
+        }),
+      ),
     );
     await bench.change({});
     assert.equal(alarmBrief(bench.model), brief);
@@ -36,7 +71,7 @@ describe('alarms in the side bar', () => {
     assert.equal(alarmBrief(bench.model), '');
   });
 
-  it('account for every guest that is down, also for one that HA is not asked to start', async () => {
+  it('account for every guest that is down, including one whose requested state is stopped', async () => {
     await bench.change(
       {},
       {
@@ -44,67 +79,99 @@ describe('alarms in the side bar', () => {
         resources: [buildResource(103, { node: 'pve3', state: 'stopped', requestState: 'stopped' })],
       },
     );
-    assert.match(bench.news()[0] ?? '', /3 guests down/);
+    assert.equal(bench.alarms()[0]?.cost, alarmMessages.guestsDown({ count: 3 }));
     assert.match(
       alarmBrief(bench.model),
-      /1 guest restarts .*; HA does not start guest-103 \(requested: stopped\); 1 guest without HA/,
+      inOrder(
+        restarts(1),
+        recoveryMessages.notStartedByHa({
+          names: recoveryMessages.withRequestedState({ name: 'guest-103', state: 'stopped' }),
+        }),
+        unmanagedStaysDown,
+      ),
     );
   });
 
-  it('promise no restart on a storage that is full', async () => {
+  it('warn that a full storage may prevent the restart', async () => {
     const ties = buildTies({ storages: [{ name: 'ceph', shared: true, use: 'disk' }] });
     await bench.change(
       {},
       { nodes: lost('pve3'), storages: [full], guests: [buildGuest(103, { node: 'pve3', ties })] },
     );
-    assert.match(alarmBrief(bench.model), /from about \S+ \(.*\), unless storage ceph prevents it/);
+    assert.match(
+      alarmBrief(bench.model),
+      inOrder(restarts(1), recoveryMessages.storageMayPrevent({ storages: 'ceph' })),
+    );
   });
 
-  it('are quiet once acknowledged, until a storage that was filling up is full', async () => {
+  it('stay hidden once acknowledged, until a storage warning becomes critical', async () => {
     await bench.change({}, { storages: [{ ...full, usedRatio: 0.9 }] });
     bench.model.alarms.acknowledgements.add(bench.alarms(), 'mira', bench.clock.now());
     await bench.change({}, { storages: [{ ...full, usedRatio: 0.92 }] });
     assert.equal(alarmBrief(bench.model), '');
     await bench.change({}, { storages: [full] });
-    assert.match(alarmBrief(bench.model), /^storage ceph: With nothing free/);
+    assert.match(
+      alarmBrief(bench.model),
+      summaryOf(ceph, messagePattern(storageStateMessages.fullDisksExplanation)),
+    );
   });
 
-  it('say at a loss of quorum which guests may be down already, and which will stop', async () => {
+  it('say after a loss of quorum which guests may be down and which will stop', async () => {
     await bench.change(
       { quorum: { state: 'notQuorate', votes: 1, margin: -1 } },
       { nodes: lost('pve2', 'pve3') },
     );
-    assert.match(bench.news()[0] ?? '', /^no quorum 1\/3.* · 5 guests at risk$/);
+    const [alarm] = bench.alarms();
+    assert.deepEqual(
+      [alarm?.code, alarm?.params.votes, alarm?.cost],
+      [
+        quorumAlarmMessages.noQuorumWithVotes.code,
+        quorumStateMessages.votesOfExpected({ votes: 1, expected: 3 }),
+        alarmMessages.guestsAtRisk({ count: 5 }),
+      ],
+    );
     assert.match(
       alarmBrief(bench.model),
-      /pve2, pve3, with 4 guests that may be down already\. .* resets pve1, which stops 1 guest\./,
+      inOrder(
+        quorumAlarmMessages.unreachableNodes({ nodes: 'pve2, pve3', count: 2 }),
+        quorumAlarmMessages.unreachableGuests({ count: 4 }),
+        resetsOneGuest('pve1'),
+      ),
     );
     const tree = createFleetTree(bench.model, bench.clock);
     const nodes = tree.children('cat:c0.prod/nodes').map((id) => tree.row(id));
     assert.deepEqual(
       nodes.map((row) => `${row?.edge} ${row?.description.split(' · ')[0]}`),
-      ['E in the minority, online', 'E out of sight', 'E out of sight'],
+      [nodeStateMessages.inMinority, nodeStateMessages.unreachable, nodeStateMessages.unreachable].map(
+        (label) => `E ${label()}`,
+      ),
     );
     const branch = tree.row('cat:c0.prod/nodes');
-    assert.deepEqual([branch?.description, branch?.edge], ['3 · 2 out of sight', 'E']);
+    assert.deepEqual(
+      [branch?.description, branch?.edge],
+      [`3 · 2 ${rollUpCategory({ shortLabel: nodeStateMessages.unreachable() })}`, 'E'],
+    );
     tree.dispose();
   });
 
-  it('say at a split which guests come back, also of nodes that have no address of their own', async () => {
+  it('say during a partition which guests will be recovered, including those of nodes without an address', async () => {
     const view = (node: string, quorate: boolean) => buildView(node, quorate, bench.clock.now());
     await bench.change(
       { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
       { nodes: lost('pve2', 'pve3') },
     );
-    assert.match(bench.news()[0] ?? '', /^network split.* · 4 guests cut off$/);
-    assert.match(alarmBrief(bench.model), /Out of sight too: pve3\./);
+    assert.deepEqual(
+      [bench.kinds()[0], bench.alarms()[0]?.cost],
+      ['splitView', quorumAlarmMessages.guestsIsolated({ count: 4 })],
+    );
     assert.match(
       alarmBrief(bench.model),
-      /resets pve2, which stops 1 guest\. 3 guests restart from about .*; 1 guest without HA stays down/,
+      messagePattern(quorumAlarmMessages.alsoUnreachable, { nodes: 'pve3' }),
     );
+    assert.match(alarmBrief(bench.model), inOrder(resetsOneGuest('pve2'), restarts(3), unmanagedStaysDown));
   });
 
-  it('leave a node that answers behind a split to the split on a page, until that is acknowledged', async () => {
+  it('show no banner for a node behind a partition until the partition is acknowledged', async () => {
     const view = (node: string, quorate: boolean) => buildView(node, quorate, bench.clock.now());
     await bench.change(
       { quorum: { state: 'split', views: [view('pve1', true), view('pve2', false)] } },
@@ -112,39 +179,54 @@ describe('alarms in the side bar', () => {
     );
     const { model } = bench;
     const lostOnPage = () =>
-      alarmBanners(model, model.clusters())
-        .flatMap(({ what }) => /^\w+(?= lost)/.exec(what) ?? [])
-        .sort();
+      ['pve1', 'pve2', 'pve3'].filter((node) =>
+        alarmBanners(model, model.clusters()).some(({ what }) =>
+          what.includes(headline(node, nodeAlarmMessages.offline())),
+        ),
+      );
     assert.deepEqual(lostOnPage(), ['pve3']);
     model.alarms.acknowledgements.add(model.alarms.all().slice(0, 1), 'mira', bench.clock.now());
     await bench.clock.advance(300);
     assert.deepEqual(lostOnPage(), ['pve2', 'pve3']);
   });
 
-  it('say what was failing when a cluster went out of sight', async () => {
+  it('list the previous alarms of a cluster that has become unreachable', async () => {
     await bench.change({}, { nodes: lost('pve3') });
-    assert.match(bench.news()[0] ?? '', /^pve3 lost/);
+    assert.equal(bench.kinds()[0], 'nodeLost');
     await bench.clock.advance(120_000);
-    assert.match(alarmBrief(bench.model), /^prod: No new data .* Failing then: pve3 lost · 3 guests down\.$/);
+    const noData = [
+      connectivityAlarmMessages.noDataExplanation(),
+      messagePattern(connectivityAlarmMessages.dataFrom, { time: /[\d:]+/ }),
+    ];
+    assert.match(
+      alarmBrief(bench.model),
+      summaryOf(
+        'prod',
+        inOrder(...noData, alarmMessages.previousAlarms({ alarms: offlineHeadline('pve3', 3) })),
+      ),
+    );
     await bench.change({}, { nodes: [buildNode('pve3')] });
     assert.deepEqual(bench.news(), []);
     await bench.clock.advance(120_000);
-    assert.match(alarmBrief(bench.model), /^prod: No new data .* is from [\d:]+\.$/);
+    assert.match(alarmBrief(bench.model), summaryOf('prod', inOrder(...noData)));
+    assert.doesNotMatch(alarmBrief(bench.model), messagePattern(alarmMessages.previousAlarms));
   });
 
-  it('say under what needs attention what comes next for what leads, and the state of the rest', async () => {
+  it('show the next step on the row of the leading alarm and the state on the other rows', async () => {
     const tree = createFleetTree(bench.model, bench.clock);
     const shown = () => tree.children('cat:c0.prod/attention').map((id) => tree.row(id)?.description);
     await bench.change({}, { storages: [full] });
-    assert.match(shown().join('|'), /^free space or extend it[^|]*$/);
+    assert.deepEqual(shown(), [storageStateMessages.fullNextStep()]);
     await bench.change({}, { nodes: lost('pve3') });
-    assert.match(shown().join('|'), /^fence in 59 s · check power and network\|100 % full/);
+    const fencing = countdownMessages.exact({ event: recoveryMessages.fencing(), duration: '59s' });
+    assert.equal(shown()[0], `${fencing} · ${stateMessages.checkPowerAndNetwork()}`);
+    assert.ok(shown()[1]?.startsWith(storageStateMessages.full({ percent: '100%' })), shown()[1]);
     await bench.change({}, { nodes: [buildNode('pve3')] });
-    assert.match(shown().join('|'), /^free space or extend it[^|]*$/);
+    assert.deepEqual(shown(), [storageStateMessages.fullNextStep()]);
     tree.dispose();
   });
 
-  it('put what needs attention in their order, a guest with HA once', async () => {
+  it('sort the rows that need attention by alarm, listing an HA guest once', async () => {
     await bench.change(
       {},
       {

@@ -1,19 +1,27 @@
 import assert from 'node:assert/strict';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import { FleetModel, type ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
+import { quorumState } from '../../../../src/domain/states/quorumStates.ts';
+import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
+import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
+  buildCluster,
   buildFleet,
   buildLostNode,
   buildNode,
+  buildQuorum,
   buildResource,
   builtAtMs,
   FakeConnection,
 } from '../../../support/fleetBuilders.ts';
+import { headline, offlineHeadline } from '../expectedText.ts';
 
 const lost = { nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)] };
+const demoProd = `prod (${labelMessages.demoCluster()})`;
 
 function open(real: ConstructorParameters<typeof FakeConnection>[0]) {
   const clock = new FakeClock(builtAtMs);
@@ -48,35 +56,39 @@ function open(real: ConstructorParameters<typeof FakeConnection>[0]) {
 }
 
 describe('simulated clusters', () => {
-  it('are marked among real ones, come last and lead neither status bar nor badge', () => {
+  it('are marked, listed last and excluded from the status bar and badge next to real ones', () => {
     const broken = { ...buildFleet('prod'), resources: [buildResource(101, { state: 'error' })] };
     const { show, demo, own } = open(broken);
     assert.deepEqual(show(demo, own), {
-      labels: ['prod', 'prod (demo)'],
-      bar: '$(error) guest-101 in error · HA gave up',
+      labels: ['prod', demoProd],
+      bar: `$(error) ${headline('guest-101', guestAlarmMessages.inError(), guestAlarmMessages.inErrorImpact())}`,
       badge: 1,
     });
   });
 
-  it('are found after a real namesake', () => {
+  it('rank below a real guest with the same name in search', () => {
     const { show, found, demo, own } = open(buildFleet('prod'));
     show(demo, own);
     assert.deepEqual(found('guest-101'), ['guest:own.prod/101', 'guest:demo.prod/101']);
   });
 
-  it('do not hide that the real ones are well', () => {
+  it('do not hide that the real clusters are healthy', () => {
     const { show, demo, own } = open(buildFleet('lab'));
+    const quorate = quorumState(buildQuorum(), buildCluster());
     assert.deepEqual(show(demo, own), {
-      labels: ['lab', 'prod (demo)'],
-      bar: '$(pass) quorate 3/3 · can lose 1',
+      labels: ['lab', demoProd],
+      bar: `$(pass) ${quorate.label}`,
       badge: 0,
     });
   });
 
-  it('need no mark alone, where every screen says demo', () => {
+  it('are not marked individually if there are no real clusters', () => {
     const { show, demo } = open(null);
     const { labels, bar, badge } = show(demo);
     assert.deepEqual([labels, badge], [['prod'], 1]);
-    assert.equal(bar, '$(debug-disconnect) pve2 lost 0 s · 1 guest down: guest-102 · demo');
+    assert.equal(
+      bar,
+      `$(debug-disconnect) ${offlineHeadline('pve2', 1, 0)} (guest-102) · ${statusBarMessages.demo()}`,
+    );
   });
 });

@@ -10,7 +10,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { only, openModel } from '../../ui/support.ts';
 
-/** Three nodes: a database, a licence server and two web servers under HA, and a build machine that nobody restarts. */
+/** Three nodes with a database, a license server and two web servers under HA, and one build machine without HA. */
 export const guestNames = { 101: 'db', 102: 'cad-licence', 103: 'web-1', 104: 'web-2', 105: 'ci-runner' };
 const places = { 101: 'pve1', 102: 'pve3', 103: 'pve3', 104: 'pve2', 105: 'pve3' };
 
@@ -32,7 +32,7 @@ export function fleet(): Partial<FleetRecords> {
   };
 }
 
-/** A cluster that is well, with the foresight that goes on beside it, to be changed while it is watched. */
+/** Opens a healthy cluster with background predictions, for tests that change it and inspect its alarms. */
 export async function openAlarms(
   first: Partial<FleetRecords> = fleet(),
   kind: 'proxmox' | 'demo' = 'proxmox',
@@ -45,7 +45,7 @@ export async function openAlarms(
   return {
     ...bench,
     clusterId,
-    /** Changes the cluster and other records as of now, and lets the foresight catch up. */
+    /** Changes the cluster and other records as of now, and waits for the predictions to update. */
     async change(cluster: ClusterOverrides, upserted: Partial<FleetRecords> = {}, removed: string[] = []) {
       const nowMs = clock.now();
       const read = { ...cluster, freshness: { lastSuccessMs: nowMs, ...cluster.freshness } };
@@ -53,6 +53,7 @@ export async function openAlarms(
       await clock.advance(1_000);
     },
     alarms: () => model.alarms.of(clusterId),
+    kinds: () => model.alarms.of(clusterId).map(({ kind }) => kind),
     news: () => model.alarms.of(clusterId).map((alarm) => newsText(alarm, clock.now())),
     close(): void {
       watch.dispose();

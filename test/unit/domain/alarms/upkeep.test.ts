@@ -1,12 +1,24 @@
 import assert from 'node:assert/strict';
 import type { FailedBackup } from '../../../../src/contract/model/failedBackup.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildLostNode } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { headline } from '../expectedText.ts';
 import { openAlarms } from './support.ts';
 
 const day = 86_400_000;
+const messages = upkeepAlarmMessages;
+const failedOnPve3 = (impact: string) =>
+  headline(messages.backupOnNode({ node: 'pve3' }), messages.failed(), impact);
+const oneGuestDown = alarmMessages.guestsDown({ count: 1 });
+const stoppedUnexpectedly = (name: string) =>
+  headline(name, guestAlarmMessages.stoppedUnexpectedlyWithAge({ age: '1s' }), oneGuestDown);
 
-describe('alarms of upkeep', () => {
-  it('name a failed backup with the guests that it should have saved', async () => {
+describe('upkeep alarms', () => {
+  it('report a failed backup with the guests that it missed', async () => {
     const bench = await openAlarms();
     const failed: FailedBackup = {
       upid: 'UPID:pve3:1',
@@ -19,24 +31,29 @@ describe('alarms of upkeep', () => {
       mayBeFewer: false,
     };
     await bench.change({ failedBackups: [failed] });
-    assert.deepEqual(bench.news(), ['backup on pve3 failed · up to 3 guests not backed up']);
+    assert.deepEqual(bench.news(), [failedOnPve3(messages.maxNotBackedUp({ count: 3 }))]);
     const [alarm] = bench.alarms();
     assert.deepEqual(alarm?.actions[0]?.action, { kind: 'taskLog', id: alarm?.clusterId, upid: failed.upid });
     await bench.change({
       failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'VM is locked (snapshot)' }] }],
     });
-    assert.deepEqual(bench.news(), ['backup on pve3 failed · 1 guest not backed up']);
+    assert.deepEqual(bench.news(), [failedOnPve3(messages.notBackedUp({ count: 1 }))]);
     assert.deepEqual(
       bench.alarms()[0]?.guests.map(({ label }) => label),
       ['102 cad-licence'],
     );
-    assert.match(bench.alarms()[0]?.meaning ?? '', /"VM is locked \(snapshot\)"/);
+    assert.match(
+      bench.alarms()[0]?.meaning ?? '',
+      messagePattern(messages.backupEnded, { status: 'VM is locked (snapshot)' }),
+    );
     await bench.change({
       failedBackups: [{ ...failed, guests: [{ vmid: 102, reason: 'timeout' }], mayBeFewer: true }],
     });
-    assert.deepEqual(bench.news(), ['backup on pve3 failed · up to 1 guest not backed up']);
+    assert.deepEqual(bench.news(), [failedOnPve3(messages.maxNotBackedUp({ count: 1 }))]);
     await bench.change({ failedBackups: [{ ...failed, vmid: 105 }] });
-    assert.deepEqual(bench.news(), ['backup of 105 ci-runner failed']);
+    assert.deepEqual(bench.news(), [
+      headline(messages.backupOfGuest({ guest: '105 ci-runner' }), messages.failed()),
+    ]);
     assert.deepEqual(bench.alarms()[0]?.actions.at(-1)?.action, {
       kind: 'operate',
       verb: 'backup',
@@ -47,7 +64,7 @@ describe('alarms of upkeep', () => {
     bench.close();
   });
 
-  it('name the node to which replication fails, unless that is lost', async () => {
+  it('report the target of a failed replication unless it is offline', async () => {
     const bench = await openAlarms();
     const nowMs = bench.clock.now();
     const failedReplications = [102, 105].map((vmid, index) => ({
@@ -58,48 +75,67 @@ describe('alarms of upkeep', () => {
       lastSyncMs: nowMs - (index + 1) * 3_600_000,
     }));
     await bench.change({ failedReplications });
-    assert.deepEqual(bench.news(), ['replication to pve2 failed · 2 guests without a new copy']);
+    assert.deepEqual(bench.news(), [
+      headline(
+        messages.replication({ node: 'pve2' }),
+        messages.failed(),
+        messages.notReplicated({ count: 2 }),
+      ),
+    ]);
     const [alarm] = bench.alarms();
-    assert.match(alarm?.meaning ?? '', /oldest copy is 2 h old.*No route to host/);
+    assert.match(alarm?.meaning ?? '', inOrder(messages.oldestReplica({ age: '2h' }), 'No route to host'));
     assert.deepEqual(
       alarm?.guests.map(({ label }) => label),
       ['102 cad-licence', '105 ci-runner'],
     );
     await bench.change({ failedReplications }, { nodes: [buildLostNode('pve2', nowMs)] });
-    assert.doesNotMatch(bench.news().join(), /replication/);
+    assert.ok(!bench.kinds().includes('replicationFailed'));
     bench.close();
   });
 
-  it('name guests that did not start with their node, each once', async () => {
+  it('report each guest that did not start at boot once', async () => {
     const bench = await openAlarms();
     const sinceMs = bench.clock.now();
     const off = { status: 'stopped', node: 'pve1', haManaged: 'notManaged' } as const;
     const guests = [101, 105, 106].map((vmid) => buildGuest(vmid, { ...off, name: `g${vmid}` }));
     await bench.change({ missedStarts: [105, 106, 999], unaskedStops: [{ vmid: 105, sinceMs }] }, { guests });
     assert.deepEqual(bench.news().sort(), [
-      'g105 stopped by itself 1 s · 1 guest down',
-      'g106 did not start with its node 0 s · 1 guest down',
+      stoppedUnexpectedly('g105'),
+      headline('g106', guestAlarmMessages.notStartedAtBootWithAge({ age: '0s' }), oneGuestDown),
     ]);
     await bench.change({ missedStarts: [106] }, { guests: [buildGuest(106, { ...off, status: 'running' })] });
     assert.doesNotMatch(bench.news().join(), /g106/);
     bench.close();
   });
 
-  it('warn of a certificate two weeks before it runs out, and louder afterwards', async () => {
+  it('warn two weeks before a certificate expires, and again once it has expired', async () => {
     const bench = await openAlarms();
     const at = async (leftMs: number): Promise<string[]> => {
       await bench.change({ certificateEndMs: bench.clock.now() + leftMs });
       return bench.news();
     };
     assert.deepEqual(await at(15 * day), []);
-    assert.deepEqual(await at(10 * day), ['certificate of pve1 expires in 9 d']);
-    assert.match((await at(-3 * day))[0] ?? '', /^certificate of pve1 expired 3 d ago · clients refuse it$/);
+    assert.deepEqual(await at(10 * day), [
+      headline(messages.certificate({ node: 'pve1' }), messages.certificateExpires({ duration: '9d' })),
+    ]);
+    assert.equal(
+      (await at(-3 * day))[0],
+      headline(
+        messages.certificate({ node: 'pve1' }),
+        messages.certificateExpired({ age: '3d' }),
+        messages.certificateRejected(),
+      ),
+    );
     await bench.change({ certificateEndMs: bench.clock.now() - day, certificateNode: 'pve3' });
-    assert.match(bench.news()[0] ?? '', /^certificate of pve3 expired/);
+    const [alarm] = bench.alarms();
+    assert.deepEqual(
+      [alarm?.subject, alarm?.code],
+      [messages.certificate({ node: 'pve3' }), messages.certificateExpired.code],
+    );
     bench.close();
   });
 
-  it('name a guest that stopped by itself, unless HA looks after it', async () => {
+  it('report a guest that stopped unexpectedly unless HA manages it', async () => {
     const bench = await openAlarms();
     const sinceMs = bench.clock.now();
     const off = [103, 105].map((vmid) => buildGuest(vmid, { status: 'stopped', node: 'pve3' }));
@@ -107,7 +143,7 @@ describe('alarms of upkeep', () => {
       guest.vmid === 105 ? { ...guest, name: 'ci-runner', haManaged: 'notManaged' as const } : guest,
     );
     await bench.change({ unaskedStops: [103, 105].map((vmid) => ({ vmid, sinceMs })) }, { guests });
-    assert.ok(bench.news().includes('ci-runner stopped by itself 1 s · 1 guest down'), bench.news().join());
+    assert.ok(bench.news().includes(stoppedUnexpectedly('ci-runner')), bench.news().join());
     bench.close();
   });
 });

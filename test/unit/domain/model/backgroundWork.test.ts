@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { BackgroundWork } from '../../../../src/domain/model/backgroundWork.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
-describe('work in the background', () => {
-  it('gives everybody else a turn between two pieces that are due together', async () => {
+describe('background queue', () => {
+  it('yields to other timers between two tasks that are due together', async () => {
     const clock = new FakeClock();
     const background = new BackgroundWork(clock);
     const done: string[] = [];
@@ -17,7 +17,7 @@ describe('work in the background', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('does urgent pieces first, and none that was cancelled', async () => {
+  it('runs urgent tasks first and skips canceled ones', async () => {
     const clock = new FakeClock();
     const background = new BackgroundWork(clock);
     const done: string[] = [];
@@ -32,7 +32,7 @@ describe('work in the background', () => {
     assert.deepEqual(done, ['a', 'urgent', 'b']);
   });
 
-  it('goes on after a piece that failed', async () => {
+  it('continues after a task throws', async () => {
     const clock = new FakeClock();
     const background = new BackgroundWork(clock);
     const done: string[] = [];

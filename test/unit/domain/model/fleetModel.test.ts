@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { Guest } from '../../../../src/contract/model/guest.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import {
   FleetModel,
   type ModelChange,
@@ -8,7 +9,14 @@ import {
   recordIdOfRow,
   toConsoleId,
 } from '../../../../src/domain/fleet/fleetModel.ts';
+import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
+import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
+import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
+import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { stateView } from '../../../../src/domain/states/states.ts';
+import { type Survival, withUnknownBadge } from '../../../../src/domain/states/survival.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
   buildCluster,
@@ -23,14 +31,22 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { only, openModel } from '../../ui/support.ts';
 
+const started = haResourceStateMessages.started();
+const running = guestStateMessages.running();
+const lastSeen = (state: string) => stateMessages.lastSeen({ state });
+
+function toleranceWithTone(tone: Survival['tone']): Survival {
+  return withUnknownBadge(stateView(failureToleranceMessages.tolerated, tone, 'pass', ''));
+}
+
 function recordChanges(model: FleetModel): ModelChange[] {
   const changes: ModelChange[] = [];
   model.onDidChange((change) => changes.push(change));
   return changes;
 }
 
-describe('console ids', () => {
-  it('carry the connection and come apart again', () => {
+describe('fleet ids', () => {
+  it('include the connection and can be parsed', () => {
     for (const recordId of [
       'cluster:prod',
       'node:prod/pve1',
@@ -48,13 +64,13 @@ describe('console ids', () => {
     assert.equal(toConsoleId('demo', 'node:prod/pve1'), 'node:demo.prod/pve1');
   });
 
-  it('lead from a link under "Needs attention" to its record', () => {
+  it('resolve an attention row to its record', () => {
     assert.equal(recordIdOfRow('attention:demo.prod/ha/vm:105'), 'ha:demo.prod/vm:105');
     assert.equal(parseConsoleId('connection:demo'), null);
     assert.equal(parseConsoleId('nonsense'), null);
   });
 
-  it('keep equal clusters of two connections apart', () => {
+  it('distinguish identical clusters of two connections', () => {
     const { model } = openModel({ left: buildFleet('prod'), right: buildFleet('prod') });
     assert.deepEqual(
       model.clusters().map(({ id }) => id),
@@ -80,7 +96,7 @@ describe('fleet model', () => {
     assert.deepEqual(index.guestCounts, { managed: 2, notManaged: 1, unknown: 0, templates: 0 });
   });
 
-  it('keeps joins and counts up through moves, changes and removals', async () => {
+  it('updates indexes and counts on moves, changes and removals', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const index = bench.model.index('cluster:demo.prod');
     only(bench).change({
@@ -98,40 +114,40 @@ describe('fleet model', () => {
     assert.deepEqual(index.guestCounts, { managed: 2, notManaged: 0, unknown: 0, templates: 0 });
   });
 
-  it('lets a lost node cast doubt on its guests and HA resources, and takes it back', () => {
+  it('marks guests and HA resources as last seen while their node is offline', () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const resource = () => bench.model.state('ha:demo.prod/vm:102')?.label;
-    assert.equal(resource(), 'started');
+    assert.equal(resource(), started);
     only(bench).change({ nodes: [buildLostNode('pve2', builtAtMs)] });
-    assert.equal(resource(), 'last seen started');
-    assert.equal(bench.model.state('guest:demo.prod/102')?.label, 'last seen running');
-    assert.equal(bench.model.state('guest:demo.prod/101')?.label, 'running');
+    assert.equal(resource(), lastSeen(started));
+    assert.equal(bench.model.state('guest:demo.prod/102')?.label, lastSeen(running));
+    assert.equal(bench.model.state('guest:demo.prod/101')?.label, running);
     only(bench).change({ nodes: [buildNode('pve2')] });
-    assert.equal(bench.model.state('guest:demo.prod/102')?.label, 'running');
-    assert.equal(resource(), 'started');
+    assert.equal(bench.model.state('guest:demo.prod/102')?.label, running);
+    assert.equal(resource(), started);
   });
 
-  it('does not believe that a guest runs on a node that no row tells of, until one does', () => {
+  it('marks guests as last seen while their node is missing from the node list', () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const words = () =>
       ['guest:demo.prod/101', 'ha:demo.prod/vm:101'].map((id) => bench.model.state(id)?.label);
     only(bench).change({}, ['node:prod/pve1']);
-    assert.deepEqual(words(), ['last seen running', 'last seen started']);
+    assert.deepEqual(words(), [lastSeen(running), lastSeen(started)]);
     only(bench).change({ nodes: [buildNode('pve1')] });
-    assert.deepEqual(words(), ['running', 'started']);
+    assert.deepEqual(words(), [running, started]);
   });
 
-  it('keeps a lost node red when HA has taken its resources elsewhere', () => {
+  it('keeps an offline node critical after HA has moved its resources', () => {
     const bench = openModel({ demo: buildFleet('prod') });
     only(bench).change({ nodes: [buildLostNode('pve2', builtAtMs)] });
     assert.equal(bench.model.state('node:demo.prod/pve2')?.tone, 'fail');
     only(bench).change({ resources: [buildResource(102, { node: 'pve3' })] });
     assert.equal(bench.model.state('node:demo.prod/pve2')?.tone, 'fail');
     only(bench).change({ guests: [buildGuest(300, { node: 'pve2', haManaged: 'notManaged' })] });
-    assert.match(bench.model.state('node:demo.prod/pve2')?.label ?? '', /1 guest without HA on it/);
+    assert.deepEqual(bench.model.state('node:demo.prod/pve2')?.params, { resources: 0, unmanaged: 1 });
   });
 
-  it('counts no guest against a lost node that was stopped before, also once Proxmox calls it unknown', () => {
+  it('does not count a previously stopped guest as down, even once Proxmox reports it as unknown', () => {
     const on = (vmid: number, status: Guest['status']) =>
       buildGuest(vmid, { node: 'pve3', haManaged: 'notManaged', status });
     const bench = openModel({ demo: buildFleet('prod') });
@@ -142,19 +158,25 @@ describe('fleet model', () => {
     only(bench).change({ guests: [on(300, 'running'), on(301, 'stopped')] });
     only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
     const atFirst = words();
-    assert.match(atFirst.join(), / · 1 guest without HA on it,1 guest down$/);
+    assert.deepEqual(atFirst, [
+      nodeStateMessages.offlineWithDetail({
+        state: nodeStateMessages.offline(),
+        detail: nodeStateMessages.unmanagedGuests({ count: 1 }),
+      }),
+      alarmMessages.guestsDown({ count: 1 }),
+    ]);
     only(bench).change({ guests: [on(300, 'unknown'), on(301, 'unknown')] });
     assert.deepEqual(words(), atFirst);
   });
 
-  it('finds that a keep-apart rule is broken once its members meet', () => {
+  it('detects a violated anti-affinity rule when its resources share a node', () => {
     const bench = openModel({ demo: buildFleet('prod') });
-    assert.equal(bench.model.state('rule:demo.prod/db-apart')?.label, 'in force');
+    assert.equal(bench.model.state('rule:demo.prod/db-apart')?.code, placementStateMessages.active.code);
     only(bench).change({ resources: [buildResource(102, { node: 'pve1' })] });
-    assert.equal(bench.model.state('rule:demo.prod/db-apart')?.label, 'violated');
+    assert.equal(bench.model.state('rule:demo.prod/db-apart')?.code, placementStateMessages.violated.code);
   });
 
-  it('announces one batch for many changes, and each of them at once to those who ask', async () => {
+  it('emits several changes as one batch, and each of them immediately', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     await bench.clock.advance(300);
     const batches = recordChanges(bench.model);
@@ -171,7 +193,7 @@ describe('fleet model', () => {
     assert.ok(!batches[0]?.changed.has('ha:demo.prod/vm:102'));
   });
 
-  it('turns rows into memories without quorum and back', async () => {
+  it('marks records as last known while quorum is lost', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     await bench.clock.advance(300);
     const batches = recordChanges(bench.model);
@@ -181,12 +203,15 @@ describe('fleet model', () => {
     await bench.clock.advance(250);
     assert.deepEqual([...(batches[0]?.contexts ?? [])], ['cluster:demo.prod']);
     const shown = bench.model.state('ha:demo.prod/vm:101');
-    assert.deepEqual([shown?.label, shown?.tone], ['was started', 'unknown']);
+    assert.deepEqual(
+      [shown?.code, shown?.params.stateCode, shown?.tone],
+      [stateMessages.lastKnown.code, haResourceStateMessages.started.code, 'unknown'],
+    );
     only(bench).change({ clusters: [buildCluster('prod')] });
-    assert.equal(bench.model.state('ha:demo.prod/vm:101')?.label, 'started');
+    assert.equal(bench.model.state('ha:demo.prod/vm:101')?.label, started);
   });
 
-  it('turns rows into memories by time alone', async () => {
+  it('marks records as stale when no update arrives', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     assert.equal(bench.model.lastKnown('cluster:demo.prod'), null);
     await bench.clock.advance(66_000);
@@ -194,7 +219,7 @@ describe('fleet model', () => {
     assert.equal(bench.model.state('node:demo.prod/pve1')?.tone, 'unknown');
   });
 
-  it('calls nothing live that seems to be read in an hour, because its clock was set back', async () => {
+  it('treats data from the future as stale after the clock was set back', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     bench.clock.set(-3_600_000);
     await bench.clock.advance(6_000);
@@ -204,7 +229,7 @@ describe('fleet model', () => {
     assert.equal(bench.model.lastKnown('cluster:demo.prod'), null);
   });
 
-  it('trusts rows of a split view only when they come from the quorate side', () => {
+  it('trusts the data of a partitioned cluster only if it comes from the quorate partition', () => {
     const views = [
       { endpoint: 'a', node: 'pve1', quorate: false, atMs: null, error: null },
       { endpoint: 'b', node: 'pve2', quorate: true, atMs: null, error: null },
@@ -217,7 +242,7 @@ describe('fleet model', () => {
     assert.equal(of('pve2'), null);
   });
 
-  it('finds a resource stuck by time alone', async () => {
+  it('marks a resource as having no eligible node after a long recovery', async () => {
     const bench = openModel({
       demo: {
         ...buildFleet('prod', { freshness: { intervalMs: 600_000 } }),
@@ -226,26 +251,26 @@ describe('fleet model', () => {
     });
     assert.equal(bench.model.state('ha:demo.prod/vm:101')?.tone, 'busy');
     await bench.clock.advance(186_000);
-    assert.equal(bench.model.state('ha:demo.prod/vm:101')?.label, 'stuck: no node fits');
+    assert.equal(bench.model.state('ha:demo.prod/vm:101')?.code, haResourceStateMessages.noEligibleNode.code);
     assert.ok(bench.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
   });
 
-  it('calls no HA resource started for long whose guest is off', async () => {
+  it('marks a started HA resource as not running if its guest stays stopped', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const shown = () => {
       const state = bench.model.state('ha:demo.prod/vm:101');
-      return [state?.label, state?.tone];
+      return [state?.code, state?.tone];
     };
     only(bench).change({ guests: [buildGuest(101, { status: 'stopped' })] });
-    assert.deepEqual(shown(), ['started just now', 'busy']);
+    assert.deepEqual(shown(), [haResourceStateMessages.justStarted.code, 'busy']);
     await bench.clock.advance(36_000);
-    assert.deepEqual(shown(), ['not running', 'warn']);
+    assert.deepEqual(shown(), [haResourceStateMessages.notRunning.code, 'warn']);
     assert.ok(bench.model.index('cluster:demo.prod').problems.has('ha:demo.prod/vm:101'));
     only(bench).change({ guests: [buildGuest(101)] });
-    assert.deepEqual(shown(), ['started', 'calm']);
+    assert.deepEqual(shown(), [haResourceStateMessages.started.code, 'calm']);
   });
 
-  it('forgets a connection with everything that came over it, and nothing else', async () => {
+  it('removes only the records of a removed connection', async () => {
     const bench = openModel({ left: buildFleet('prod'), right: buildFleet('prod') });
     await bench.clock.advance(300);
     const batches = recordChanges(bench.model);
@@ -261,13 +286,9 @@ describe('fleet model', () => {
     assert.equal(bench.model.record('ha:left.prod/vm:101'), undefined);
   });
 
-  it('promises nothing of a cluster that was gone and returns, before it was looked at again', () => {
+  it('discards the failure tolerance of a cluster that was removed and added again', () => {
     const bench = openModel({ demo: buildFleet('prod') });
-    const promise = {
-      ...stateView('yes', 'ok', 'pass', 'All is well.'),
-      badge: 'survives any one node',
-      stranded: [],
-    };
+    const promise = toleranceWithTone('ok');
     const { connections } = bench.model;
     const id = 'cluster:demo.prod';
 
@@ -283,32 +304,22 @@ describe('fleet model', () => {
     assert.equal(bench.model.survival(id), undefined);
   });
 
-  it('takes back that the loss of any one node is survived as soon as one is lost', () => {
+  it('discards only a positive failure tolerance when a node goes offline', () => {
     const bench = openModel({ demo: buildFleet('prod') });
     const id = 'cluster:demo.prod';
-    const noted = (tone: 'ok' | 'warn') => ({
-      ...stateView('as foreseen', tone, 'pass', 'For all nodes.'),
-      badge: 'as foreseen',
-      stranded: [],
-    });
-    bench.model.setSurvival(id, noted('ok'));
+    bench.model.setSurvival(id, toleranceWithTone('ok'));
     only(bench).change({ nodes: [buildLostNode('pve2', builtAtMs)] });
     assert.equal(bench.model.survival(id), undefined);
-    bench.model.setSurvival(id, noted('warn'));
+    bench.model.setSurvival(id, toleranceWithTone('warn'));
     only(bench).change({ nodes: [buildLostNode('pve3', builtAtMs)] });
     assert.equal(bench.model.survival(id)?.tone, 'warn');
   });
 
-  it('tells of a foresight that changed nothing but the cluster it is about', async () => {
+  it('reports only the cluster as changed when its failure tolerance changes', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     await bench.clock.advance(300);
     const reported = recordChanges(bench.model);
-    const state = {
-      ...stateView('not known', 'unknown', 'question', 'Still being read.'),
-      badge: 'failover unknown',
-      stranded: [],
-    };
-    bench.model.setSurvival('cluster:demo.prod', state);
+    bench.model.setSurvival('cluster:demo.prod', toleranceWithTone('unknown'));
     await bench.clock.advance(250);
     assert.deepEqual(
       reported.map(({ changed, contexts }) => [[...changed], [...contexts]]),
@@ -316,7 +327,7 @@ describe('fleet model', () => {
     );
   });
 
-  it('keeps rows when a server goes away', () => {
+  it('keeps records when a server becomes unreachable', () => {
     const bench = openModel({ demo: buildFleet('prod') });
     only(bench).setState({
       kind: 'waiting',
@@ -337,7 +348,7 @@ describe('fleet model', () => {
     assert.equal(bench.model.index('cluster:demo.prod').tallies.ha.total, 2);
   });
 
-  it('tells times on its own clock', () => {
+  it('converts server times to the local clock', () => {
     const connection = new FakeConnection();
     connection.store.applySnapshot(
       {
@@ -355,7 +366,7 @@ describe('fleet model', () => {
     assert.equal(model.toConsoleTime('demo', builtAtMs + 90_000), builtAtMs);
   });
 
-  it('lets no timer run on after it was disposed or emptied', async () => {
+  it('leaves no timer running after it is disposed or emptied', async () => {
     const bench = openModel({ demo: buildFleet('prod') });
     await bench.clock.advance(300);
     bench.model.setConnections([]);

@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict';
 import type { Section, SectionName } from '../../../../src/contract/model/cluster.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
+import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { missingDataMessages } from '../../../../src/ha/checks/missingDataMessages.ts';
 import { cardGroup } from '../../../../src/ui/haStatus/haCards.ts';
+import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
+import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
+import { treeMessages } from '../../../../src/ui/tree/treeMessages.ts';
 import {
   buildDelta,
   buildError,
@@ -12,6 +20,7 @@ import {
   buildResource,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { ShownHaStatus } from '../../../support/shownHaStatus.ts';
 import { openModel } from '../../ui/support.ts';
 
@@ -26,23 +35,23 @@ function show(sections: Partial<Record<SectionName, Partial<Section>>>, over: Pa
   const tree = createFleetTree(model, clock);
   const context = model.context(entry.id);
   assert.ok(context !== undefined);
-  // The page of one cluster leaves it out where its first lines say the same.
+  // The page of a single cluster omits this card if its banners say the same.
   const attention = cardGroup(model, entry, context, builtAtMs).cards.find(({ id }) => id === 'attention');
   assert.ok(attention !== undefined);
-  /** What the special row of a branch says. */
+  /** Returns the label of the first row under a category. */
   const notes = (name: string): string | undefined => {
     const branch = tree.children(entry.id).find((id) => id.startsWith('cat:') && id.endsWith(`/${name}`));
     assert.ok(branch !== undefined, name);
     const [first] = tree.children(branch);
-    return first === undefined ? undefined : tree.row(first)?.label.replace(/^[^:]*: /, '');
+    return first === undefined ? undefined : tree.row(first)?.label;
   };
   return { model, page, attention: attention.state, root: tree.row(entry.id), entry, notes };
 }
 
-describe('parts that were not read whole', () => {
-  it('leave nothing to be said when everything was', () => {
+describe('sections that are missing or incomplete', () => {
+  it('cause no warning when all were loaded', () => {
     const { attention, root } = show({});
-    assert.deepEqual([attention.label, attention.tone], ['nothing', 'ok']);
+    assert.deepEqual([attention.code, attention.tone], [haStatusMessages.noAlarms.code, 'ok']);
     assert.equal(root?.tone, 'ok');
   });
 
@@ -50,10 +59,10 @@ describe('parts that were not read whole', () => {
   for (const name of judged) {
     for (const [how, section] of [
       ['failing', failed],
-      ['with rows that nobody understands', { droppedRows: 2 }],
-      ['not read yet', { state: 'never' }],
+      ['with unparsable rows', { droppedRows: 2 }],
+      ['not loaded yet', { state: 'never' }],
     ] as const) {
-      it(`keep the card from being green: ${name} ${how}`, () => {
+      it(`prevent an all-clear: ${name} ${how}`, () => {
         const { attention, root } = show({ [name]: section });
         assert.equal(attention.tone, 'unknown', attention.label);
         if (name !== 'resources') assert.equal(root?.tone, 'unknown');
@@ -61,21 +70,27 @@ describe('parts that were not read whole', () => {
     }
   }
 
-  it('keep what is known to be wrong, and name what is missing beside it', () => {
+  it('are mentioned next to known problems', () => {
     const { attention } = show({ haRules: failed }, { resources: [buildResource(101, { state: 'error' })] });
     assert.equal(attention.tone, 'fail');
-    assert.match(attention.explanation, /The list of HA rules could not be read/);
+    assert.match(
+      attention.explanation,
+      messagePattern(missingDataMessages.sectionFailed, { section: missingDataMessages.haRulesSection() }),
+    );
   });
 
-  it('make the rows of a failing part memories, and of no other', () => {
+  it('mark only their own records as last known', () => {
     const { model, page } = show({ haRules: failed, resources: failed });
     const rule = page.tables.rules.rows[0];
-    assert.deepEqual([rule?.cells.state?.text, rule?.tone], ['was in force', 'unknown']);
+    assert.deepEqual(
+      [rule?.cells.state?.text, rule?.tone],
+      [stateMessages.lastKnown({ state: placementStateMessages.active() }), 'unknown'],
+    );
     assert.equal(page.tables.nodes.rows[0]?.tone, 'calm');
     assert.equal(model.state('guest:server.prod/101')?.tone, 'unknown');
   });
 
-  it('keep bad news that another part still tells', () => {
+  it('do not hide a problem that another section still reports', () => {
     const { model } = show(
       { haStatus: failed, haResources: failed },
       { nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs - 42_000)] },
@@ -85,60 +100,63 @@ describe('parts that were not read whole', () => {
   });
 });
 
-describe('a list of which no row was understood', () => {
+describe('a list in which no row could be parsed', () => {
   const empty = { resources: [], rules: [], guests: [] };
   const dropped = { droppedRows: 3 };
+  const droppedNote = messagePattern(treeMessages.categoryDroppedRows, { count: 3 });
+  const droppedNotice = haTableMessages.onlyDroppedRowsOn({ count: 3, cluster: 'prod' });
 
-  it('is never called empty', () => {
+  it('is not described as empty', () => {
     const reported = show({ haResources: dropped, haRules: dropped, resources: dropped }, empty);
-    assert.equal(
-      reported.page.tables.resources.empty,
-      '3 rows could not be understood on prod, so whether there are HA resources is not known.',
-    );
-    assert.match(reported.page.tables.rules.empty, /whether there are rules is not known/);
+    assert.equal(reported.page.tables.resources.empty, droppedNotice);
+    assert.equal(reported.page.tables.rules.empty, droppedNotice);
     for (const name of ['resources', 'rules', 'guests'])
-      assert.equal(reported.notes(name), '3 rows could not be understood', name);
+      assert.match(reported.notes(name) ?? '', droppedNote, name);
     const stack = reported.page.header.cardGroups[0]?.cards.find(({ id }) => id === 'stack');
     assert.deepEqual(
-      stack?.facts.map(({ label, value }) => `${label}: ${value}`),
-      ['HA resources: not reported', 'Rules: not reported'],
+      stack?.facts.map(({ label, value }) => [label, value]),
+      [
+        [haStatusMessages.haResources(), commonMessages.notReported()],
+        [haStatusMessages.rules(), commonMessages.notReported()],
+      ],
     );
   });
 
-  it('is not called empty either when the HA status had unreadable rows', () => {
+  it('is not described as empty if the HA status had unparsable rows', () => {
     const reported = show({ haStatus: dropped }, empty);
-    assert.match(reported.page.tables.resources.empty, /not known/);
-    assert.equal(reported.notes('resources'), '3 rows could not be understood');
-    assert.match(reported.page.tables.rules.empty, /^No HA rules/);
+    assert.equal(reported.page.tables.resources.empty, droppedNotice);
+    assert.match(reported.notes('resources') ?? '', droppedNote);
+    assert.equal(reported.page.tables.rules.empty, haTableMessages.noRules());
   });
 
-  it('is empty when it was read whole', () => {
+  it('is distinguished from a list that really is empty', () => {
     const reported = show({}, empty);
-    assert.match(reported.page.tables.resources.empty, /^No HA resources on prod\. If a node dies/);
-    assert.equal(reported.notes('guests'), 'No guests.');
+    assert.equal(reported.page.tables.resources.empty, haTableMessages.noResourcesOn({ cluster: 'prod' }));
+    assert.equal(reported.notes('guests'), treeMessages.noGuests());
   });
 });
 
 describe('a node without an LRM row', () => {
   const silent = { nodes: ['pve1', 'pve2', 'pve3'].map((name) => buildNode(name, { lrm: null })) };
 
-  it('cannot be judged while HA is in use', () => {
+  it('has an unknown state while HA is in use', () => {
     const { attention, page } = show({}, silent);
+    const label = nodeStateMessages.noLrmStatus();
     assert.equal(attention.tone, 'unknown');
     assert.deepEqual(
-      page.tables.nodes.rows.map(({ cells }) => cells.state?.text.split(' · ')[0]),
-      ['online, no LRM report', 'online, no LRM report', 'online, no LRM report'],
+      page.tables.nodes.rows.map(({ cells }) => cells.state?.text),
+      [haTableMessages.masterState({ state: label }), label, label],
     );
   });
 
-  it('says nothing by itself where the server tells of no LRM', () => {
+  it('is online if the server reports no LRM status at all', () => {
     const { model } = show({ haStatus: { state: 'notOffered' } }, silent);
-    assert.equal(model.state('node:server.prod/pve1')?.label, 'online');
+    assert.equal(model.state('node:server.prod/pve1')?.code, nodeStateMessages.online.code);
   });
 });
 
-describe('a record whose newer form could not be read', () => {
-  it('is a memory, and so is a cluster', () => {
+describe('a record whose latest version could not be parsed', () => {
+  it('is marked as stale, including a cluster record', () => {
     const { model, connections } = openModel({ server: buildFleet('prod') });
     const store = connections.server?.store;
     assert.ok(store !== undefined);

@@ -3,7 +3,7 @@ import { noticeEnd } from '../../../../src/domain/notifications/noticeEnd.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { builtAtMs } from '../../../support/fleetBuilders.ts';
 
-describe('the end of a notice', () => {
+describe('dismissal of a notification', () => {
   const open = (isSomebodyThere: () => boolean) => {
     const clock = new FakeClock(builtAtMs);
     const shown = { holds: true, isOver: false };
@@ -13,7 +13,7 @@ describe('the end of a notice', () => {
     return { clock, shown };
   };
 
-  it('comes as soon as it is no longer true, though nobody has read it', async () => {
+  it('happens as soon as it no longer applies, even if it was not read', async () => {
     const { clock, shown } = open(() => false);
     await clock.advance(3_600_000);
     assert.equal(shown.isOver, false);
@@ -23,7 +23,7 @@ describe('the end of a notice', () => {
     assert.equal(clock.pendingTimers, 0);
   });
 
-  it('comes when somebody had half a minute to read it, however often that was interrupted', async () => {
+  it('happens after the user has been active for a total of 30 seconds', async () => {
     let isThere = true;
     const { clock, shown } = open(() => isThere);
     await clock.advance(20_000);

@@ -1,6 +1,22 @@
 import assert from 'node:assert/strict';
 import { clockText } from '../../../../src/base/clockText.ts';
+import { firstNames } from '../../../../src/base/format.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
+import { haAlarmMessages } from '../../../../src/domain/alarms/haAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
+import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
+import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildCluster,
   buildError,
@@ -13,15 +29,30 @@ import {
   buildResource,
   builtAtMs,
 } from '../../../support/fleetBuilders.ts';
-import { openNotices } from './support.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { headline, noQuorumHeadline, offlineHeadline } from '../expectedText.ts';
+import { alarmNotification, notificationPattern, openNotices } from './support.ts';
 
 const minute = 60_000;
 const lostQuorum = { quorum: { state: 'notQuorate', votes: 2, margin: -1 } } as const;
 const quorate = { quorum: { state: 'quorate', votes: 5, margin: 2 } } as const;
 const notRead = { kind: 'waiting', error: buildError(), retryAtMs: builtAtMs } as const;
+const regained = (votes: number, margin: string) =>
+  notificationMessages.quorumRegainedWithVotes({ cluster: 'prod', votes, expected: 5, margin });
+const noQuorumIn = (cluster: string) => notificationPattern(cluster, noQuorumHeadline(2, 5, 11));
+const nineRestartAt = (atMs: number) =>
+  recoveryMessages.willRestartAt({
+    count: 9,
+    names: firstNames(
+      Array.from({ length: 9 }, (_, index) => `guest-${101 + index}`),
+      3,
+    ),
+    time: clockText(atMs),
+  });
+const unmanagedStayDown = recoveryMessages.unmanaged({ count: 2, names: 'guest-201, guest-202' });
 
-describe('notices of quorum', () => {
-  it('tell its loss once, with votes, what follows and the next step, and its return with how long it was away', async () => {
+describe('quorum notifications', () => {
+  it('report a loss of quorum once, and its return with the duration of the outage', async () => {
     const bench = await openNotices();
     await bench.pass(minute);
     assert.equal(bench.watch.hasReported('cluster:c0.prod'), false);
@@ -32,30 +63,39 @@ describe('notices of quorum', () => {
     assert.deepEqual(none, []);
     assert.equal(
       lost?.text,
-      'prod: no quorum 2/5, 11 guests at risk. pve1 sees no majority: nothing can be changed or started. After about 60 s the watchdog resets pve1, pve2, pve3, pve4, pve5, which stops 11 guests. Restore network or power to a majority.',
+      alarmNotification(
+        'prod',
+        noQuorumHeadline(2, 5, 11),
+        quorumAlarmMessages.noQuorumExplanation({ node: 'pve1' }),
+        quorumAlarmMessages.watchdogReset({ nodes: 'pve1, pve2, pve3, pve4, pve5', count: 11 }),
+        quorumStateMessages.noQuorumNextStep(),
+      ),
     );
     assert.deepEqual([lost.kind, lost.holds()], ['quorum', true]);
     assert.deepEqual(
       lost.buttons.map(({ label, command, argument }) => [label, command, argument]),
-      [['Open HA Status', 'proxbox.cluster.openHaStatus', 'cluster:c0.prod']],
+      [[notificationMessages.openHaStatus(), 'proxbox.cluster.openHaStatus', 'cluster:c0.prod']],
     );
     bench.change({ quorum: { state: 'quorate', votes: 4, margin: 1 } });
     await bench.pass(minute);
     assert.equal(lost.holds(), false);
-    const [regained, ...others] = bench.reported();
+    const [recovery, ...others] = bench.reported();
     assert.deepEqual(
-      [regained?.text, others],
-      ['prod is quorate again: 4 of 5, can lose 1. It was without quorum for 3 min 10 s.', []],
+      [recovery?.text, others],
+      [
+        `${regained(4, quorumStateMessages.margin({ count: 1 }))} ${notificationMessages.quorumOutageDuration({ duration: '3m 10s' })}`,
+        [],
+      ],
     );
-    assert.equal(regained?.holds(), true);
+    assert.equal(recovery?.holds(), true);
     bench.change(lostQuorum);
     await bench.pass(1_000);
-    assert.equal(regained?.holds(), false);
+    assert.equal(recovery?.holds(), false);
     bench.close();
     assert.equal(bench.clock.pendingTimers, 0);
   });
 
-  it('tell the next loss after the usual pause also when the time was set back by an hour', async () => {
+  it('resume after the normal cooldown even if the clock was set back by an hour', async () => {
     const bench = await openNotices();
     await bench.pass(minute);
     for (const change of [lostQuorum, quorate]) {
@@ -67,11 +107,11 @@ describe('notices of quorum', () => {
     await bench.pass(10 * minute);
     bench.change(lostQuorum);
     await bench.pass(minute);
-    assert.match(bench.reported()[0]?.text ?? '', /^prod: no quorum/);
+    assert.match(bench.reported()[0]?.text ?? '', noQuorumIn('prod'));
     bench.close();
   });
 
-  it('are none on the first picture of a cluster, whatever it shows', async () => {
+  it('are not sent for the first snapshot of a cluster', async () => {
     const bench = await openNotices({
       cluster: {
         ...lostQuorum,
@@ -81,7 +121,7 @@ describe('notices of quorum', () => {
     });
     await bench.pass(5 * minute);
     assert.deepEqual(bench.texts(), []);
-    // It comes back with everything else as bad as it was found.
+    // Quorum returns, and the other problems that become visible existed before.
     bench.change(
       { quorum: { state: 'quorate', votes: 3, margin: 0 } },
       {
@@ -90,10 +130,10 @@ describe('notices of quorum', () => {
       },
     );
     await bench.pass(minute);
-    assert.deepEqual(bench.texts(), ['prod is quorate again: 3 of 5, can lose none.']);
+    assert.deepEqual(bench.texts(), [regained(3, quorumStateMessages.noMargin())]);
   });
 
-  it('are none when the reading is lost, which is told once after a minute and never called a loss of quorum', async () => {
+  it('report a lost connection once after a minute, and not as a loss of quorum', async () => {
     const bench = await openNotices();
     await bench.pass(minute);
     bench.unread.add('c0');
@@ -105,16 +145,24 @@ describe('notices of quorum', () => {
     assert.deepEqual(none, []);
     assert.match(
       only?.text ?? '',
-      /^prod: no answer, state of 11 guests unknown\. .*The data shown is from \d\d:\d\d\. /,
+      notificationPattern(
+        'prod',
+        headline(
+          null,
+          connectivityAlarmMessages.unreachable(),
+          connectivityAlarmMessages.guestsUnknown({ count: 11 }),
+        ),
+        inOrder('', messagePattern(connectivityAlarmMessages.dataFrom, { time: /\d\d:\d\d/ }), ''),
+      ),
     );
     assert.deepEqual(
       only?.buttons.map(({ label, argument }) => [label, argument]),
       [
-        ['Open HA Status', 'cluster:c0.prod'],
-        ['Test Connection', 'c0'],
+        [notificationMessages.openHaStatus(), 'cluster:c0.prod'],
+        [connectionErrorMessages.testConnectionButton(), 'c0'],
       ],
     );
-    // What had happened meanwhile is reported when it is seen.
+    // Events during the outage are reported once the connection is back.
     bench.unread.clear();
     bench.connections.c0?.setState({ kind: 'live', via: 'stream', intervalMs: 5_000 });
     bench.change(lostQuorum);
@@ -122,7 +170,7 @@ describe('notices of quorum', () => {
     assert.equal(bench.reported()[0]?.edge, 'quorumLost');
   });
 
-  it('tell a loss that the part which knows it told just now, while other lists fail', async () => {
+  it('report a recent loss of quorum while other lists are failing', async () => {
     const bench = await openNotices();
     await bench.pass(minute);
     bench.change({ ...lostQuorum, freshness: { consecutiveFailures: 3 } });
@@ -133,7 +181,7 @@ describe('notices of quorum', () => {
     );
   });
 
-  it('are none while nobody needs the cluster read', async () => {
+  it('are not sent while polling is paused', async () => {
     const bench = await openNotices();
     await bench.pass(minute);
     bench.unread.add('c0');
@@ -142,7 +190,7 @@ describe('notices of quorum', () => {
     assert.deepEqual(bench.texts(), []);
   });
 
-  it('are none while quorum is not reported for a moment, nor for a flicker', async () => {
+  it('are not sent if quorum is briefly unknown or lost', async () => {
     const bench = await openNotices();
     bench.change({ quorum: { state: 'unknown', votes: null, margin: null } });
     await bench.pass(50_000);
@@ -155,7 +203,7 @@ describe('notices of quorum', () => {
     assert.deepEqual(bench.texts(), []);
   });
 
-  it('come at most once in ten minutes while it comes and goes, and then say what is', async () => {
+  it('are sent at most once in ten minutes while quorum is flapping', async () => {
     const bench = await openNotices();
     for (let round = 0; round < 7; round += 1) {
       bench.change(lostQuorum);
@@ -175,7 +223,7 @@ describe('notices of quorum', () => {
     );
   });
 
-  it('are one for a cluster that two connections show, and two for namesakes', async () => {
+  it('are sent once for a cluster with two connections, and twice for two clusters with the same name', async () => {
     const certified = { nodes: [buildNode('pve1', { sslFingerprint: 'AA:BB' })] };
     const twins = await openNotices({ connections: ['c0', 'c1'], picture: certified });
     twins.change(lostQuorum);
@@ -185,17 +233,17 @@ describe('notices of quorum', () => {
     await twins.pass(minute);
     assert.equal(twins.reported().length, 1);
 
-    // Equal names and addresses are what a second site has that was made from the same image.
+    // A second site that was cloned from the same image has the same names and addresses.
     const namesakes = await openNotices({ connections: ['c0', 'c1'] });
     namesakes.change(lostQuorum);
     await namesakes.pass(minute);
-    assert.deepEqual(
-      namesakes.texts().map((text) => text.split(':')[0]),
-      ['prod (c0)', 'prod (c1)'],
-    );
+    const [first = '', second = '', ...none] = namesakes.texts();
+    assert.match(first, noQuorumIn('prod (c0)'));
+    assert.match(second, noQuorumIn('prod (c1)'));
+    assert.deepEqual(none, []);
   });
 
-  it('are none of a kind that is off or a page that is looked at, not even later', async () => {
+  it("are dropped while their kind is turned off or the cluster's page is visible", async () => {
     const bench = await openNotices();
     bench.off.add('quorum');
     bench.change(lostQuorum);
@@ -211,7 +259,7 @@ describe('notices of quorum', () => {
     assert.deepEqual(bench.texts(), []);
   });
 
-  it('make way for the page of their cluster', async () => {
+  it("no longer apply once the cluster's page is visible", async () => {
     const bench = await openNotices();
     bench.change(lostQuorum);
     await bench.pass(minute);
@@ -221,21 +269,30 @@ describe('notices of quorum', () => {
     assert.equal(notice.holds(), false);
   });
 
-  it('cannot be made to show a link by a name', async () => {
+  it('do not let a name form a link', async () => {
     const bench = await openNotices({ cluster: { name: '[x](command:evil)' } });
     bench.change(lostQuorum);
     await bench.pass(minute);
-    assert.match(bench.texts()[0] ?? '', /^\(x\)\(command:evil\): no quorum/);
+    assert.match(bench.texts()[0] ?? '', noQuorumIn('(x)(command:evil)'));
   });
 });
 
-describe('notices of margin and quorum device', () => {
-  it('tell that no more votes can go, but not of a cluster that is small and complete', async () => {
+describe('notifications about spare votes and the quorum device', () => {
+  it('report that no spare votes are left, except for a small cluster with all its votes', async () => {
     const bench = await openNotices();
     bench.change({ quorum: { votes: 3, margin: 0 } });
     await bench.pass(minute);
     assert.deepEqual(bench.texts(), [
-      'prod: can lose no more votes, 3 of 5 present. One more lost vote makes the cluster read-only and resets nodes that run HA guests. Bring a missing node or the device back before touching anything else.',
+      alarmNotification(
+        'prod',
+        headline(
+          null,
+          quorumAlarmMessages.noMargin(),
+          quorumAlarmMessages.votesPresent({ votes: 3, expected: 5 }),
+        ),
+        quorumStateMessages.noMarginExplanation(),
+        quorumStateMessages.noMarginNextStep(),
+      ),
     ]);
     const small = await openNotices();
     small.change({ quorum: { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 } });
@@ -243,7 +300,7 @@ describe('notices of margin and quorum device', () => {
     assert.deepEqual(small.texts(), []);
   });
 
-  it('are silent when the missing nodes are in declared maintenance', async () => {
+  it('are not sent if the missing nodes are in maintenance mode', async () => {
     const bench = await openNotices({ picture: { resources: [] } });
     bench.change(
       { quorum: { votes: 3, margin: 0 } },
@@ -253,13 +310,18 @@ describe('notices of margin and quorum device', () => {
     assert.deepEqual(bench.texts(), []);
   });
 
-  it('tell the loss of the device together with the margin it took', async () => {
+  it('report a disconnected device together with the remaining tolerance', async () => {
     const device = { state: 'connected', votes: 1, algorithm: null, host: null, rawState: null } as const;
     const bench = await openNotices({ cluster: { quorum: { device } } });
     bench.change({ quorum: { votes: 3, margin: 0, device: { ...device, state: 'notConnected' } } });
     await bench.pass(minute);
     assert.deepEqual(bench.texts(), [
-      "prod: quorum device lost, can lose none. The device's votes are missing; with an odd node count that means no node may fail. Check the QNetd host.",
+      alarmNotification(
+        'prod',
+        headline(null, quorumAlarmMessages.deviceDisconnected(), quorumStateMessages.noMargin()),
+        quorumStateMessages.deviceDisconnectedExplanation(),
+        quorumStateMessages.deviceDisconnectedNextStep(),
+      ),
     ]);
     bench.change({ quorum: { device: { ...device, state: 'unknown' } } });
     await bench.pass(minute);
@@ -270,11 +332,11 @@ describe('notices of margin and quorum device', () => {
   });
 });
 
-describe('notices of nodes', () => {
+describe('node notifications', () => {
   const lost = (at: number, over = {}) => buildLostNode('pve4', at, over);
   const fourVotes = { quorum: { votes: 4, margin: 1 } } as const;
 
-  it('tell the loss with what HA does about it, and later what became of it', async () => {
+  it('report an offline node with the predicted recovery, and later the result', async () => {
     const bench = await openNotices();
     const at = bench.clock.now();
     bench.change(fourVotes, { nodes: [lost(at)] });
@@ -282,7 +344,13 @@ describe('notices of nodes', () => {
     const [notice] = bench.reported();
     assert.equal(
       notice?.text,
-      `prod: pve4 lost, 11 guests down. 9 guests restart from about ${clockText(at + 120_000)} (guest-101, guest-102, guest-103 and 6 more); 2 guests without HA stay down (guest-201, guest-202). Check power and network.`,
+      alarmNotification(
+        'prod',
+        offlineHeadline('pve4', 11),
+        nineRestartAt(at + 120_000),
+        unmanagedStayDown,
+        stateMessages.checkPowerAndNetwork(),
+      ),
     );
     assert.equal(notice.buttons[1]?.argument, 'node:c0.prod/pve4');
     await bench.pass(50_000);
@@ -291,7 +359,7 @@ describe('notices of nodes', () => {
     assert.deepEqual(bench.texts(), []);
     const moved = (state: string) =>
       Array.from({ length: 9 }, (_unused, index) => buildResource(101 + index, { node: 'pve1', state }));
-    // While they start nobody can say how many of them run.
+    // While the guests are starting, the result is not known yet.
     bench.change({}, { nodes: [lost(at)], resources: moved('starting') });
     await bench.pass(minute);
     assert.deepEqual(bench.texts(), []);
@@ -300,25 +368,35 @@ describe('notices of nodes', () => {
     const [fenced, ...none] = bench.reported();
     assert.equal(
       fenced?.text,
-      'prod: HA is done with pve4. 9 guests run elsewhere again; 2 guests without HA stay down (guest-201, guest-202).',
+      notificationMessages.recoveryFinished({
+        cluster: 'prod',
+        nodes: 'pve4',
+        details: `${recoveryMessages.recovered({ count: 9 })} ${unmanagedStayDown}`,
+      }),
     );
     assert.deepEqual([fenced.holds(), none], [true, []]);
   });
 
-  it('promise no restart while HA is disarmed, and a later one when the master went', async () => {
+  it('predict no restart while HA is disarmed, and a later one if the master failed', async () => {
     const disarmed = await openNotices({
       cluster: { fencing: buildFencing({ state: 'disarmed', sinceMs: builtAtMs }) },
     });
     disarmed.change(fourVotes, { nodes: [lost(builtAtMs)] });
     await disarmed.pass(10_000);
-    assert.match(disarmed.texts()[0] ?? '', /guest-101 waits: HA is disarmed/);
+    assert.match(
+      disarmed.texts()[0] ?? '',
+      messagePattern(recoveryMessages.waiting, {
+        name: 'guest-101',
+        reason: predictionMessages.disarmedNotRecovered(),
+      }),
+    );
     const master = await openNotices({ cluster: { master: buildMaster({ node: 'pve4' }) } });
     master.change(fourVotes, { nodes: [lost(builtAtMs)] });
     await master.pass(10_000);
-    assert.ok(master.texts()[0]?.includes(`restart from about ${clockText(builtAtMs + 180_000)}`));
+    assert.ok(master.texts()[0]?.includes(nineRestartAt(builtAtMs + 180_000)));
   });
 
-  it('are one for several at once, with a count and the margin they took', async () => {
+  it('combine nodes that go offline together', async () => {
     const bench = await openNotices();
     bench.change(
       { quorum: { votes: 3, margin: 0 } },
@@ -326,11 +404,18 @@ describe('notices of nodes', () => {
     );
     await bench.pass(minute);
     assert.deepEqual(bench.texts(), [
-      `prod: pve4, pve5 lost, 11 guests down. 9 guests restart from about ${clockText(builtAtMs + 120_000)} (guest-101, guest-102, guest-103 and 6 more); 2 guests without HA stay down (guest-201, guest-202). The cluster can lose no more votes. Check power and network.`,
+      alarmNotification(
+        'prod',
+        offlineHeadline('pve4, pve5', 11),
+        nineRestartAt(builtAtMs + 120_000),
+        unmanagedStayDown,
+        nodeAlarmMessages.noMarginLeft(),
+        stateMessages.checkPowerAndNetwork(),
+      ),
     ]);
   });
 
-  it('tell the loss of a node in maintenance that was not drained yet, and that it is fenced', async () => {
+  it('report the failure and recovery of a node in maintenance mode that was not drained yet', async () => {
     const bench = await openNotices();
     const kept = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
     bench.change({}, { nodes: [buildNode('pve4', kept)] });
@@ -357,7 +442,7 @@ describe('notices of nodes', () => {
     );
   });
 
-  it('are none for a node in declared maintenance, nor at its end', async () => {
+  it('are not sent when a drained node goes offline or returns', async () => {
     const bench = await openNotices({ picture: { resources: [] } });
     const kept = { haState: 'maintenance', lrm: buildLrm({ state: 'maintenance' }) };
     bench.change({}, { nodes: [buildNode('pve4', kept)] });
@@ -369,7 +454,7 @@ describe('notices of nodes', () => {
     assert.deepEqual(bench.texts(), []);
   });
 
-  it('wait for a node that said it restarts, but not for ever', async () => {
+  it('are delayed by five minutes for a rebooting node', async () => {
     const bench = await openNotices();
     bench.change({}, { nodes: [buildNode('pve4', { lrm: buildLrm({ state: 'restarting' }) })] });
     await bench.pass(10_000);
@@ -380,7 +465,7 @@ describe('notices of nodes', () => {
     assert.equal(bench.reported()[0]?.edge, 'nodeLost');
   });
 
-  it('are none when a node was only away for a moment, and when it is back', async () => {
+  it('are not sent for a brief outage or for the return of a node', async () => {
     const bench = await openNotices();
     bench.change(fourVotes, { nodes: [lost(builtAtMs)] });
     await bench.clock.advance(3_000);
@@ -396,21 +481,22 @@ describe('notices of nodes', () => {
   });
 });
 
-describe('notices of HA resources', () => {
+describe('HA resource notifications', () => {
   const inError = (vmid: number): FleetRecords['resources'][number] =>
     buildResource(vmid, { node: 'pve4', state: 'error', crmState: 'error' });
+  const errorAdvice = [haResourceStateMessages.errorExplanation(), haResourceStateMessages.errorNextStep()];
 
-  it('tell one with a way to its guest, many as one with a count, and the next only after ten minutes', async () => {
+  it('report the first error with a link to its guest, and later ones together after ten minutes', async () => {
     const bench = await openNotices();
     bench.change({}, { resources: [inError(101)] });
     await bench.pass(10_000);
     const [first] = bench.reported();
     assert.equal(
       first?.text,
-      'prod: vm:101 guest-101 in error. HA tried and gave up; it accepts nothing but "disabled". Fix the cause, then run Recover from HA Error.',
+      alarmNotification('prod', headline('vm:101 guest-101', guestAlarmMessages.inError()), ...errorAdvice),
     );
     assert.deepEqual(first.buttons[0], {
-      label: 'Open Guest',
+      label: alarmMessages.openGuest(),
       command: 'proxbox.guest.open',
       argument: 'guest:c0.prod/101',
     });
@@ -418,12 +504,20 @@ describe('notices of HA resources', () => {
     await bench.pass(5 * minute);
     assert.deepEqual(bench.texts(), []);
     await bench.pass(6 * minute);
+    const names = firstNames(
+      [102, 103, 104, 105].map((vmid) => `vm:${vmid} guest-${vmid}`),
+      3,
+    );
     assert.deepEqual(bench.texts(), [
-      'prod: 4 guests in error: vm:102 guest-102, vm:103 guest-103, vm:104 guest-104 and 1 more. HA tried and gave up; it accepts nothing but "disabled". Fix the cause, then run Recover from HA Error.',
+      alarmNotification(
+        'prod',
+        notificationMessages.severalGuests({ count: 4, condition: guestAlarmMessages.inError(), names }),
+        ...errorAdvice,
+      ),
     ]);
   });
 
-  it('tell one that looks for a node for three minutes, and none that found one in time', async () => {
+  it('report a resource only after three minutes in recovery', async () => {
     const bench = await openNotices();
     const looking = (vmid: number) =>
       buildResource(vmid, { node: 'pve4', state: 'recovery', stateSinceMs: bench.clock.now() });
@@ -434,11 +528,16 @@ describe('notices of HA resources', () => {
     assert.deepEqual(bench.texts(), []);
     await bench.pass(20_000);
     assert.deepEqual(bench.texts(), [
-      'prod: vm:101 guest-101 without a node. No node is allowed or able to take it; HA retries every round. Loosen the rule or bring a node back.',
+      alarmNotification(
+        'prod',
+        headline('vm:101 guest-101', guestAlarmMessages.noEligibleNode()),
+        haResourceStateMessages.noEligibleNodeExplanation(),
+        haResourceStateMessages.noEligibleNodeNextStep(),
+      ),
     ]);
   });
 
-  it('are none for what was in error when first seen, nor for a list that fails and comes back', async () => {
+  it('are not sent for existing errors when a list is first loaded or reloaded after a failure', async () => {
     const bench = await openNotices({
       picture: { resources: [inError(101)], guests: [buildGuest(101)] },
       cluster: { sections: { haStatus: { state: 'never' } } },
@@ -456,7 +555,7 @@ describe('notices of HA resources', () => {
     assert.equal(bench.reported().length, 1);
   });
 
-  it('forget one that was removed', async () => {
+  it('report a resource again after it was removed and added', async () => {
     const bench = await openNotices();
     bench.change({}, { resources: [inError(101)] });
     await bench.pass(10_000);
@@ -469,14 +568,19 @@ describe('notices of HA resources', () => {
   });
 });
 
-describe('notices of the HA stack', () => {
-  it('tell a silent manager with its age, once', async () => {
+describe('HA stack notifications', () => {
+  it('report an unresponsive master once', async () => {
     const bench = await openNotices();
     const timestampS = bench.clock.now() / 1000 - 30;
     bench.change({ master: buildMaster({ state: 'silent', timestampS }) });
     await bench.pass(10 * minute);
     assert.deepEqual(bench.texts(), [
-      'prod: HA master silent, HA does not act. The deciding node pve1 stopped reporting; another takes over after about two minutes. Wait for the new master; check that node.',
+      alarmNotification(
+        'prod',
+        headline(null, haAlarmMessages.masterUnresponsive(), haAlarmMessages.masterUnresponsiveImpact()),
+        haStackStateMessages.masterUnresponsiveExplanation({ node: 'pve1' }),
+        haStackStateMessages.masterUnresponsiveNextStep(),
+      ),
     ]);
     const drifting = await openNotices();
     drifting.change({ master: buildMaster({ state: 'clockDrift' }) });
@@ -486,19 +590,30 @@ describe('notices of the HA stack', () => {
     assert.deepEqual(drifting.texts(), []);
   });
 
-  it('tell when HA is disarmed, remind after half an hour, and not once it is armed', async () => {
+  it('report that HA is disarmed, with a reminder after 30 minutes', async () => {
     const bench = await openNotices();
     const disarmed = () => ({
       fencing: buildFencing({ state: 'disarmed', resourceMode: 'freeze', sinceMs: bench.clock.now() }),
     });
+    const noFailover = haAlarmMessages.noFailover({ count: 9 });
+    const nextStep = stateMessages.armHaAfterMaintenance();
     bench.change(disarmed());
     await bench.pass(20 * minute);
     assert.deepEqual(bench.texts(), [
-      'prod: HA disarmed, no failover for 9 guests. Guests keep running. If one crashes or its node fails, HA does not restart it. Arm HA when the work is done.',
+      alarmNotification(
+        'prod',
+        headline(null, haAlarmMessages.disarmed(), noFailover),
+        haAlarmMessages.disarmedExplanation(),
+        nextStep,
+      ),
     ]);
     await bench.pass(20 * minute);
     assert.deepEqual(bench.texts(), [
-      'prod: still HA disarmed for 30 min; no failover for 9 guests. Arm HA when the work is done.',
+      notificationMessages.reminder({
+        cluster: 'prod',
+        headline: headline(null, haAlarmMessages.disarmed(), noFailover, 30 * minute),
+        nextStep,
+      }),
     ]);
     bench.change({ fencing: buildFencing() });
     await bench.pass(minute);
@@ -508,8 +623,8 @@ describe('notices of the HA stack', () => {
   });
 });
 
-describe('the watch behind the notices', () => {
-  it('tells clusters behind one server that went out of sight as one', async () => {
+describe('notification monitor', () => {
+  it('reports the unreachable clusters of one server together', async () => {
     const bench = await openNotices();
     await bench.pass(minute);
     bench.connections.c0?.change({
@@ -520,11 +635,17 @@ describe('the watch behind the notices', () => {
     bench.connections.c0?.setState(notRead);
     await bench.pass(5 * minute);
     const [reported, ...none] = bench.texts();
-    assert.match(reported ?? '', /^prod, lab: no answer\. /);
+    assert.match(
+      reported ?? '',
+      messagePattern(notificationMessages.alarm, {
+        cluster: 'prod, lab',
+        headline: connectivityAlarmMessages.unreachable(),
+      }),
+    );
     assert.deepEqual(none, []);
   });
 
-  it('forgets a connection that goes, and takes it as new when it comes back', async () => {
+  it('treats a connection that is removed and added again as new', async () => {
     const bench = await openNotices();
     const connection = bench.connections.c0;
     assert.ok(connection !== undefined);

@@ -1,11 +1,17 @@
 import assert from 'node:assert/strict';
+import { recoveryMessages } from '../../../../src/domain/alarms/recoveryMessages.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildLostNode, buildNode, buildView } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { openNotices } from './support.ts';
 
 const minute = 60_000;
-const foresight = /9 guests restart from about \S+ .*; 2 guests without HA stay down/;
+const foresight = inOrder(
+  messagePattern(recoveryMessages.willRestartAt, { count: 9 }),
+  messagePattern(recoveryMessages.unmanaged, { count: 2 }),
+);
 
-/** A cluster whose node pve4 can be cut off, seen by the two sides one after the other. */
+/** Opens a cluster whose node pve4 can be isolated. The partition and the offline node are reported separately. */
 async function openSplit() {
   const bench = await openNotices();
   await bench.pass(minute);
@@ -15,20 +21,21 @@ async function openSplit() {
     split: () =>
       bench.change({ quorum: { state: 'split', views: [view('pve1', true), view('pve4', false)] } }),
     lose: (node = 'pve4') => bench.change({}, { nodes: [buildLostNode(node, bench.clock.now())] }),
-    /** The watchdog resets the node, which then has no view any more. */
+    /** The watchdog resets the node, which then no longer reports its quorum status. */
     reset: () => bench.change({ quorum: { state: 'quorate', views: [] } }),
     heal: () => bench.change({ quorum: { state: 'quorate', views: [] } }, { nodes: [buildNode('pve4')] }),
+    transitions: () => bench.reported().map(({ edge }) => edge),
   };
 }
 
-describe('notices of a network split', () => {
+describe('network partition notifications', () => {
   for (const [first, second, afterMs, edge] of [
     ['split', 'lose', 0, 'splitView'],
     ['split', 'lose', 8_000, 'splitView'],
     ['lose', 'split', 4_000, 'splitView'],
     ['lose', 'split', 20_000, 'nodeLost'],
   ] as const) {
-    it(`are one, with what becomes of the guests, for "${first}" and ${afterMs} ms later "${second}"`, async () => {
+    it(`are combined into one with the predicted recovery when "${second}" follows "${first}" after ${afterMs} ms`, async () => {
       const bench = await openSplit();
       bench[first]();
       await bench.pass(afterMs);
@@ -49,7 +56,7 @@ describe('notices of a network split', () => {
     [['node'], ['splitView']],
     [['quorum', 'node'], []],
   ] as const) {
-    it(`are ${edges[0] ?? 'none'} with ${muted.join(' and ')} switched off`, async () => {
+    it(`report ${edges[0] ?? 'nothing'} with ${muted.join(' and ')} turned off`, async () => {
       const bench = await openSplit();
       for (const kind of muted) bench.off.add(kind);
       bench.split();
@@ -65,7 +72,7 @@ describe('notices of a network split', () => {
     });
   }
 
-  it('stay one while the node resets and comes up alone again, and end without another', async () => {
+  it('are not repeated when the node resets and comes back isolated', async () => {
     const bench = await openSplit();
     bench.split();
     bench.lose();
@@ -82,18 +89,20 @@ describe('notices of a network split', () => {
     bench.close();
   });
 
-  it('tell a split in which no node is counted as lost, and a node that is lost after it', async () => {
+  it('report a partition without offline nodes, and then a node that goes offline', async () => {
     const bench = await openSplit();
     bench.split();
     await bench.pass(minute);
-    assert.match(bench.texts().join('|'), /^prod: network split[^|]*$/);
+    assert.deepEqual(bench.transitions(), ['splitView']);
     bench.lose();
     await bench.pass(minute);
-    assert.match(bench.texts().join('|'), /^prod: pve4 lost[^|]*$/);
+    const [notice, ...none] = bench.reported();
+    assert.deepEqual([notice?.edge, none], ['nodeLost', []]);
+    assert.match(notice?.text ?? '', /pve4/);
     bench.close();
   });
 
-  it('tell a split that follows the loss of another node', async () => {
+  it('report a partition that follows the failure of another node', async () => {
     const bench = await openSplit();
     bench.lose('pve5');
     await bench.pass(minute);
@@ -107,7 +116,7 @@ describe('notices of a network split', () => {
     bench.close();
   });
 
-  it('do not call a cluster quorate again before its split is over', async () => {
+  it('do not report quorum as regained until the partition has ended', async () => {
     const bench = await openSplit();
     bench.change({ quorum: { state: 'notQuorate' } });
     await bench.pass(10_000);
@@ -118,7 +127,7 @@ describe('notices of a network split', () => {
     assert.deepEqual([minority?.holds(), bench.reported().map(({ edge }) => edge)], [false, ['splitView']]);
     bench.heal();
     await bench.pass(minute);
-    assert.match(bench.texts().join('|'), /^prod is quorate again[^|]*$/);
+    assert.deepEqual(bench.transitions(), ['quorumRegained']);
     bench.close();
   });
 });

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/guestAlarmMessages.ts';
 import type { Notice } from '../../../../src/domain/notifications/noticeKinds.ts';
+import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { tellAtStart } from '../../../../src/domain/notifications/startSummary.ts';
 import {
   buildCluster,
@@ -12,8 +15,9 @@ import {
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../../ui/support.ts';
+import { headline, noQuorumHeadline, offlineHeadline } from '../expectedText.ts';
 
-/** What is reported at the start over one server. */
+/** Returns the notifications that are shown at startup for one server. */
 async function atStart(
   records: Partial<FleetRecords>,
   over: { isOn?: boolean; watched?: string } = {},
@@ -37,24 +41,28 @@ async function atStart(
 const noQuorum = { quorum: { state: 'notQuorate', votes: 1, margin: -1 } } as const;
 const inError = { resources: [buildResource(101, { cluster: 'lab', state: 'error' })] };
 
-describe('the notice at the start', () => {
-  it('names what is found failing, the worst first, once', async () => {
+describe('startup summary', () => {
+  it('lists the failing clusters once, most severe first', async () => {
     const lab = { ...buildFleet('lab'), ...inError };
     const [reported, ...none] = await atStart(
       joinFleets(buildFleet('prod', noQuorum), lab, buildFleet('edge')),
     );
     assert.deepEqual(none, []);
-    assert.equal(
-      reported?.text,
-      '2 clusters need attention: prod: no quorum 1/3 · 3 guests at risk; guest-101 in error · HA gave up · lab. Look at the HA status of each.',
-    );
+    const alarms = [
+      alarmMessages.withCluster({ cluster: 'prod', headline: noQuorumHeadline(1, 3, 3) }),
+      alarmMessages.withCluster({
+        cluster: 'lab',
+        headline: headline('guest-101', guestAlarmMessages.inError(), guestAlarmMessages.inErrorImpact()),
+      }),
+    ].join('; ');
+    assert.equal(reported?.text, notificationMessages.startupSummary({ count: 2, alarms }));
     assert.deepEqual(
       reported.buttons.map(({ argument }) => argument),
       ['cluster:c0.prod'],
     );
   });
 
-  it('tells a lost node that HA resources wait on, without its seconds', async () => {
+  it('reports an offline node without its elapsed time', async () => {
     const [reported] = await atStart({
       clusters: [buildCluster()],
       nodes: [buildNode('pve1'), buildLostNode('pve2', builtAtMs)],
@@ -62,11 +70,14 @@ describe('the notice at the start', () => {
     });
     assert.equal(
       reported?.text,
-      '1 cluster needs attention: pve2 lost · 1 guest down · prod. Look at the HA status.',
+      notificationMessages.startupSummary({
+        count: 1,
+        alarms: alarmMessages.withCluster({ cluster: 'prod', headline: offlineHeadline('pve2', 1) }),
+      }),
     );
   });
 
-  it('is none when all is well, small by design, switched off or looked at', async () => {
+  it('is not shown for a healthy, small or visible cluster, or if it is turned off', async () => {
     assert.deepEqual(await atStart(buildFleet('prod')), []);
     const small = { quorum: { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 } };
     assert.deepEqual(await atStart(buildFleet('prod', small)), []);

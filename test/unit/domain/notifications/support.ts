@@ -2,7 +2,9 @@ import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { NoticeKind } from '../../../../src/domain/alarms/alarmKinds.ts';
 import type { Notice } from '../../../../src/domain/notifications/noticeKinds.ts';
 import { NoticeWatch } from '../../../../src/domain/notifications/noticeWatch.ts';
+import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
 import { SurvivalWatch } from '../../../../src/domain/prediction/survivalWatch.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import {
   buildCluster,
   buildGuest,
@@ -10,6 +12,7 @@ import {
   buildResource,
   type ClusterOverrides,
 } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../../ui/support.ts';
 
 export interface NoticeBenchOptions {
@@ -20,7 +23,7 @@ export interface NoticeBenchOptions {
 
 const fiveNodes = ['pve1', 'pve2', 'pve3', 'pve4', 'pve5'];
 
-/** Five nodes with nine HA resources on pve4, seen over one connection or several, with a watch that began just now. */
+/** Opens five nodes with nine HA resources on pve4, through one or more connections, and starts monitoring them. */
 export async function openNotices({
   connections = ['c0'],
   picture,
@@ -68,18 +71,18 @@ export async function openNotices({
   return {
     ...bench,
     watch,
-    /** Kinds that are switched off. */
+    /** Notification kinds that are turned off. */
     off,
-    /** Clusters whose page somebody looks at. */
+    /** Clusters whose page is visible. */
     watched,
-    /** Connections that read nothing now. */
+    /** Connections that receive no updates. */
     unread,
     /** Changes the cluster and other records, as of now. */
     change(cluster: ClusterOverrides, upserted: Partial<FleetRecords> = {}, removed: string[] = []): void {
       over = { ...over, ...cluster, quorum: { ...over.quorum, ...cluster.quorum } };
       send(upserted, removed);
     },
-    /** Time passes while the cluster is read every five seconds. */
+    /** Advances the clock while polling the cluster every five seconds. */
     async pass(ms: number): Promise<void> {
       for (let left = ms; left > 0; left -= 5_000) {
         await clock.advance(Math.min(5_000, left));
@@ -87,9 +90,9 @@ export async function openNotices({
       }
       await clock.advance(300);
     },
-    /** Texts told since the last call. */
+    /** Returns the texts of the notifications since the last call. */
     texts: (): string[] => notices.splice(0).map(({ text }) => text),
-    /** Notices told since the last call. */
+    /** Returns the notifications since the last call. */
     reported: (): Notice[] => notices.splice(0),
     close(): void {
       watch.dispose();
@@ -97,4 +100,22 @@ export async function openNotices({
       model.dispose();
     },
   };
+}
+
+/** Builds the expected text of a notification about an alarm. */
+export function alarmNotification(
+  cluster: string,
+  headline: string,
+  ...sentences: readonly string[]
+): string {
+  return notificationMessages.alarm({ cluster, headline, details: sentences.join(' ') });
+}
+
+/** Returns a pattern for a notification about an alarm whose headline contains a text. */
+export function notificationPattern(cluster: string, headline: string, details: RegExp = /.*/): RegExp {
+  return messagePattern(notificationMessages.alarm, {
+    cluster,
+    headline: inOrder('', headline, ''),
+    details,
+  });
 }

@@ -1,11 +1,18 @@
 import assert from 'node:assert/strict';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { capacityAlarmMessages } from '../../../../src/domain/alarms/capacityAlarmMessages.ts';
+import { upkeepAlarmMessages } from '../../../../src/domain/alarms/upkeepAlarmMessages.ts';
+import { notificationMessages } from '../../../../src/domain/notifications/notificationMessages.ts';
+import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildStorage, buildTies } from '../../../support/fleetBuilders.ts';
-import { openNotices } from './support.ts';
+import { headline } from '../expectedText.ts';
+import { notificationPattern, openNotices } from './support.ts';
 
 const upid = 'UPID:pve1:1:1:1:vzdump:101:root@pam:';
 
-describe('notices of what fails overnight', () => {
-  it('lead to the log of a failed backup, and to the storage that is full', async () => {
+describe('backup, replication and storage notifications', () => {
+  it('link to the log of a failed backup and to a full storage', async () => {
     const bench = await openNotices();
     const endMs = bench.clock.now();
     bench.change(
@@ -30,16 +37,16 @@ describe('notices of what fails overnight', () => {
       .reported()
       .flatMap(({ buttons: list }) => list.map(({ label, argument }) => [label, argument]));
     assert.deepEqual(
-      buttons.filter(([label]) => label !== 'Open HA Status'),
+      buttons.filter(([label]) => label !== notificationMessages.openHaStatus()),
       [
-        ['Open Task Log', { connectionId: 'c0', cluster: 'prod', upid }],
-        ['Open Storage', 'storage:c0.prod/local-lvm@pve1'],
+        [alarmMessages.openTaskLog(), { connectionId: 'c0', cluster: 'prod', upid }],
+        [alarmMessages.openStorage(), 'storage:c0.prod/local-lvm@pve1'],
       ],
     );
     bench.close();
   });
 
-  it('give each of two full storages its own figure, and call none of their guests down', async () => {
+  it('list two full storages with their own usage and impact', async () => {
     const bench = await openNotices();
     const ties = buildTies({ storages: [{ name: 'fast', shared: false, use: 'disk' }] });
     bench.change(
@@ -50,14 +57,25 @@ describe('notices of what fails overnight', () => {
       },
     );
     await bench.pass(30_000);
+    const item = (storage: string, percent: string, impact: string) =>
+      notificationMessages.withImpact({
+        headline: headline(
+          capacityAlarmMessages.storage({ storage: labelMessages.localStorage({ storage, node: 'pve1' }) }),
+          capacityAlarmMessages.storageFull({ percent }),
+        ),
+        impact,
+      });
     assert.match(
       bench.texts()[0] ?? '',
-      /^prod: storage fast on pve1 97 % full \(1 guest about to stop\), storage slow on pve1 91 % full /,
+      notificationPattern(
+        'prod',
+        `${item('fast', '97%', capacityAlarmMessages.guestsAboutToStop({ count: 1 }))}, ${item('slow', '91%', capacityAlarmMessages.writesAtRisk())}`,
+      ),
     );
     bench.close();
   });
 
-  it('tell replications that fail', async () => {
+  it('report a failed replication', async () => {
     const bench = await openNotices();
     bench.change({
       failedReplications: [{ id: '101-0', vmid: 101, target: 'pve2', error: 'no route', lastSyncMs: null }],
@@ -65,7 +83,15 @@ describe('notices of what fails overnight', () => {
     await bench.pass(10_000);
     assert.match(
       bench.texts()[0] ?? '',
-      /^prod: replication to pve2 failed, 1 guest without a new copy\. At least one was never copied\./,
+      notificationPattern(
+        'prod',
+        headline(
+          upkeepAlarmMessages.replication({ node: 'pve2' }),
+          upkeepAlarmMessages.failed(),
+          upkeepAlarmMessages.notReplicated({ count: 1 }),
+        ),
+        inOrder(upkeepAlarmMessages.neverReplicated(), ''),
+      ),
     );
     bench.close();
   });

@@ -1,16 +1,36 @@
 import assert from 'node:assert/strict';
 import type { Section } from '../../../../src/contract/model/cluster.ts';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/connectivityAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/quorumAlarmMessages.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { pageBanners } from '../../../../src/ui/banners/pageBanners.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
+import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildError, buildFleet, builtAtMs, type ClusterOverrides } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { only, openModel } from '../../ui/support.ts';
+import { headline, noQuorumHeadline } from '../expectedText.ts';
 
-/** Three minutes after the cluster was last read whole: one list hangs, the rest is read every 5 s. */
+/** Three minutes after the last complete update. One list keeps failing, and the others are polled every 5s. */
 const nowMs = builtAtMs + 180_000;
 const current: Partial<Section> = { readAtMs: nowMs - 3_000 };
 const old: Partial<Section> = { state: 'failed', readAtMs: builtAtMs, error: buildError() };
 const oneListFails: ClusterOverrides['freshness'] = { consecutiveFailures: 20, error: buildError() };
 const lost = { state: 'notQuorate', votes: 1, margin: -1 } as const;
+const inProd = (text: string) => alarmMessages.withCluster({ cluster: 'prod', headline: text });
+const noQuorum = inProd(noQuorumHeadline(1, 3, 3));
+const unreachable = inOrder(
+  inProd(
+    headline(
+      null,
+      connectivityAlarmMessages.unreachable(),
+      connectivityAlarmMessages.guestsUnknown({ count: 3 }),
+      180_000,
+    ),
+  ),
+  /$/,
+);
 
 function read(over: ClusterOverrides) {
   const { clock, model, connections } = openModel({ server: buildFleet('prod', over) });
@@ -24,32 +44,36 @@ function read(over: ClusterOverrides) {
   };
 }
 
-describe('the age of quorum', () => {
-  it('is that of the part that told it: loss outranks another list that fails', () => {
+describe('age of the quorum status', () => {
+  it('keeps a recent loss of quorum current while another list fails', () => {
     const { bar, context, banners } = read({
       freshness: oneListFails,
       quorum: lost,
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.equal(bar.text, '$(error) prod: no quorum 1/3 · 3 guests at risk: guest-101, guest-102, …');
+    assert.equal(bar.text, `$(error) ${noQuorum} (guest-101, guest-102, …)`);
     assert.equal(bar.background, 'error');
     assert.equal(context?.lastKnown, 'noQuorum');
-    assert.equal(context?.quorum.label, 'no quorum 1/3');
-    assert.ok(banners.includes('prod: no quorum 1/3 · 3 guests at risk'), banners.join());
+    assert.deepEqual(
+      [context?.quorum.code, context?.quorum.params.votes],
+      [quorumStateMessages.noQuorum.code, 1],
+    );
+    assert.ok(banners.includes(noQuorum), banners.join());
   });
 
-  it('lets a split view outrank another list that fails, and still calls the rows old', () => {
+  it('keeps a recent partition current while the other data is stale', () => {
     const { bar, context, banners } = read({
       freshness: oneListFails,
       quorum: { state: 'split' },
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.equal(bar.text, '$(error) prod: network split');
+    const partitioned = inProd(quorumAlarmMessages.partitioned());
+    assert.equal(bar.text, `$(error) ${partitioned}`);
     assert.equal(context?.lastKnown, 'stale');
-    assert.ok(banners.includes('prod: network split'), banners.join());
+    assert.ok(banners.includes(partitioned), banners.join());
   });
 
-  it('tells loss of a cluster that never answered whole, and of one that refuses another list', () => {
+  it('reports a loss of quorum for a cluster that never loaded completely or rejects another list', () => {
     for (const freshness of [
       { lastSuccessMs: null, consecutiveFailures: 1, error: buildError() },
       { consecutiveFailures: 1, error: buildError({ code: 'forbidden' }) },
@@ -59,39 +83,40 @@ describe('the age of quorum', () => {
         quorum: lost,
         sections: { status: current, haStatus: { ...old, readAtMs: null }, resources: old },
       });
-      assert.match(bar.text, /^\$\(error\) prod: no quorum 1\/3/);
+      assert.ok(bar.text.startsWith(`$(error) ${noQuorum}`), bar.text);
     }
   });
 
-  it('does not keep loss alive that was told long ago', () => {
+  it('does not keep an old loss of quorum current', () => {
     const { bar } = read({
       freshness: oneListFails,
       quorum: lost,
       sections: { status: old, haStatus: old },
     });
-    assert.match(bar.text, /prod: no answer 3 min · state of 3 guests unknown$/);
+    assert.match(bar.text, unreachable);
   });
 
-  it('never makes quorum good again: rows of a failing list stay a memory', () => {
+  it('does not let a recent healthy quorum make stale data current', () => {
     const { bar, context } = read({
       freshness: oneListFails,
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.match(bar.text, /prod: no answer 3 min · state of 3 guests unknown$/);
+    assert.match(bar.text, unreachable);
     assert.equal(context?.lastKnown, 'stale');
   });
 
-  it('calls quorate old when the part that told it is, though the rest was just read', () => {
+  it('treats a healthy quorum as stale if the section that reported it is stale', () => {
     const { bar, context } = read({
       freshness: { lastSuccessMs: nowMs - 3_000 },
       sections: { status: old, haStatus: current },
     });
     assert.equal(context?.lastKnown, 'stale');
     assert.equal(context?.quorum.tone, 'unknown');
-    assert.doesNotMatch(bar.text, /pass|can lose/);
+    assert.doesNotMatch(bar.text, /\$\(pass\)/);
+    assert.doesNotMatch(bar.text, messagePattern(quorumStateMessages.margin));
   });
 
-  it('stands above a server that refuses to be read from now on', () => {
+  it('ranks a loss of quorum above a server that has started rejecting the key', () => {
     const { clock, model, connections } = openModel({
       server: buildFleet('prod', { quorum: lost, sections: { status: current } }),
     });
@@ -100,6 +125,6 @@ describe('the age of quorum', () => {
       kind: 'halted',
       error: buildError({ code: 'unauthorized' }),
     });
-    assert.match(summarizeQuorum(model, nowMs).text, /^\$\(error\) prod: no quorum/);
+    assert.ok(summarizeQuorum(model, nowMs).text.startsWith(`$(error) ${noQuorum}`));
   });
 });

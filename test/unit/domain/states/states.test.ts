@@ -1,33 +1,43 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { Quorum } from '../../../../src/contract/model/cluster.ts';
+import type { StateView } from '../../../../src/contract/stateView.ts';
 import { clusterContext } from '../../../../src/domain/model/clusterContext.ts';
+import { failureStateMessages } from '../../../../src/domain/states/failureStateMessages.ts';
+import { freshnessStateMessages } from '../../../../src/domain/states/freshnessStateMessages.ts';
 import {
   connectionStateView,
   dataAge,
   freshnessState,
   tlsState,
 } from '../../../../src/domain/states/freshnessStates.ts';
+import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
 import { guestState, haManagedState, lockState } from '../../../../src/domain/states/guestStates.ts';
+import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import {
   crmState,
   differsFromWanted,
   haResourceState,
 } from '../../../../src/domain/states/haResourceStates.ts';
+import { haStackStateMessages } from '../../../../src/domain/states/haStackStateMessages.ts';
 import {
   fencingState,
   lrmState,
   masterState,
   watchdogState,
 } from '../../../../src/domain/states/haStackStates.ts';
+import { nodeStateMessages } from '../../../../src/domain/states/nodeStateMessages.ts';
 import { isNodeLost, nodeState } from '../../../../src/domain/states/nodeStates.ts';
+import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
 import {
   groupState,
   ruleState,
   ruleViolations,
   ruleWords,
 } from '../../../../src/domain/states/placementStates.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { modeBadge, quorumDeviceState, quorumState } from '../../../../src/domain/states/quorumStates.ts';
+import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { lastKnownState, stateText, stateView } from '../../../../src/domain/states/states.ts';
 import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
 import {
@@ -51,83 +61,98 @@ const live: ConnectionState = { kind: 'live', via: 'stream', intervalMs: 5_000 }
 const view = (state: ConnectionState = live) => ({ state, clockOffsetMs: 0 });
 const read = { freshness: { lastSuccessMs: builtAtMs, consecutiveFailures: 0 } };
 const facts = { nowMs: builtAtMs, clockOffsetMs: 0, nodeLost: false };
+const codeAndTone = ({ code, tone }: StateView) => [code, tone];
+const notReported = stateMessages.notReported.code;
 
-describe('quorum in words', () => {
+describe('quorum state', () => {
+  const messages = quorumStateMessages;
+  const withVotes = (state: string, votes: number, expected: number) =>
+    messages.withVotes({ state, votes: messages.votesOfExpected({ votes, expected }) });
+  const quorate = (votes: number, expected: number, margin: string) =>
+    messages.withMargin({ state: withVotes(messages.quorate(), votes, expected), margin });
   const rows: [string, Partial<Quorum>, string, string, string][] = [
     [
-      'margin of two',
+      'a margin of two votes',
       { votes: 5, expectedVotes: 5, neededVotes: 3, margin: 2 },
-      'quorate 5/5 · can lose 2',
+      quorate(5, 5, messages.margin({ count: 2 })),
       'ok',
       'pass',
     ],
-    ['reported votes', { approximate: false }, 'quorate 3/3 · can lose 1', 'ok', 'pass'],
+    ['reported votes', { approximate: false }, quorate(3, 3, messages.margin({ count: 1 })), 'ok', 'pass'],
     [
       'no margin, votes missing',
       { votes: 3, expectedVotes: 5, neededVotes: 3, margin: 0 },
-      'quorate 3/5 · can lose none',
+      quorate(3, 5, messages.noMargin()),
       'warn',
       'warning',
     ],
     [
       'no margin by design',
       { votes: 2, expectedVotes: 2, neededVotes: 2, margin: 0 },
-      'quorate 2/2 · can lose none',
+      quorate(2, 2, messages.noMargin()),
       'calm',
       'info',
     ],
     [
-      'fewer votes than needed yet reported quorate',
+      'quorum with fewer votes than required',
       { votes: 2, expectedVotes: 5, neededVotes: 3, margin: -1 },
-      'quorate 2/5 · can lose none',
+      quorate(2, 5, messages.noMargin()),
       'warn',
       'warning',
     ],
     [
       'votes not reported',
       { votes: null, expectedVotes: null, neededVotes: null, margin: null },
-      'quorate · margin not reported',
+      messages.withMargin({ state: messages.quorate(), margin: messages.marginUnknown() }),
       'calm',
       'info',
     ],
     [
       'no quorum',
       { state: 'notQuorate', votes: 2, expectedVotes: 5, margin: -1 },
-      'no quorum 2/5',
+      withVotes(messages.noQuorum(), 2, 5),
       'fail',
       'error',
     ],
     [
       'no quorum, votes not reported',
       { state: 'notQuorate', votes: null, margin: null },
-      'no quorum',
+      messages.noQuorum(),
       'fail',
       'error',
     ],
-    ['split view', { state: 'split' }, 'split view', 'fail', 'error'],
-    ['unknown', { state: 'unknown' }, 'quorum unknown', 'unknown', 'question'],
-    ['standalone', { state: 'standalone' }, 'standalone', 'off', 'server'],
+    ['a partition', { state: 'split' }, messages.split(), 'fail', 'error'],
+    ['unknown quorum', { state: 'unknown' }, messages.unknown(), 'unknown', 'question'],
+    ['a standalone node', { state: 'standalone' }, messages.standalone(), 'off', 'server'],
   ];
   for (const [title, over, label, tone, icon] of rows) {
-    it(`words ${title}`, () => {
+    it(`describes ${title}`, () => {
       const state = quorumState(buildQuorum(over), read);
       assert.deepEqual([state.label, state.tone, state.icon], [label, tone, icon]);
     });
   }
 
-  it('says "not read yet" only before anybody tried', () => {
-    const quorum = buildQuorum({ state: 'unknown' });
-    assert.equal(
-      quorumState(quorum, { freshness: { lastSuccessMs: null, consecutiveFailures: 0 } }).label,
-      'not read yet',
-    );
-    assert.equal(
-      quorumState(quorum, { freshness: { lastSuccessMs: null, consecutiveFailures: 3 } }).label,
-      'quorum unknown',
+  it('provides the figures as parameters and omits them from the short label', () => {
+    const { code, params, shortLabel } = quorumState(buildQuorum(), read);
+    assert.deepEqual(
+      [code, params, shortLabel],
+      [messages.quorate.code, { votes: 3, expectedVotes: 3, margin: 1 }, messages.quorate()],
     );
   });
 
-  it('does not call an unknown quorum device "none"', () => {
+  it('is "not loaded" only before the first attempt', () => {
+    const quorum = buildQuorum({ state: 'unknown' });
+    assert.equal(
+      quorumState(quorum, { freshness: { lastSuccessMs: null, consecutiveFailures: 0 } }).code,
+      stateMessages.notLoaded.code,
+    );
+    assert.equal(
+      quorumState(quorum, { freshness: { lastSuccessMs: null, consecutiveFailures: 3 } }).code,
+      messages.unknown.code,
+    );
+  });
+
+  it('distinguishes an unknown quorum device from none', () => {
     const device = (state: Quorum['device']['state'], margin = 1) =>
       quorumDeviceState(
         buildQuorum({ margin, device: { state, votes: null, algorithm: null, host: null, rawState: null } }),
@@ -139,32 +164,32 @@ describe('quorum in words', () => {
         device('unknown'),
         device('notConnected'),
         device('notConnected', 0),
-      ].map(({ label, tone }) => `${label}: ${tone}`),
+      ].map(codeAndTone),
       [
-        'device voting: calm',
-        'no device: off',
-        'device unknown: unknown',
-        'device lost: warn',
-        'device lost: fail',
+        [messages.deviceConnected.code, 'calm'],
+        [messages.noDevice.code, 'off'],
+        [messages.deviceUnknown.code, 'unknown'],
+        [messages.deviceDisconnected.code, 'warn'],
+        [messages.deviceDisconnected.code, 'fail'],
       ],
     );
   });
 
-  it('badges the mode with a word and a colour', () => {
+  it('gives each cluster mode a badge', () => {
     assert.deepEqual(
       (['cluster', 'standalone', 'undefined', 'unknown'] as const).map((mode) => modeBadge(mode)),
       [
-        { label: 'Cluster', tone: 'ok' },
-        { label: 'Standalone', tone: 'busy' },
-        { label: 'Undefined', tone: 'off' },
-        { label: 'Undefined', tone: 'off' },
+        { label: messages.modeCluster(), tone: 'ok' },
+        { label: messages.standalone(), tone: 'busy' },
+        { label: messages.modeUndefined(), tone: 'off' },
+        { label: messages.modeUndefined(), tone: 'off' },
       ],
     );
   });
 });
 
-describe('unknown is never good', () => {
-  /** Small linear congruential generator: the same inputs in every run. */
+describe('missing or unrecognized data', () => {
+  /** A small linear congruential generator, so that every run has the same inputs. */
   function randomSource(seed: number): () => number {
     let value = seed;
     return () => {
@@ -173,7 +198,7 @@ describe('unknown is never good', () => {
     };
   }
 
-  it('calls a cluster good only when quorum was reported, with margin, and the data is fresh', () => {
+  it('never makes a cluster healthy without reported quorum, a spare vote and fresh data', () => {
     const random = randomSource(7);
     const pick = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)] as T;
     const connectionStates: ConnectionState[] = [
@@ -235,10 +260,10 @@ describe('unknown is never good', () => {
       for (const state of [context.freshness, context.master, context.device])
         assert.notEqual(state.tone, 'ok');
     }
-    assert.ok(good > 100, 'the property was never put to the test');
+    assert.ok(good > 100, 'too few generated clusters were healthy');
   });
 
-  it('words every row without green, and an unknown word as unknown', () => {
+  it('is shown verbatim as an unknown state', () => {
     const words = ['started', 'recovery', 'error', 'ignore', 'brand-new', '', 'constructor', '__proto__'];
     for (const state of words) {
       const resource = haResourceState(buildResource(101, { state }), facts);
@@ -248,44 +273,49 @@ describe('unknown is never good', () => {
     }
     for (const raw of ['brand-new', 'constructor', '__proto__']) {
       const shown = haResourceState(buildResource(101, { state: raw }), facts);
-      assert.equal(shown.label, `unknown state "${raw}"`);
+      assert.deepEqual([shown.code, shown.params], [stateMessages.unrecognized.code, { state: raw }]);
       assert.deepEqual([shown.tone, shown.icon], ['unknown', 'question']);
       assert.equal(guestState({ status: raw, template: false }, { nodeLost: false }).tone, 'unknown');
     }
   });
 
-  it('reads an absent value as not reported', () => {
-    assert.equal(haResourceState(buildResource(101, { state: null }), facts).label, 'not reported');
-    assert.equal(crmState(buildResource(101, { crmState: null }), facts).label, 'not reported');
-    assert.equal(guestState({ status: null, template: false }, { nodeLost: false }).label, 'not reported');
-    assert.equal(masterState(buildMaster({ state: 'unknown' })).label, 'not reported');
-    assert.equal(watchdogState(null).label, 'not reported');
-    assert.equal(tlsState(null).label, 'not reported');
+  it('is shown as not reported if it is absent', () => {
+    assert.equal(haResourceState(buildResource(101, { state: null }), facts).code, notReported);
+    assert.equal(crmState(buildResource(101, { crmState: null }), facts).code, notReported);
+    assert.equal(guestState({ status: null, template: false }, { nodeLost: false }).code, notReported);
+    assert.equal(masterState(buildMaster({ state: 'unknown' })).code, notReported);
+    assert.equal(watchdogState(null).code, notReported);
+    assert.equal(tlsState(null).code, notReported);
     const silent = buildNode('pve1', { online: null, status: null, haState: null, lrm: null });
-    assert.equal(nodeState(silent, { resources: 0, clockOffsetMs: 0 }).label, 'not reported');
+    assert.equal(nodeState(silent, { resources: 0, clockOffsetMs: 0 }).code, notReported);
     assert.equal(isNodeLost(silent), null);
   });
 
-  it('words a memory as one, whatever it was', () => {
-    const shown = lastKnownState(stateView('started', 'calm', 'play-circle', 'Runs.'));
-    assert.deepEqual([shown.label, shown.tone, shown.icon], ['was started', 'unknown', 'history']);
+  it('is shown as last known if it is stale', () => {
+    const { started } = haResourceStateMessages;
+    const shown = lastKnownState(stateView(started, 'calm', 'play-circle', ''));
+    assert.deepEqual(
+      [shown.label, shown.params.stateCode, shown.tone, shown.icon],
+      [stateMessages.lastKnown({ state: started() }), started.code, 'unknown', 'history'],
+    );
   });
 });
 
 describe('freshness', () => {
+  const messages = freshnessStateMessages;
   const at = (ageMs: number, over: Partial<ReturnType<typeof buildCluster>['freshness']> = {}) =>
     buildCluster('prod', { freshness: { lastSuccessMs: builtAtMs - ageMs, ...over } });
 
   const rows: [string, number, ConnectionState, string, string, string][] = [
-    ['15 s on a stream', 15_000, live, 'live 15 s', 'calm', 'circle-filled'],
-    ['16 s on a stream', 16_000, live, '16 s old', 'calm', 'clock'],
-    ['60 s on a stream', 60_000, live, '1 min old', 'calm', 'clock'],
-    ['61 s on a stream', 61_000, live, 'stale 1 min', 'unknown', 'history'],
+    ['15s on a stream', 15_000, live, messages.liveWithAge({ age: '15s' }), 'calm', 'circle-filled'],
+    ['16s on a stream', 16_000, live, messages.late({ age: '16s' }), 'calm', 'clock'],
+    ['60s on a stream', 60_000, live, messages.late({ age: '1m' }), 'calm', 'clock'],
+    ['61s on a stream', 61_000, live, messages.staleWithAge({ age: '1m' }), 'unknown', 'history'],
     [
       'two slow polls',
       60_000,
       { kind: 'live', via: 'polling', intervalMs: 30_000 },
-      'every 30 s',
+      messages.polling({ interval: '30s' }),
       'calm',
       'watch',
     ],
@@ -293,7 +323,7 @@ describe('freshness', () => {
       'four slow polls',
       120_000,
       { kind: 'live', via: 'polling', intervalMs: 30_000 },
-      '2 min old',
+      messages.late({ age: '2m' }),
       'calm',
       'clock',
     ],
@@ -301,93 +331,100 @@ describe('freshness', () => {
       'more than four slow polls',
       121_000,
       { kind: 'live', via: 'polling', intervalMs: 30_000 },
-      'stale 2 min',
+      messages.staleWithAge({ age: '2m' }),
       'unknown',
       'history',
     ],
-    ['nobody watching', 1_000, { kind: 'idle' }, 'paused', 'off', 'debug-pause'],
+    ['1s on an idle connection', 1_000, { kind: 'idle' }, messages.paused(), 'off', 'debug-pause'],
   ];
   for (const [title, ageMs, state, text, tone, icon] of rows) {
-    it(`tells ${title}`, () => {
+    it(`classifies an age of ${title}`, () => {
       const shown = freshnessState(at(ageMs), view(state), builtAtMs);
       assert.deepEqual([stateText(shown, builtAtMs), shown.tone, shown.icon], [text, tone, icon]);
     });
   }
 
-  it('is stale after two failed reads, however young the data', () => {
+  it('is stale after two failed polls, regardless of the age', () => {
     assert.equal(dataAge(at(5_000, { consecutiveFailures: 1 }), view(), builtAtMs), 'live');
     assert.equal(dataAge(at(5_000, { consecutiveFailures: 2 }), view(), builtAtMs), 'stale');
   });
 
-  it('tells since when a lost server gives no answer', () => {
+  it('shows since when a server has been unreachable', () => {
     const waiting: ConnectionState = { kind: 'waiting', error: buildError(), retryAtMs: builtAtMs + 1 };
     const shown = freshnessState(at(120_000), view(waiting), builtAtMs);
-    assert.match(shown.label, /^no answer since \d\d:\d\d$/);
+    assert.equal(shown.code, messages.unreachableSince.code);
+    assert.match(String(shown.params.time), /^\d\d:\d\d$/);
     assert.equal(shown.tone, 'unknown');
   });
 
-  it('tells a refused key at once', () => {
+  it('shows a rejected key immediately', () => {
     const halted: ConnectionState = { kind: 'halted', error: buildError({ code: 'unauthorized' }) };
     assert.deepEqual(
-      [freshnessState(at(0), view(halted), builtAtMs).label, connectionStateView(halted, builtAtMs).tone],
-      ['key refused', 'fail'],
+      [freshnessState(at(0), view(halted), builtAtMs).code, connectionStateView(halted, builtAtMs).tone],
+      [failureStateMessages.keyRejected.code, 'fail'],
     );
   });
 
-  it('counts a lockout down', () => {
+  it('counts down a lockout', () => {
     const locked: ConnectionState = {
       kind: 'waiting',
       error: buildError({ code: 'lockedOut' }),
       retryAtMs: builtAtMs + 252_000,
     };
-    assert.equal(connectionStateView(locked, builtAtMs).label, 'locked out 4 min 12 s');
-    assert.equal(connectionStateView(locked, builtAtMs + 252_000).label, 'locked out 0 s');
+    const lockedFor = (duration: string) =>
+      failureStateMessages.withRetryTime({ state: failureStateMessages.lockedOut(), duration });
+    assert.equal(connectionStateView(locked, builtAtMs).label, lockedFor('4m 12s'));
+    assert.equal(connectionStateView(locked, builtAtMs + 252_000).label, lockedFor('0s'));
   });
 
-  it("judges ages on the console's clock, not the server's", () => {
+  it('measures ages on the local clock', () => {
     const ahead = { state: live, clockOffsetMs: -600_000 };
     const cluster = buildCluster('prod', { freshness: { lastSuccessMs: builtAtMs + 600_000 } });
     assert.equal(dataAge(cluster, ahead, builtAtMs), 'live');
   });
 });
 
-describe('HA stack in words', () => {
+describe('HA stack states', () => {
+  const messages = haStackStateMessages;
   const stack = { resources: 2, nowMs: builtAtMs, clockOffsetMs: 0 };
 
-  it('finds standby normal without resources and alarming with some', () => {
+  it('warn about standby only if there are resources', () => {
     const standby = buildFencing({ state: 'standby' });
     assert.equal(fencingState(standby, { ...stack, resources: 0 }).tone, 'off');
-    assert.deepEqual(
-      [fencingState(standby, stack).label, fencingState(standby, stack).tone],
-      ['standby, not guarding', 'warn'],
-    );
+    assert.deepEqual(codeAndTone(fencingState(standby, stack)), [messages.unprotected.code, 'warn']);
   });
 
-  it('reminds of a disarmed stack after 30 min', () => {
+  it('become critical after 30 minutes disarmed', () => {
     const disarmed = buildFencing({
       state: 'disarmed',
       resourceMode: 'freeze',
       sinceMs: builtAtMs - 12 * 60_000,
     });
     const early = fencingState(disarmed, stack);
-    assert.deepEqual([stateText(early, builtAtMs), early.tone], ['disarmed 12 min · freeze mode', 'warn']);
+    assert.deepEqual(
+      [stateText(early, builtAtMs), early.tone],
+      [messages.disarmedInModeWithAge({ age: '12m', mode: 'freeze' }), 'warn'],
+    );
     const later = { ...stack, nowMs: builtAtMs + 19 * 60_000 };
     assert.equal(fencingState(disarmed, later).tone, 'fail');
-    // It was found like that, so no watch tells how long it has been so.
+    // It was already disarmed at startup, so no elapsed time is shown.
     const found = { ...disarmed, lastArmedMs: null };
-    assert.equal(stateText(fencingState(found, stack), builtAtMs), 'disarmed · freeze mode');
+    assert.equal(
+      stateText(fencingState(found, stack), builtAtMs),
+      messages.disarmedInMode({ mode: 'freeze' }),
+    );
     assert.equal(fencingState(found, later).tone, 'fail');
   });
 
-  it('keeps "not reported" apart from disarmed', () => {
+  it('distinguish an unsupported armed status from disarmed', () => {
     const shown = fencingState(buildFencing({ state: 'notOffered' }), stack);
-    assert.deepEqual([shown.label, shown.tone], ['arm state not reported', 'off']);
+    assert.deepEqual(codeAndTone(shown), [messages.armStateUnsupported.code, 'off']);
   });
 
-  it('names how the master places', () => {
+  it("include the master's scheduler and the time of its last report", () => {
     assert.equal(
       masterState(buildMaster({ scheduler: 'static' })).label,
-      'master pve1 (placement: static load)',
+      messages.masterWithScheduler({ master: messages.master({ node: 'pve1' }), scheduler: 'static' }),
     );
     assert.equal(
       masterState(buildMaster({ state: 'silent', timestampS: builtAtMs / 1000 - 45 })).sinceMs,
@@ -395,12 +432,12 @@ describe('HA stack in words', () => {
     );
   });
 
-  it('tells a node in maintenance that went silent from a dead one', () => {
+  it('distinguish a node that was powered off in maintenance mode from a failed one', () => {
     const lrmFacts = { newestReportS: builtAtMs / 1000, clockOffsetMs: 0, busy: 0, haUsed: true };
     const maintained = (ageS: number) =>
       lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - ageS }), lrmFacts);
-    assert.equal(maintained(30).label, 'maintenance');
-    assert.deepEqual([maintained(31).label, maintained(31).tone], ['maintenance, powered off', 'held']);
+    assert.equal(maintained(30).code, messages.lrmMaintenance.code);
+    assert.deepEqual(codeAndTone(maintained(31)), [messages.maintenancePoweredOff.code, 'held']);
     assert.equal(lrmState(buildLrm({ state: 'silent' }), lrmFacts).tone, 'fail');
     const silent = (facts: object) =>
       lrmState(buildLrm({ state: 'maintenance', timestampS: builtAtMs / 1000 - 31 }), {
@@ -409,49 +446,63 @@ describe('HA stack in words', () => {
       });
     assert.deepEqual(
       [silent({ busy: 2 }), silent({ isOnline: true }), silent({ isOnline: false })].map(
-        ({ label, tone }) => `${label}: ${tone}`,
+        ({ label, tone }) => [label, tone],
       ),
-      ['silent with 2 HA resources: fail', 'maintenance, LRM silent: warn', 'maintenance, powered off: held'],
+      [
+        [messages.lrmUnresponsiveWhileDraining({ count: 2 }), 'fail'],
+        [messages.lrmUnresponsiveInMaintenance(), 'warn'],
+        [messages.maintenancePoweredOff(), 'held'],
+      ],
     );
   });
 
-  it('expects no LRM report where HA was never used', () => {
+  it('expect no LRM status if HA was never used', () => {
     const missing = { newestReportS: builtAtMs / 1000, clockOffsetMs: 0, busy: 0 };
     assert.equal(lrmState(null, { ...missing, haUsed: true }).tone, 'unknown');
     assert.equal(lrmState(null, { ...missing, haUsed: false }).tone, 'off');
   });
 });
 
-describe('nodes in words', () => {
+describe('node state', () => {
+  const messages = nodeStateMessages;
   const node = { resources: 3, clockOffsetMs: 0 };
 
-  it('is grave for a lost node, also when no HA guest is on it any more', () => {
+  it('is critical for an offline node, even without HA guests', () => {
     const lost = buildLostNode('pve4', builtAtMs - 42_000);
     const shown = nodeState(lost, node);
-    assert.deepEqual([stateText(shown, builtAtMs, 'stopwatch'), shown.tone], ['lost 42 s', 'fail']);
+    assert.deepEqual(
+      [stateText(shown, builtAtMs, 'stopwatch'), shown.tone],
+      [messages.offlineWithAge({ age: '42s' }), 'fail'],
+    );
     assert.equal(nodeState(lost, { ...node, resources: 0 }).tone, 'fail');
   });
 
-  it('tells of guests without HA on the lost node, which nobody starts elsewhere', () => {
+  it('mentions the non-HA guests of an offline node', () => {
     const lost = buildLostNode('pve4', builtAtMs - 42_000);
-    assert.match(
+    assert.equal(
       nodeState(lost, { ...node, unmanaged: 2 }).explanation,
-      /2 guests without HA .* will not start/,
+      messages.offlineWithUnmanagedExplanation({ count: 2 }),
     );
     assert.equal(
       nodeState(lost, { ...node, resources: 0, unmanaged: 1 }).label,
-      'lost · 1 guest without HA on it',
+      messages.offlineWithDetail({
+        state: messages.offline(),
+        detail: messages.unmanagedGuests({ count: 1 }),
+      }),
     );
   });
 
-  it('believes membership over an HA manager that has not noticed yet', () => {
-    assert.equal(nodeState(buildNode('pve4', { online: false, haState: 'online' }), node).label, 'lost');
+  it('is offline as soon as membership says so, before the HA manager does', () => {
+    assert.equal(
+      nodeState(buildNode('pve4', { online: false, haState: 'online' }), node).code,
+      messages.offline.code,
+    );
   });
 
-  it('calls a node that is back neither lost nor fine until the HA manager has seen it', () => {
+  it('is a warning for a node that is back until the HA manager has detected it', () => {
     const back = buildNode('pve4', { haState: 'unknown' });
     const shown = nodeState(back, node);
-    assert.deepEqual([shown.label, shown.tone], ['online, the HA manager has not seen it yet', 'warn']);
+    assert.deepEqual(codeAndTone(shown), [messages.rejoining.code, 'warn']);
     assert.equal(isNodeLost(back), false);
     assert.equal(isNodeLost(buildNode('pve4', { haState: 'unknown', online: null })), false);
     for (const status of ['offline', 'unknown', null])
@@ -459,18 +510,23 @@ describe('nodes in words', () => {
     assert.equal(isNodeLost(buildNode('pve4', { haState: 'unknown', online: false })), true);
   });
 
-  it('words fencing, maintenance and removal', () => {
+  it('covers fencing, maintenance and removal', () => {
     const words = (haState: string, online = true) => nodeState(buildNode('pve4', { haState, online }), node);
     assert.deepEqual(
       [words('fence', false), words('maintenance'), words('maintenance', false), words('gone', false)].map(
-        ({ label, tone }) => `${label}: ${tone}`,
+        codeAndTone,
       ),
-      ['being fenced: fail', 'maintenance: held', 'maintenance, powered off: held', 'removed: off'],
+      [
+        [messages.beingFenced.code, 'fail'],
+        [messages.maintenance.code, 'held'],
+        [haStackStateMessages.maintenancePoweredOff.code, 'held'],
+        [messages.removed.code, 'off'],
+      ],
     );
   });
 });
 
-describe('a drain in words', () => {
+describe('state of a draining node', () => {
   const words = (busy: number | null, online: boolean) =>
     nodeState(buildNode('pve4', { haState: 'maintenance', online }), {
       resources: 3,
@@ -478,69 +534,77 @@ describe('a drain in words', () => {
       clockOffsetMs: 0,
     });
 
-  it('says how many are left, and calls a node that went away too early lost', () => {
+  it('counts the remaining resources, and is critical if the node goes offline too early', () => {
     assert.deepEqual(
       [words(2, true), words(0, true), words(null, true), words(0, false), words(2, false)].map(
-        ({ label, tone }) => `${label}: ${tone}`,
+        ({ code, params, tone }) => [code, params, tone],
       ),
       [
-        'maintenance · 2 to move: held',
-        'maintenance · drained: held',
-        'maintenance: held',
-        'maintenance, powered off: held',
-        'lost while draining · 2 HA resources: fail',
+        [nodeStateMessages.draining.code, { count: 2 }, 'held'],
+        [nodeStateMessages.drained.code, {}, 'held'],
+        [nodeStateMessages.maintenance.code, {}, 'held'],
+        [haStackStateMessages.maintenancePoweredOff.code, {}, 'held'],
+        [nodeStateMessages.offlineWhileDraining.code, { count: 2 }, 'fail'],
       ],
     );
   });
 });
 
-describe('HA resources in words', () => {
+describe('HA resource state', () => {
+  const messages = haResourceStateMessages;
   const word = (state: string, over = {}) => haResourceState(buildResource(101, { state, ...over }), facts);
 
-  it('on a lost node are as they were last seen, but for what the manager itself decides', () => {
+  it('is "last seen" on an offline node, except for states that the HA manager sets', () => {
     const lost = (state: string) =>
       haResourceState(buildResource(101, { state }), { ...facts, nodeLost: true });
-    assert.deepEqual([lost('started').label, lost('started').tone], ['last seen started', 'unknown']);
+    assert.deepEqual(
+      [lost('started').label, lost('started').tone],
+      [stateMessages.lastSeen({ state: messages.started() }), 'unknown'],
+    );
     assert.equal(lost('migrate').tone, 'unknown');
     for (const state of ['fence', 'recovery', 'error', 'freeze', 'disabled'])
       assert.deepEqual(lost(state), haResourceState(buildResource(101, { state }), facts));
   });
 
-  const rows: [string, string, string][] = [
-    ['started', 'started', 'calm'],
-    ['request_start', 'starting', 'busy'],
-    ['starting', 'starting', 'busy'],
-    ['queued', 'queued', 'busy'],
-    ['request_start_balance', 'moving before start', 'busy'],
-    ['request_stop', 'stopping', 'busy'],
-    ['stopping', 'stopping', 'busy'],
-    ['stopped', 'stopped (kept)', 'off'],
-    ['disabled', 'disabled', 'off'],
-    ['ignored', 'ignored by HA', 'off'],
-    ['migrate', 'migrating from pve1', 'busy'],
-    ['relocate', 'relocating from pve1', 'busy'],
-    ['fence', 'waiting for fence', 'fail'],
-    ['recovery', 'finding a new node', 'busy'],
-    ['freeze', 'on hold (freeze)', 'held'],
-    ['error', 'error', 'fail'],
-    ['clearing error flag', 'clearing error', 'busy'],
-    ['deleting', 'leaving HA', 'busy'],
-    ['not found', 'guest missing', 'warn'],
-    ['ignore', 'not watched', 'warn'],
+  const rows: [string, { readonly code: string }, string][] = [
+    ['started', messages.started, 'calm'],
+    ['request_start', messages.starting, 'busy'],
+    ['starting', messages.starting, 'busy'],
+    ['queued', messages.queued, 'busy'],
+    ['request_start_balance', messages.rebalancing, 'busy'],
+    ['request_stop', messages.stopping, 'busy'],
+    ['stopping', messages.stopping, 'busy'],
+    ['stopped', messages.stopped, 'off'],
+    ['disabled', messages.disabled, 'off'],
+    ['ignored', messages.ignored, 'off'],
+    ['migrate', messages.migratingFrom, 'busy'],
+    ['relocate', messages.relocatingFrom, 'busy'],
+    ['fence', messages.awaitingFencing, 'fail'],
+    ['recovery', messages.recovering, 'busy'],
+    ['freeze', messages.frozen, 'held'],
+    ['error', messages.error, 'fail'],
+    ['clearing error flag', messages.clearingError, 'busy'],
+    ['deleting', messages.removing, 'busy'],
+    ['not found', messages.guestMissing, 'warn'],
+    ['ignore', messages.unmonitored, 'warn'],
   ];
-  for (const [raw, label, tone] of rows) {
-    it(`words ${raw}`, () => {
-      assert.deepEqual([word(raw).label, word(raw).tone], [label, tone]);
+  for (const [raw, { code }, tone] of rows) {
+    it(`maps "${raw}"`, () => {
+      assert.deepEqual(codeAndTone(word(raw)), [code, tone]);
     });
   }
 
-  it('is stuck once recovery takes more than 3 min', () => {
-    assert.equal(word('recovery', { stateSinceMs: builtAtMs - 180_000 }).tone, 'busy');
-    const stuck = word('recovery', { stateSinceMs: builtAtMs - 181_000 });
-    assert.deepEqual([stuck.label, stuck.tone], ['stuck: no node fits', 'fail']);
+  it('names the source node of a migration or relocation', () => {
+    for (const raw of ['migrate', 'relocate']) assert.deepEqual(word(raw).params, { node: 'pve1' });
   });
 
-  it('compares with what is wanted, and says nothing when either side is not reported', () => {
+  it('is critical once recovery takes more than 3 minutes', () => {
+    assert.equal(word('recovery', { stateSinceMs: builtAtMs - 180_000 }).tone, 'busy');
+    const stuck = word('recovery', { stateSinceMs: builtAtMs - 181_000 });
+    assert.deepEqual(codeAndTone(stuck), [messages.noEligibleNode.code, 'fail']);
+  });
+
+  it('is compared with the requested state only if both were reported', () => {
     const differs = (requestState: string | null, state: string | null) =>
       differsFromWanted(buildResource(101, { requestState, state }));
     assert.equal(differs('enabled', 'started'), false);
@@ -551,8 +615,9 @@ describe('HA resources in words', () => {
   });
 });
 
-describe('guests in words', () => {
-  it('are told apart by their icon: a screen for a virtual machine, a box for a container', () => {
+describe('guest state', () => {
+  const messages = guestStateMessages;
+  it('has different icons for VMs and containers', () => {
     const icon = (kind: 'qemu' | 'lxc', status: string) =>
       guestState({ kind, status, template: false }, { nodeLost: false }).icon;
     const icons = [icon('qemu', 'running'), icon('qemu', 'stopped'), icon('lxc', 'running')];
@@ -562,77 +627,83 @@ describe('guests in words', () => {
 
   const word = (status: string, nodeLost = false) => guestState({ status, template: false }, { nodeLost });
 
-  it('says what was last seen on a lost node', () => {
+  it('is "last seen" on an offline node', () => {
     assert.deepEqual(
       [word('running', true).label, word('running', true).tone],
-      ['last seen running', 'unknown'],
+      [stateMessages.lastSeen({ state: messages.running() }), 'unknown'],
     );
-    assert.equal(word('unknown').label, 'run state unknown');
+    assert.equal(word('unknown').code, messages.unknown.code);
   });
 
-  it('knows a stopped disk from a stopped guest', () => {
+  it('distinguishes errors from a stopped or paused guest', () => {
     assert.deepEqual(
-      ['running', 'stopped', 'paused', 'suspended', 'prelaunch', 'io-error', 'internal-error'].map(
-        (status) => `${word(status).label}: ${word(status).tone}`,
+      ['running', 'stopped', 'paused', 'suspended', 'prelaunch', 'io-error', 'internal-error'].map((status) =>
+        codeAndTone(word(status)),
       ),
       [
-        'running: calm',
-        'stopped: off',
-        'paused: warn',
-        'suspended: held',
-        'preparing: busy',
-        'storage error: fail',
-        'internal error: fail',
+        [messages.running.code, 'calm'],
+        [messages.stopped.code, 'off'],
+        [messages.paused.code, 'warn'],
+        [messages.suspended.code, 'held'],
+        [messages.prelaunch.code, 'busy'],
+        [messages.ioError.code, 'fail'],
+        [messages.internalError.code, 'fail'],
       ],
     );
   });
 
-  it('words managed, not managed and not reported differently', () => {
-    const labels = (['managed', 'notManaged', 'unknown'] as const).map(
-      (haManaged) => haManagedState(buildGuest(1, { haManaged })).label,
+  it('distinguishes managed, unmanaged and unknown HA status', () => {
+    const codes = (['managed', 'notManaged', 'unknown'] as const).map(
+      (haManaged) => haManagedState(buildGuest(1, { haManaged })).code,
     );
-    assert.deepEqual(labels, ['HA-managed', 'not HA-managed', 'HA not reported']);
-    assert.equal(lockState('backup')?.label, 'locked (backup)');
+    assert.deepEqual(codes, [messages.haManaged.code, messages.notHaManaged.code, messages.haUnknown.code]);
+  });
+
+  it('names the lock of a locked guest', () => {
+    assert.equal(lockState('backup')?.label, messages.locked({ lock: 'backup' }));
     assert.equal(lockState(null), null);
   });
 });
 
-describe('rules and groups in words', () => {
-  it('says what a rule asks for', () => {
+describe('rule and group states', () => {
+  const messages = placementStateMessages;
+
+  it('describe the constraint of a rule', () => {
     const nodes = [
       { name: 'pve2', priority: 1 },
       { name: 'pve1', priority: 2 },
     ];
     const node = { kind: 'nodeAffinity', nodes } as const;
-    assert.equal(ruleWords(buildRule()), 'keep apart');
-    assert.equal(ruleWords(buildRule('r', { affinity: 'positive' })), 'keep together');
+    const order = { nodes: messages.priorityOrder({ higher: 'pve1', lower: 'pve2' }) };
+    assert.equal(ruleWords(buildRule()), messages.keepSeparate());
+    assert.equal(ruleWords(buildRule('r', { affinity: 'positive' })), messages.keepTogether());
     assert.equal(
       ruleWords(buildRule('r', { ...node, affinity: 'positive', strict: false })),
-      'prefer pve1 then pve2',
+      messages.preferNodes(order),
     );
-    assert.equal(ruleWords(buildRule('r', { ...node, affinity: 'positive' })), 'only pve1 then pve2');
-    assert.equal(ruleWords(buildRule('r', { ...node, affinity: 'negative' })), 'must avoid pve1 then pve2');
+    assert.equal(ruleWords(buildRule('r', { ...node, affinity: 'positive' })), messages.onlyNodes(order));
+    assert.equal(ruleWords(buildRule('r', { ...node, affinity: 'negative' })), messages.neverNodes(order));
     assert.equal(
       ruleWords(buildRule('r', { kind: 'unknown', rawType: 'colour-affinity' })),
       'colour-affinity',
     );
   });
 
-  it('marks infeasible, disabled, derived and unknown rules', () => {
+  it('cover infeasible, disabled, migrated and unknown rules', () => {
     const words = (over: Parameters<typeof buildRule>[1]) => ruleState(buildRule('r', over));
     assert.equal(words({ disabled: true }).tone, 'off');
     assert.deepEqual(
-      [words({ errors: { resources: ['too few'] } }).label, words({ errors: { resources: [] } }).tone],
-      ['infeasible, not applied', 'warn'],
+      [words({ errors: { resources: ['too few'] } }).code, words({ errors: { resources: [] } }).tone],
+      [messages.ignored.code, 'warn'],
     );
-    assert.equal(words({ fromGroup: 'db' }).label, 'from group db');
+    assert.equal(words({ fromGroup: 'db' }).label, messages.fromGroup({ group: 'db' }));
     assert.equal(words({ kind: 'unknown' }).tone, 'unknown');
-    assert.equal(words({ disabled: null }).label, 'not reported whether in force');
-    assert.equal(words({}).label, 'in force');
-    assert.equal(groupState(buildGroup(), true).label, 'in force · also a rule');
+    assert.equal(words({ disabled: null }).code, messages.statusUnknown.code);
+    assert.equal(words({}).code, messages.active.code);
+    assert.equal(groupState(buildGroup(), true).code, messages.groupMigrated.code);
   });
 
-  it('finds where reality breaks a rule, of running members whose place is told', () => {
+  it('find violations only among started resources whose node is known', () => {
     const apart = buildRule();
     const on = (sid: string, node: string | null, started = true) => ({ sid, node, started });
     assert.equal(ruleViolations(apart, [on('vm:101', 'pve1'), on('vm:102', 'pve1')]).length, 1);
@@ -644,7 +715,9 @@ describe('rules and groups in words', () => {
       affinity: 'negative',
       nodes: [{ name: 'pve4', priority: null }],
     });
-    assert.deepEqual(ruleViolations(avoid, [on('vm:101', 'pve4')]), ['vm:101 is on pve4']);
+    assert.deepEqual(ruleViolations(avoid, [on('vm:101', 'pve4')]), [
+      messages.resourceOnNode({ resources: 'vm:101', count: 1, node: 'pve4' }),
+    ]);
     assert.deepEqual(ruleViolations({ ...avoid, strict: false }, [on('vm:101', 'pve4')]), []);
   });
 });

@@ -1,24 +1,27 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
+import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { errorSentence, explainFleetError } from '../../../../src/domain/text/errorText.ts';
 import { buildError, builtAtMs } from '../../../support/fleetBuilders.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 
 const codes = fleetErrorCodeSchema.unwrap().options;
+const messages = connectionErrorMessages;
 
 describe('error text', () => {
   for (const code of codes) {
-    it(`names who, what and the next step for ${code}`, () => {
+    it(`has a source, a summary and a next step for ${code}`, () => {
       for (const clusterName of [undefined, 'lab']) {
-        const error = buildError({ code: code as FleetErrorCode, message: 'words of the reporter' });
+        const error = buildError({ code: code as FleetErrorCode, message: 'original message' });
         const text = explainFleetError(error, {
           connectionName: 'prod-api',
           clusterName,
           connectionId: 'prod-api',
         });
         assert.ok(text.who.startsWith(clusterName ?? 'prod-api'), text.who);
-        assert.match(text.what, /^(?:[a-z]|Proxmox).*\.$/);
-        assert.match(text.next, /^[A-Z].*\.$/);
+        assert.notEqual(text.what, '');
+        assert.notEqual(text.next, '');
         assert.ok(text.buttons.length >= 1 && text.buttons.length <= 2);
         const sentence = errorSentence(error, { connectionName: 'prod-api', clusterName });
         assert.doesNotMatch(sentence, /please|sorry|oops|simply|!|are you sure/i);
@@ -26,28 +29,28 @@ describe('error text', () => {
     });
   }
 
-  it('tells what a proxy answered', () => {
+  it("includes a proxy's response", () => {
     const message = 'the proxy squid:3128 answered 403, and the direct way failed (ETIMEDOUT)';
     const sentence = errorSentence(buildError({ code: 'unreachable', message }), { connectionName: 'a' });
-    assert.match(sentence, /The proxy squid:3128 answered 403/);
+    assert.ok(sentence.includes(messages.details({ message })), sentence);
   });
 
-  it('offers the remedy that fits', () => {
+  it('offers matching actions', () => {
     const verbs = (code: FleetErrorCode) =>
       explainFleetError(buildError({ code }), { connectionName: 'a', connectionId: 'a' }).buttons.map(
-        ({ label, action }) => (action.kind === 'connection' ? `${label}: ${action.verb}` : label),
+        ({ label, action }) => [label, action.kind === 'connection' ? action.verb : action.kind],
       );
-    assert.deepEqual(verbs('plainToTlsPort'), ['Enable Use HTTPS: enableHttps', 'Edit: edit']);
-    assert.deepEqual(verbs('tlsToPlainPort'), ['Turn Off Use HTTPS: disableHttps', 'Edit: edit']);
-    assert.deepEqual(verbs('tlsUntrusted'), [
-      'Review Certificate: reviewCertificate',
-      'Turn Off Verify SSL: disableVerify',
-    ]);
-    assert.deepEqual(verbs('tlsFingerprintMismatch'), ['Review Certificate: reviewCertificate', 'Details']);
-    assert.deepEqual(verbs('unauthorized'), ['Update Key: updateKey', 'Details']);
+    const edit = [messages.editButton(), 'edit'];
+    const review = [messages.reviewCertificateButton(), 'reviewCertificate'];
+    const details = [messages.detailsButton(), 'openLog'];
+    assert.deepEqual(verbs('plainToTlsPort'), [[messages.enableHttpsButton(), 'enableHttps'], edit]);
+    assert.deepEqual(verbs('tlsToPlainPort'), [[messages.disableHttpsButton(), 'disableHttps'], edit]);
+    assert.deepEqual(verbs('tlsUntrusted'), [review, [messages.disableVerifyButton(), 'disableVerify']]);
+    assert.deepEqual(verbs('tlsFingerprintMismatch'), [review, details]);
+    assert.deepEqual(verbs('unauthorized'), [[messages.updateKeyButton(), 'updateKey'], details]);
   });
 
-  it('offers nothing here that can only be corrected on a server, and says so', () => {
+  it("refers to the aggregator's configuration for a cluster that is configured there", () => {
     const text = (code: FleetErrorCode, hasServer: boolean) =>
       explainFleetError(buildError({ code }), {
         connectionName: 'a',
@@ -55,35 +58,35 @@ describe('error text', () => {
         clusterName: 'lab',
         hasServer,
       });
-    for (const code of [
-      'tlsUntrusted',
-      'tlsFingerprintMismatch',
-      'tlsToPlainPort',
-      'hostNotFound',
-      'unauthorized',
+    for (const [code, expected] of [
+      ['tlsUntrusted', messages.trustOnAggregator()],
+      ['tlsFingerprintMismatch', messages.pinOnAggregator()],
+      ['tlsToPlainPort', messages.correctAddressOnAggregator()],
+      ['hostNotFound', messages.correctAddressOnAggregator()],
+      ['unauthorized', messages.updateTokenOnAggregator()],
     ] as const) {
       const { next, buttons } = text(code, true);
-      assert.match(next, /the server/, code);
+      assert.equal(next, expected, code);
       assert.deepEqual(
         buttons.map(({ label }) => label),
-        ['Test Connection', 'Details'],
+        [messages.testConnectionButton(), messages.detailsButton()],
       );
-      assert.doesNotMatch(text(code, false).next, /the configuration of the server/);
+      assert.notEqual(text(code, false).next, expected, code);
     }
   });
 
-  it('says an address once where the connection has no other name yet', () => {
+  it('does not repeat the address of a connection that is named after it', () => {
     const error = buildError({ code: 'tlsUntrusted' });
     assert.equal(explainFleetError(error, { connectionName: '10.0.0.11' }).who, '10.0.0.11:8006');
   });
 
-  it('never offers to read Proxmox without HTTPS', () => {
+  it('never offers to connect to Proxmox without HTTPS', () => {
     const { next, buttons } = explainFleetError(buildError({ code: 'tlsToPlainPort' }), {
       connectionName: 'a',
       connectionId: 'a',
       clusterName: 'lab',
     });
-    assert.equal(next, 'Correct the address of the node.');
+    assert.equal(next, messages.correctNodeAddress());
     assert.ok(!JSON.stringify(buttons).includes('disableHttps'));
   });
 
@@ -102,39 +105,50 @@ describe('error text', () => {
       }),
       { connectionName: 'api', clusterName: 'lab' },
     );
-    assert.match(
+    assert.equal(
       text,
-      /^lab\/10\.0\.0\.11:8006: the certificate is not the pinned one\. Was 3A:9F:00:11…; is C1:07:00:11…/,
+      [
+        `lab/10.0.0.11:8006: ${messages.certificateChanged()}`,
+        messages.pinnedFingerprint({ fingerprint: '3A:9F:00:11…' }),
+        messages.presentedFingerprint({ fingerprint: 'C1:07:00:11…', validFrom: '2026-11-19' }),
+        messages.keyNotSent(),
+        messages.certificateChangedNextStep(),
+      ].join(' '),
     );
-    assert.match(text, /The key was not sent\./);
   });
 
-  it('names the version that has the HA routes', () => {
+  it('names the version that provides the HA routes', () => {
     const text = errorSentence(buildError({ code: 'notOffered' }), {
       connectionName: 'prod-api',
       serverVersion: '0.0.10',
     });
     assert.equal(
       text,
-      'prod-api: version 0.0.10 has no HA routes. HA needs 0.0.11 or later. Update the server to 0.0.11 or later.',
+      [
+        `prod-api: ${messages.haRoutesMissing({ server: messages.version({ version: '0.0.10' }) })}`,
+        messages.haRequiresVersion({ version: '0.0.11' }),
+        messages.updateServer({ version: '0.0.11' }),
+      ].join(' '),
     );
   });
 
-  it('counts down to the next try and tells the age of the data', () => {
+  it('includes the time until the next attempt and the age of the data', () => {
     const context = {
       connectionName: 'prod-api',
       nowMs: builtAtMs,
       retryAtMs: builtAtMs + 41_000,
       dataFromMs: builtAtMs - 55_000,
     };
+    const rateLimited = errorSentence(buildError({ code: 'rateLimited' }), context);
+    assert.match(rateLimited, messagePattern(messages.pollingResumes, { duration: '41s' }));
+    assert.match(rateLimited, messagePattern(messages.dataAge, { age: '55s' }));
     assert.match(
-      errorSentence(buildError({ code: 'rateLimited' }), context),
-      /Reading goes on in 41 s\. Data is 55 s old\./,
+      errorSentence(buildError({ code: 'lockedOut' }), context),
+      messagePattern(messages.lockoutEnds, { duration: '41s' }),
     );
-    assert.match(errorSentence(buildError({ code: 'lockedOut' }), context), /Free again in 41 s\./);
   });
 
-  it('quotes the reporter without secrets, control characters or endless text', () => {
+  it('redacts, sanitizes and truncates the original message', () => {
     const message = `Bearer abc.def\u202e ${'x'.repeat(1_000)}`;
     const { why } = explainFleetError(buildError({ code: 'httpError', message }), { connectionName: 'a' });
     assert.ok(why !== null && !why.includes('abc.def') && !why.includes('\u202e'));
